@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-#include "server/index/processor.h"
+#include "server/index/segment/processor.h"
 
 #define ADDENDS 3
 #define BLOCK_NOTES 128

@@ -7,10 +7,10 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
-#include "server/index/processor.h"
 #include "server/index/segment/array.h"
 #include "server/index/segment/checksum.h"
 #include "server/index/segment/folder.h"
+#include "server/index/segment/processor.h"
 
 /* Where Linux caches a file in pieces as large as its writes, one page fault then maps a huge page of it. */
 #define WRITE_BYTES ((size_t)2 << 20)

@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-#include "server/index/processor.h"
+#include "server/index/segment/processor.h"
 
 #define CODE_MAX 127        /* codes lie between its negative and it */
 #define CODE_STEP_BYTES 64u /* a row of codes is filled up with zeros to a multiple of this */
