@@ -44,6 +44,11 @@ struct hybrid {
     struct shortlist shortlist;
 };
 
+struct contender {
+    struct sample sample;
+    double context; /* what it gains from the notes around it, or a bound of that */
+};
+
 /* ---- The score ---- */
 
 static bool has_vector(const struct sample *sample)
@@ -88,13 +93,12 @@ static double gain_from_context(const struct hybrid *hybrid, struct spot spot)
     return fmin(best, CONTEXT_GAIN_MAX);
 }
 
-static struct formula formula_of(const struct hybrid *hybrid, const struct sample *sample, double text_score)
+static struct formula formula_of(const struct hybrid *hybrid, const struct contender *contender, double text_score)
 {
-    if (!has_vector(sample))
+    if (!has_vector(&contender->sample))
         return (struct formula){ .offset = text_score };
-    double weight = weight_of(hybrid, sample->spot);
-    double context = text_score > 0 ? gain_from_context(hybrid, sample->spot) : 0;
-    return (struct formula){ text_score + context - weight * hybrid->baseline.mean, weight };
+    double weight = weight_of(hybrid, contender->sample.spot);
+    return (struct formula){ text_score + contender->context - weight * hybrid->baseline.mean, weight };
 }
 
 /* ---- Its bounds ---- */
@@ -128,11 +132,13 @@ static void raise_floor(struct hybrid *hybrid)
     hybrid->collector.aim = cosine_for(hybrid, gain_needed(hybrid, 0) - likely_text);
 }
 
-static bool may_win(const struct hybrid *hybrid, const struct sample *sample, double text_score)
+static bool may_win(const struct hybrid *hybrid, const struct contender *contender, double text_score)
 {
+    const struct sample *sample = &contender->sample;
+    double needed = shortlist_threshold(&hybrid->shortlist) - text_score - contender->context;
     if (!has_vector(sample))
-        return text_score > 0 && text_score >= shortlist_threshold(&hybrid->shortlist);
-    double needed = gain_needed(hybrid, text_score), highest = sample->estimate.cosine + sample->estimate.error;
+        return text_score > 0 && needed <= 0;
+    double highest = sample->estimate.cosine + sample->estimate.error;
     return highest >= cosine_for(hybrid, needed) &&
            weight_of(hybrid, sample->spot) * (highest - hybrid->baseline.mean) >= needed;
 }
@@ -152,43 +158,54 @@ static bool wants(const struct collector *collector, struct spot spot, float cos
 
 /* ---- The search ---- */
 
-static int compare_samples(const void *left, const void *right)
+/* Whether the note may win, by all but its exact text score. Only a hit with a vector gains from its context. */
+static bool contends(const struct hybrid *hybrid, const struct sample *sample, struct contender *contender)
 {
-    const struct sample *a = left, *b = right;
-    return (a->position > b->position) - (a->position < b->position);
+    float text_score = unseen_text_bound(hybrid, sample->position);
+    *contender = (struct contender){ *sample, text_score > 0 && has_vector(sample) ? hybrid->context_max : 0 };
+    if (!may_win(hybrid, contender, text_score))
+        return false;
+    if (contender->context > 0)
+        contender->context = gain_from_context(hybrid, sample->spot);
+    return may_win(hybrid, contender, text_score);
 }
 
-static void score_group(struct hybrid *hybrid, struct sample *samples, size_t count)
+static int compare_contenders(const void *left, const void *right)
+{
+    const struct contender *a = left, *b = right;
+    return (a->sample.position > b->sample.position) - (a->sample.position < b->sample.position);
+}
+
+static void score_group(struct hybrid *hybrid, struct contender *group, size_t count)
 {
     if (!count)
         return;
-    qsort(samples, count, sizeof *samples, compare_samples);
+    qsort(group, count, sizeof *group, compare_contenders);
     uint32_t positions[GROUP_NOTES];
     float scores[GROUP_NOTES];
     for (size_t i = 0; i < count; i++)
-        positions[i] = samples[i].position;
+        positions[i] = group[i].sample.position;
     text_scores(hybrid->text, positions, count, scores);
     for (size_t i = 0; i < count; i++)
-        if (may_win(hybrid, &samples[i], scores[i]))
-            shortlist_offer(&hybrid->shortlist, &samples[i], formula_of(hybrid, &samples[i], scores[i]));
+        if (may_win(hybrid, &group[i], scores[i]))
+            shortlist_offer(&hybrid->shortlist, &group[i].sample, formula_of(hybrid, &group[i], scores[i]));
 }
 
-static void take(struct collector *collector, struct sample *samples, size_t count)
+static void take(struct collector *collector, const struct sample *samples, size_t count)
 {
     struct hybrid *hybrid = (struct hybrid *)collector;
+    struct contender group[GROUP_NOTES];
     size_t grouped = 0;
     for (size_t i = 0; i < count; i++) {
         if (bits_has(hybrid->seen, samples[i].position))
             continue;
         bits_add(hybrid->seen, samples[i].position);
-        if (may_win(hybrid, &samples[i], unseen_text_bound(hybrid, samples[i].position)))
-            samples[grouped++] = samples[i];
-        if (grouped == GROUP_NOTES) {
-            score_group(hybrid, samples, grouped);
+        if (contends(hybrid, &samples[i], &group[grouped]) && ++grouped == GROUP_NOTES) {
+            score_group(hybrid, group, grouped);
             grouped = 0;
         }
     }
-    score_group(hybrid, samples, grouped);
+    score_group(hybrid, group, grouped);
     raise_floor(hybrid);
 }
 

@@ -9,7 +9,7 @@ struct nearest {
     struct shortlist shortlist;
 };
 
-static void take(struct collector *collector, struct sample *samples, size_t count)
+static void take(struct collector *collector, const struct sample *samples, size_t count)
 {
     struct shortlist *shortlist = &((struct nearest *)collector)->shortlist;
     for (size_t i = 0; i < count; i++)

@@ -57,8 +57,8 @@ struct collector {
     double aim; /* not below the floor: few notes with less will be among the best */
     /* Whether this note is of interest with such a cosine, before its codes are read. NULL: the floor tells all. */
     bool (*wants)(const struct collector *collector, struct spot spot, float cosine);
-    /* At most BATCH_ROWS, in no order. It may change them. */
-    void (*take)(struct collector *collector, struct sample *samples, size_t count);
+    /* At most BATCH_ROWS, in no order. */
+    void (*take)(struct collector *collector, const struct sample *samples, size_t count);
 };
 
 /* Offers at most BATCH_ROWS rows, whose notes pass. */
