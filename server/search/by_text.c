@@ -10,7 +10,6 @@
 #include <sys/param.h>
 
 #include "server/search/text_bounds.h"
-#include "server/search/text_kernels.h"
 #include "server/search/text_score.h"
 
 #define BAND_RATIO 0.85 /* of its lowest level to its highest */
@@ -60,21 +59,24 @@ static uint32_t take_lowest(uint64_t *bits, uint32_t end)
     return number;
 }
 
-/* Moves to the next block whose peak is high enough; false if there is none. Their levels are fetched ahead. */
+/* A bit for each of 64 ratings of that block's window that reaches the walk's level. */
+static uint64_t find_reaching(const struct text_walk *walk, uint32_t block, const uint8_t *ratings)
+{
+    int rating = rating_of(walk->level, walk->bounds->shifts[block / WINDOW_BLOCKS]);
+    return rating > UINT8_MAX ? 0 : walk->kernel->find_reaching(ratings, (uint8_t)rating);
+}
+
+/* Moves to the next block whose peak is high enough; false if there is none. Their ratings are fetched ahead. */
 static bool enter_block(struct text_walk *walk)
 {
     const struct text_bounds *bounds = walk->bounds;
     while (!walk->blocks) {
         if (walk->next_block >= howmany(bounds->count, BLOCK_NOTES))
             return false;
-        walk->blocks = walk->kernel->find_above(bounds->peaks + walk->next_block, (int16_t)(walk->level - 1));
-        uint32_t left = howmany(bounds->count, BLOCK_NOTES) - walk->next_block;
-        if (left < 64)
-            walk->blocks &= ((uint64_t)1 << left) - 1;
-        walk->next_block += 64;
+        walk->blocks = find_reaching(walk, walk->next_block, bounds->peaks + walk->next_block);
+        walk->next_block += WINDOW_BLOCKS;
         for (uint64_t blocks = walk->blocks; blocks;)
-            prefetch_bytes(bounds->levels + take_lowest(&blocks, walk->next_block) * BLOCK_NOTES,
-                           BLOCK_NOTES * sizeof *bounds->levels);
+            prefetch_bytes(bounds->ratings + take_lowest(&blocks, walk->next_block) * BLOCK_NOTES, BLOCK_NOTES);
     }
     walk->next_word = take_lowest(&walk->blocks, walk->next_block) * BLOCK_WORDS;
     return true;
@@ -86,16 +88,15 @@ uint32_t text_walk_next(struct text_walk *walk)
     while (!walk->hits) {
         if (walk->next_word % BLOCK_WORDS == 0 && !enter_block(walk))
             return bounds->count;
-        size_t word = walk->next_word++;
-        walk->hits =
-            bounds->hits[word] & walk->kernel->find_above(bounds->levels + 64 * word, (int16_t)(walk->level - 1));
+        uint32_t word = walk->next_word++;
+        walk->hits = find_reaching(walk, word / BLOCK_WORDS, bounds->ratings + 64 * word);
     }
     return take_lowest(&walk->hits, 64 * walk->next_word);
 }
 
 static float bound_at(const struct text_bounds *bounds, uint32_t position)
 {
-    return bounds->slack + bounds->levels[position] * bounds->unit;
+    return bounds->slack + (float)text_level_at(bounds, position) * bounds->unit;
 }
 
 /* Levels grant a note all stop words of the query. If these are many, it pays to look at those that it has. */
@@ -125,7 +126,7 @@ static void offer_band(struct text_ranking *ranking, int low, int high, struct b
         uint32_t positions[SCORED_AT_ONCE];
         size_t count = 0;
         for (uint32_t next; count < SCORED_AT_ONCE && (next = text_walk_next(&walk)) < bounds->count;)
-            if (bounds->levels[next] < high && tight_bound_at(ranking, next) >= best_threshold(best))
+            if (text_level_at(bounds, next) < high && tight_bound_at(ranking, next) >= best_threshold(best))
                 positions[count++] = next;
         if (!count)
             return;
@@ -142,7 +143,7 @@ static bool find_best(struct text_ranking *ranking, struct best *best)
         return true;
     if (!text_bounds_init(&ranking->bounds, &ranking->query))
         return false;
-    ranking->ceiling.complete = ranking->bounds.complete;
+    ranking->ceiling = (struct ceiling){ .complete = ranking->bounds.complete, .score = INFINITY };
     for (int high = ranking->bounds.peak + 1, low; high > level_to_beat(ranking, best); high = low) {
         low = (int)(high * BAND_RATIO);
         offer_band(ranking, low, high, best);
@@ -173,7 +174,7 @@ int rank_by_text(const struct view *view, struct splitter *splitter, const char 
 
 bool text_is_hit(const struct text_ranking *ranking, uint32_t position)
 {
-    return bits_has(ranking->bounds.hits, position);
+    return ranking->bounds.ratings[position] > 0;
 }
 
 float text_bound(const struct text_ranking *ranking, uint32_t position)

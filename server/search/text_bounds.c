@@ -11,10 +11,8 @@
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
-#include "server/search/text_kernels.h"
 #include "server/search/text_score.h"
 
-#define WINDOW_NOTES (64 * WINDOW_WORDS)
 #define LANES 16                         /* levels in a vector */
 #define SPAN (2 * PASSAGE_NOTES + LANES) /* the aligned vectors that hold a passage */
 #define MARGIN 32 /* a cache line; it holds the passage of a match that just reaches the window */
@@ -364,13 +362,12 @@ static void open_window(struct window *window, uint32_t first, uint32_t count)
     memset(window->complete, 0xFF, sizeof window->complete);
 }
 
-/* Returns the highest. */
-static int find_peaks(const struct bounding *bounding, int16_t *peaks)
+/* Returns the highest. The peaks are zeros before. */
+static int find_peaks(const struct bounding *bounding, int16_t peaks[WINDOW_BLOCKS])
 {
-    size_t blocks = bounding->window.count / BLOCK_NOTES;
-    bounding->kernel->find_peaks(bounding->window.sums + MARGIN, blocks, peaks);
-    int highest = 0;
-    for (size_t i = 0; i < blocks; i++)
+    bounding->kernel->find_peaks(bounding->window.sums + MARGIN, bounding->window.count / BLOCK_NOTES, peaks);
+    int16_t highest = 0;
+    for (size_t i = 0; i < WINDOW_BLOCKS; i++)
         highest = MAX(highest, peaks[i]);
     return highest;
 }
@@ -381,7 +378,7 @@ static bool reserve(struct bounding *bounding, float score)
     struct window *window = &bounding->window;
     int levels = (int)(bounding->scale * score) + ROUNDING_LEVELS;
     if (window->most + levels > SUM_MAX)
-        window->most = find_peaks(bounding, (int16_t[WINDOW_NOTES / BLOCK_NOTES]){ 0 });
+        window->most = find_peaks(bounding, (int16_t[WINDOW_BLOCKS]){ 0 });
     window->most += levels;
     return window->most <= SUM_MAX;
 }
@@ -403,18 +400,31 @@ static bool fill_window(struct bounding *bounding, struct word_state *states)
     return true;
 }
 
+static void rate_window(const struct bounding *bounding, struct text_bounds *bounds)
+{
+    const struct window *window = &bounding->window;
+    int16_t peaks[WINDOW_BLOCKS] = { 0 };
+    int peak = find_peaks(bounding, peaks);
+    uint8_t shift = 0;
+    while (rating_of(peak, shift) > UINT8_MAX)
+        shift++;
+    uint64_t blocks = UINT64_MAX >> (WINDOW_BLOCKS - window->count / BLOCK_NOTES);
+    bounding->kernel->rate(peaks, 1, &blocks, shift, bounds->peaks + window->first / BLOCK_NOTES);
+    bounding->kernel->rate(window->sums + MARGIN, window->count / 64, window->hits, shift,
+                           bounds->ratings + window->first);
+    bounds->shifts[window->first / WINDOW_NOTES] = shift;
+    bounds->peak = MAX(bounds->peak, level_of_rating(rating_of(peak, shift), shift));
+}
+
 static void close_window(struct bounding *bounding, struct text_bounds *bounds)
 {
     struct window *window = &bounding->window;
     int16_t *sums = window->sums + MARGIN;
     if (bounding->has_tags)
         bounding->kernel->raise(sums, window->count / 64, window->tagged, (uint16_t)(TAG_GAIN * (1 << SHARE_BITS) + 1));
-    memcpy(bounds->levels + window->first, sums, window->count * sizeof *sums);
-    int peak = find_peaks(bounding, bounds->peaks + window->first / BLOCK_NOTES);
-    bounds->peak = MAX(bounds->peak, peak);
+    rate_window(bounding, bounds);
     for (size_t i = 0; i < WINDOW_WORDS; i++)
         window->complete[i] &= window->hits[i];
-    memcpy(bounds->hits + window->first / 64, window->hits, window->count / 8);
     memcpy(bounds->complete + window->first / 64, window->complete, window->count / 8);
 }
 
@@ -437,14 +447,14 @@ bool text_bounds_init(struct text_bounds *bounds, const struct text_query *query
 {
     uint32_t count = roundup(query->view->count, BLOCK_NOTES);
     *bounds = (struct text_bounds){
-        .levels = reallocarray(NULL, count, sizeof *bounds->levels),
-        .peaks = calloc(roundup(count / BLOCK_NOTES, 64), sizeof *bounds->peaks),
-        .hits = reallocarray(NULL, count / 64, sizeof *bounds->hits),
+        .ratings = aligned_alloc(CACHE_LINE_BYTES, count),
+        .peaks = calloc(howmany(count, WINDOW_NOTES), WINDOW_BLOCKS),
+        .shifts = malloc(howmany(count, WINDOW_NOTES)),
         .complete = reallocarray(NULL, count / 64, sizeof *bounds->complete),
         .count = query->view->count,
     };
     AUTO_FREE struct word_state *states = calloc(query->word_count + 1, sizeof *states);
-    if (!bounds->levels || !bounds->peaks || !bounds->hits || !bounds->complete || !states)
+    if (!bounds->ratings || !bounds->peaks || !bounds->shifts || !bounds->complete || !states)
         return false;
     struct bounding bounding = { .query = query, .kernel = text_kernel_best() };
     tabulate_worths(&bounding);
@@ -459,8 +469,8 @@ bool text_bounds_init(struct text_bounds *bounds, const struct text_query *query
 
 void text_bounds_clear(struct text_bounds *bounds)
 {
-    free(bounds->levels);
+    free(bounds->ratings);
     free(bounds->peaks);
-    free(bounds->hits);
+    free(bounds->shifts);
     free(bounds->complete);
 }

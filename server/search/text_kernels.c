@@ -130,14 +130,26 @@ INLINE void find_peaks_plain(const int16_t *levels, size_t blocks, int16_t *peak
     }
 }
 
-/* Four are tested by one addition, and their signs gathered by one multiplication. */
-static uint64_t find_above_plain(const int16_t *levels, int16_t level)
+static void rate_plain(const int16_t *restrict levels, size_t words, const uint64_t *bits, unsigned shift,
+                       uint8_t *restrict ratings)
 {
-    const uint64_t ones = 0x0001000100010001, gather = 0x1000200040008000, lift = ones * (uint64_t)(INT16_MAX - level);
-    uint64_t bits = 0, four;
-    for (size_t note = 0; note < 64; note += 4) {
-        memcpy(&four, levels + note, sizeof four);
-        bits |= ((four + lift) >> 15 & ones) * gather >> 60 << note;
+    for (size_t note = 0; note < 64 * words; note += LANES, levels += LANES, ratings += LANES) {
+        uint16_t lanes = lanes_at(bits, note);
+        for (size_t i = 0; i < LANES; i++)
+            ratings[i] = (uint8_t)if_in(lanes, i, (int16_t)rating_of(levels[i], shift));
+    }
+}
+
+/* One multiplication gathers eight results. */
+static uint64_t find_reaching_plain(const uint8_t *ratings, uint8_t rating)
+{
+    uint8_t reaches[64];
+    for (size_t note = 0; note < 64; note++)
+        reaches[note] = ratings[note] >= rating;
+    uint64_t bits = 0, eight;
+    for (size_t note = 0; note < 64; note += 8) {
+        memcpy(&eight, reaches + note, sizeof eight);
+        bits |= eight * 0x0102040810204080 >> 56 << note;
     }
     return bits;
 }
@@ -166,10 +178,16 @@ WITH_AVX2 static size_t count_avx2(const uint64_t *some, const uint64_t *others,
     return count_plain(some, others, words);
 }
 
-WITH_AVX2 static inline __m256i add_16(__m256i sums, const uint64_t *bits, size_t note, int16_t level)
+/* All ones for each of the LANES notes that the bitmap has. */
+WITH_AVX2 static inline __m256i mask_16(const uint64_t *bits, size_t note)
 {
     __m256i own = _mm256_loadu_si256((const void *)lane_bits), lanes = _mm256_set1_epi16((int16_t)lanes_at(bits, note));
-    return _mm256_add_epi16(sums, _mm256_cmpeq_epi16(lanes & own, own) & _mm256_set1_epi16(level));
+    return _mm256_cmpeq_epi16(lanes & own, own);
+}
+
+WITH_AVX2 static inline __m256i add_16(__m256i sums, const uint64_t *bits, size_t note, int16_t level)
+{
+    return _mm256_add_epi16(sums, mask_16(bits, note) & _mm256_set1_epi16(level));
 }
 
 WITH_AVX2 static void add_avx2(int16_t *levels, size_t words, const struct addends *addends)
@@ -192,18 +210,31 @@ WITH_AVX2 static void find_peaks_avx2(const int16_t *levels, size_t blocks, int1
     find_peaks_plain(levels, blocks, peaks);
 }
 
-WITH_AVX2 static inline uint64_t find_above_32(const int16_t *levels, __m256i level)
+WITH_AVX2 static inline __m256i rate_16(const int16_t *levels, const uint64_t *bits, size_t note, unsigned shift)
 {
-    __m256i front = _mm256_cmpgt_epi16(_mm256_loadu_si256((const void *)levels), level);
-    __m256i back = _mm256_cmpgt_epi16(_mm256_loadu_si256((const void *)(levels + LANES)), level);
-    __m256i bytes = _mm256_permute4x64_epi64(_mm256_packs_epi16(front, back), _MM_SHUFFLE(3, 1, 2, 0));
-    return (uint32_t)_mm256_movemask_epi8(bytes);
+    __m256i coarse = _mm256_srli_epi16(_mm256_loadu_si256((const void *)(levels + note)), (int)shift);
+    return _mm256_add_epi16(coarse, _mm256_set1_epi16(1)) & mask_16(bits, note);
 }
 
-WITH_AVX2 static uint64_t find_above_avx2(const int16_t *levels, int16_t level)
+WITH_AVX2 static void rate_avx2(const int16_t *levels, size_t words, const uint64_t *bits, unsigned shift,
+                                uint8_t *ratings)
 {
-    __m256i lanes = _mm256_set1_epi16(level);
-    return find_above_32(levels, lanes) | find_above_32(levels + 32, lanes) << 32;
+    for (size_t note = 0; note < 64 * words; note += 2 * LANES) {
+        __m256i mixed =
+            _mm256_packus_epi16(rate_16(levels, bits, note, shift), rate_16(levels, bits, note + LANES, shift));
+        _mm256_storeu_si256((void *)(ratings + note), _mm256_permute4x64_epi64(mixed, _MM_SHUFFLE(3, 1, 2, 0)));
+    }
+}
+
+WITH_AVX2 static inline uint64_t find_reaching_32(const uint8_t *ratings, uint8_t rating)
+{
+    __m256i least = _mm256_set1_epi8((char)rating), found = _mm256_loadu_si256((const void *)ratings);
+    return (uint32_t)_mm256_movemask_epi8(_mm256_cmpeq_epi8(_mm256_min_epu8(found, least), least));
+}
+
+WITH_AVX2 static uint64_t find_reaching_avx2(const uint8_t *ratings, uint8_t rating)
+{
+    return find_reaching_32(ratings, rating) | find_reaching_32(ratings + 32, rating) << 32;
 }
 
 static bool has_avx512(void)
@@ -231,10 +262,12 @@ WITH_AVX512 static void add_avx512(int16_t *levels, size_t words, const struct a
 
 const struct text_kernel text_kernels[] = {
 #ifdef __x86_64__
-    { "avx512", has_avx512, pack_avx2, count_avx2, add_avx512, raise_avx2, find_peaks_avx2, find_above_avx2 },
-    { "avx2", has_avx2, pack_avx2, count_avx2, add_avx2, raise_avx2, find_peaks_avx2, find_above_avx2 },
+    { "avx512", has_avx512, pack_avx2, count_avx2, add_avx512, raise_avx2, find_peaks_avx2, rate_avx2,
+      find_reaching_avx2 },
+    { "avx2", has_avx2, pack_avx2, count_avx2, add_avx2, raise_avx2, find_peaks_avx2, rate_avx2, find_reaching_avx2 },
 #endif
-    { "plain", always, pack_plain, count_plain, add_plain, raise_plain, find_peaks_plain, find_above_plain },
+    { "plain", always, pack_plain, count_plain, add_plain, raise_plain, find_peaks_plain, rate_plain,
+      find_reaching_plain },
 };
 const size_t text_kernel_count = sizeof text_kernels / sizeof *text_kernels;
 

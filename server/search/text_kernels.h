@@ -16,7 +16,13 @@ struct addends {
     int16_t levels[ADDENDS];
 };
 
-/* All kernels give the same numbers. No level is negative or overflows. */
+/* A level without its lowest bits, rounded up, so that a byte holds it. */
+static inline int rating_of(int level, unsigned shift)
+{
+    return (level >> shift) + 1;
+}
+
+/* All kernels give the same numbers. No level is negative, and no level or rating overflows. */
 struct text_kernel {
     const char *name;
     bool (*is_supported)(void);
@@ -31,8 +37,10 @@ struct text_kernel {
     void (*raise)(int16_t *levels, size_t words, const uint64_t *bits, uint16_t share);
     /* The highest level of each block. */
     void (*find_peaks)(const int16_t *levels, size_t blocks, int16_t *peaks);
-    /* A bit for each of 64 levels that is above this one, which may be -1. */
-    uint64_t (*find_above)(const int16_t *levels, int16_t level);
+    /* Writes the ratings of the notes in `bits`, and 0 for the others. */
+    void (*rate)(const int16_t *levels, size_t words, const uint64_t *bits, unsigned shift, uint8_t *ratings);
+    /* A bit for each of 64 ratings that is at least this one. */
+    uint64_t (*find_reaching)(const uint8_t *ratings, uint8_t rating);
 };
 
 /* The fastest comes first. The last one runs everywhere. */

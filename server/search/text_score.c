@@ -180,43 +180,28 @@ static void keep_suspects(struct suspects *suspects, const struct view *view, co
     suspects->count = kept;
 }
 
-static float lower_ceiling(const struct text_query *query, struct suspects *suspects, float ceiling)
+/* By the next batch of notes that have all terms. */
+static void lower_ceiling(const struct text_query *query, struct ceiling *ceiling)
 {
-    for (size_t i = 0; i < query->word_count && suspects->count; i++)
-        if (query->words[i].in_texts.count)
-            keep_suspects(suspects, query->view, &query->words[i], ceiling);
-    struct batch batch;
-    tally_up(&batch, query, suspects->positions, suspects->count);
-    for (const struct tally *tally = batch.tallies; tally < batch.tallies + batch.count; tally++)
-        if (!tally->entry->is_question && tally->own < ceiling)
-            ceiling = tally->own;
-    return ceiling;
-}
-
-static float find_ceiling(const struct text_query *query, const uint64_t *complete)
-{
-    float ceiling = INFINITY;
     struct suspects suspects = { 0 };
-    for (size_t i = 0, words = bits_words(query->view->count); i < words; i++)
-        for (uint64_t bits = complete[i]; bits; bits &= bits - 1) {
-            suspects.positions[suspects.count++] = (uint32_t)(64 * i) + (uint32_t)__builtin_ctzll(bits);
-            if (suspects.count == SCORED_AT_ONCE) {
-                ceiling = lower_ceiling(query, &suspects, ceiling);
-                suspects = (struct suspects){ 0 };
-            }
-        }
-    return lower_ceiling(query, &suspects, ceiling);
+    uint32_t end = query->view->count;
+    while (suspects.count < SCORED_AT_ONCE && (ceiling->next = bits_next(ceiling->complete, ceiling->next, end)) < end)
+        suspects.positions[suspects.count++] = ceiling->next++;
+    for (size_t i = 0; i < query->word_count && suspects.count; i++)
+        if (query->words[i].in_texts.count)
+            keep_suspects(&suspects, query->view, &query->words[i], ceiling->score);
+    struct batch batch;
+    tally_up(&batch, query, suspects.positions, suspects.count);
+    for (const struct tally *tally = batch.tallies; tally < batch.tallies + batch.count; tally++)
+        if (!tally->entry->is_question && tally->own < ceiling->score)
+            ceiling->score = tally->own;
 }
 
 /* Near the ceiling, borrowed words and tags count less and less, which keeps the order. */
-static float below_ceiling(const struct tally *tally, float ceiling)
+static float below_ceiling(float score, float ceiling)
 {
-    float score = tally->own + tally->borrowed, knee = BELOW_CEILING * ceiling;
-    if (score <= knee)
-        return score;
-    float own = tally->has_named_tag ? tally->own / (1 + TAG_GAIN) : tally->own;
-    float bent = knee + (ceiling - knee) * (score - knee) / (score - knee + ceiling - knee);
-    return own > bent ? own : bent;
+    float knee = BELOW_CEILING * ceiling;
+    return score <= knee ? score : knee + (ceiling - knee) * (score - knee) / (score - knee + ceiling - knee);
 }
 
 static float score_of(const struct text_query *query, struct ceiling *ceiling, const struct tally *tally, double floor)
@@ -225,9 +210,11 @@ static float score_of(const struct text_query *query, struct ceiling *ceiling, c
         return 0;
     if (tally->terms == query->terms)
         return tally->own;
-    if (ceiling->score == 0)
-        ceiling->score = find_ceiling(query, ceiling->complete);
-    return below_ceiling(tally, ceiling->score);
+    float own = tally->has_named_tag ? tally->own / (1 + TAG_GAIN) : tally->own;
+    for (; ceiling->score > own && ceiling->score >= floor; lower_ceiling(query, ceiling))
+        if (ceiling->next == query->view->count)
+            return fmaxf(own, below_ceiling(tally->own + tally->borrowed, ceiling->score));
+    return own < floor ? 0 : own;
 }
 
 void text_score_batch(const struct text_query *query, struct ceiling *ceiling, const uint32_t *positions, size_t count,

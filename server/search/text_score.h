@@ -55,10 +55,11 @@ static inline float stop_word_factor(uint64_t shared)
 }
 
 /* The least score of a statement that has all terms itself, or else INFINITY. Borrowed words and tags lift no note over
- * it. It is found when it is first needed: where that is dear, many notes have all terms, and no others are scored. */
+ * it. Many notes may have all terms, so they are only looked through until the score that is asked for is certain. */
 struct ceiling {
     const uint64_t *complete; /* the hits that have all terms, by position */
-    float score;              /* 0 until then */
+    uint32_t next;            /* the first position that was not looked at */
+    float score;              /* by those before it */
 };
 
 /* For up to SCORED_AT_ONCE positions, which ascend. A score below `floor` may be given as 0. */

@@ -241,6 +241,21 @@ START_TEST(of_equal_notes_the_last_are_best)
 }
 END_TEST
 
+/* The ceiling is set by the last of several batches of notes that have all terms. */
+START_TEST(the_ceiling_is_that_of_all_complete_notes)
+{
+    static struct note notes[4000];
+    for (size_t i = 0; i < ARRAY_COUNT(notes); i++)
+        notes[i].text = i % 10 == 9 ? "w1 w2" : i % 500 ? "w3" : "w1 w1 w1";
+    notes[ARRAY_COUNT(notes) - 1].text = "w1 w2 w3 w3 w3 w3 w3 w3 w3 w3";
+    add_segment(notes, ARRAY_COUNT(notes));
+    choose_view(100);
+    view.mean_terms = 4;
+    view.cohesion[false] = (struct cohesion){ 1, 1 };
+    check_query("w1 w2", 10);
+}
+END_TEST
+
 /* The first count needs coarser levels than the bounds begin with; for the second none will do. */
 START_TEST(a_query_may_have_thousands_of_words)
 {
@@ -316,6 +331,7 @@ int main(void)
     int runs = (int)ARRAY_COUNT(sizes) * (getenv("MEMORIES_TEST_EXHAUSTIVE") ? 20 : 1);
     tcase_add_loop_test(tests, scores_bounds_and_best_hits_agree_with_the_judge, 0, runs);
     tcase_add_test(tests, of_equal_notes_the_last_are_best);
+    tcase_add_test(tests, the_ceiling_is_that_of_all_complete_notes);
     tcase_add_loop_test(tests, a_query_may_have_thousands_of_words, 0, 2);
     tcase_add_test(tests, few_hits_have_to_be_scored);
     tcase_add_loop_test(tests, nonsense_in_a_section_gives_no_note_outside_the_view, 0, 2);

@@ -294,7 +294,7 @@ struct counter {
     size_t count;
 };
 
-static void count_samples(struct collector *collector, struct sample *samples, size_t count)
+static void count_samples(struct collector *collector, const struct sample *samples, size_t count)
 {
     ((struct counter *)collector)->count += count;
 }

@@ -69,17 +69,31 @@ static void check_levels(const struct text_kernel *kernel, uint64_t seed)
     ck_assert_mem_eq(&got, &expected, sizeof got);
 }
 
+static void check_rating(const struct text_kernel *kernel, uint64_t seed)
+{
+    uint64_t bits[WORDS];
+    random_bitmap(&seed, bits);
+    unsigned shift = (unsigned)random_below(&seed, 9);
+    int16_t levels[NOTES];
+    uint8_t ratings[NOTES], expected[NOTES];
+    for (size_t note = 0; note < NOTES; note++) {
+        levels[note] = (int16_t)(random_below(&seed, UINT8_MAX << shift) & INT16_MAX);
+        expected[note] = bits_has(bits, note) ? (uint8_t)(levels[note] / (1 << shift) + 1) : 0;
+    }
+    kernel->rate(levels, WORDS, bits, shift, ratings);
+    ck_assert_mem_eq(ratings, expected, sizeof ratings);
+}
+
 static void check_finding(const struct text_kernel *kernel, uint64_t seed)
 {
-    static const int16_t edges[] = { -1, 0, 1, 255, 256, INT16_MAX - 1, INT16_MAX };
-    const size_t count = sizeof edges / sizeof *edges;
-    int16_t levels[64], level = edges[random_below(&seed, count)];
+    static const uint8_t edges[] = { 0, 1, 2, INT8_MAX, INT8_MAX + 1, UINT8_MAX - 1, UINT8_MAX };
+    uint8_t ratings[64], rating = edges[random_below(&seed, sizeof edges)];
     uint64_t expected = 0;
     for (size_t note = 0; note < 64; note++) {
-        levels[note] = edges[1 + random_below(&seed, count - 1)];
-        expected |= (uint64_t)(levels[note] > level) << note;
+        ratings[note] = edges[random_below(&seed, sizeof edges)];
+        expected |= (uint64_t)(ratings[note] >= rating) << note;
     }
-    ck_assert_uint_eq(kernel->find_above(levels, level), expected);
+    ck_assert_uint_eq(kernel->find_reaching(ratings, rating), expected);
 }
 
 START_TEST(a_kernel_agrees_with_loops_over_single_notes)
@@ -87,6 +101,7 @@ START_TEST(a_kernel_agrees_with_loops_over_single_notes)
     for (uint64_t seed = 0; seed < ROUNDS && text_kernels[_i].is_supported(); seed++) {
         check_bitmaps(&text_kernels[_i], seed);
         check_levels(&text_kernels[_i], seed);
+        check_rating(&text_kernels[_i], seed);
         check_finding(&text_kernels[_i], seed);
     }
 }
