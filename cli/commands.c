@@ -494,7 +494,8 @@ const struct command commands[] = {
         .arguments = "ID FILE",
         .summary = "Write a deployment's data and configuration to a file",
         .details = "A consensus cluster goes on working; services whose files are read are off for that time. FILE may "
-                   "be - for standard output. An encrypted backup needs only its passphrase on another machine. With "
+                   "be a URL such as s3://BUCKET/NAME, or - for standard output. "
+                   "An encrypted backup needs only its passphrase on another machine. With "
                    "--allow-data-loss a backup without data may replace one that has some. On a terminal it asks before "
                    "it replaces a file.",
         .options = { OPTION(SEAL), OPTION(PASSPHRASE_FILE), OPTION(ALLOW_DATA_LOSS), OPTION(YES), OPTION(EVENTS) },

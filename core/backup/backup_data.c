@@ -183,13 +183,27 @@ int backup_data_read(struct session *session, struct backup_output *output, memo
     return failed ? failed : backup_output_complete(output, error);
 }
 
+/* A node that was never set up to its end may lack the workload's commands. */
+static int begin_holding(struct session *session, const char *status, memories_error **error)
+{
+    memories_error *problem = NULL;
+    int failed = hooks_begin(session, &problem);
+    if (failed == MEMORIES_FAILED && !strcmp(status, "deploying")) {
+        error_set(error, failed, "%s can't be backed up, because its deploy was interrupted", session->id);
+        error_hint(error, "finish that with: memories resume %s", session->id);
+    }
+    if (failed)
+        error_chain(error, problem);
+    return failed;
+}
+
 int backup_data_read_held(struct session *session, struct backup_output *output, memories_error **error)
 {
     AUTO_FREE char *status = strdup(record_status(session->record));
     int failed = status ? session_set_goal(session, NULL, "updating", error) : error_no_memory(error);
     if (failed)
         return failed;
-    failed = hooks_begin(session, error);
+    failed = begin_holding(session, status, error);
     if (!failed)
         failed = archive(session, true, output, error);
     /* the workload must go on, even if the caller has cancelled the backup */

@@ -36,6 +36,11 @@ json_object *context_find_record(memories_context *context, const char *id, memo
     if (own && (text_equals(record_id(own), id) || text_equals(record_name(own), id)))
         return STEAL(own);
     int code = memories_error_code(problem);
+    if (code == MEMORIES_NOT_FOUND && !shared_is_configured(context)) {
+        error_set(error, code, "%s", memories_error_message(problem));
+        error_hint(error, "`memories list` shows those of this machine; for a team's, set MEMORIES_STATE");
+        return NULL;
+    }
     bool is_exact = false, is_gone = false;
     bool may_be_shared = id && *id && (own || code == MEMORIES_NOT_FOUND || code == MEMORIES_INVALID);
     AUTO_JSON json_object *ids = json_object_new_array();

@@ -98,6 +98,6 @@ int backup_object_download(const struct backup_object *object, const char *file,
         return outcome < 0 ? outcome : 0;
     error_set(error, MEMORIES_NOT_FOUND, "there is no backup \"%s\" in %s", object->name,
               place_address(object->folder));
-    error_hint(error, "give the address of one backup, not of its folder; they are named by: memories events ID");
+    error_hint(error, "give the whole address of one backup; each is named by: memories events ID");
     return MEMORIES_NOT_FOUND;
 }

@@ -109,7 +109,7 @@ static void change_manifest(struct buffer *manifest)
            sizeof(uint32_t));
 }
 
-static void take_samples(struct collector *collector, struct sample *samples, size_t count)
+static void take_samples(struct collector *collector, const struct sample *samples, size_t count)
 {
     (void)collector;
     for (size_t i = 0; i < count; i++)

@@ -167,11 +167,15 @@ static int32_t resume_failed(struct batch *batch)
 static int32_t answer_unknown(struct batch *batch, const struct task *task, size_t index)
 {
     struct memories_call *call = batch->call;
-    bool is_silent = login_code(&task->login) == MEMORIES_TRANSIENT;
+    int32_t code = login_code(&task->login);
+    const char *advice = NULL;
+    if (code == MEMORIES_TRANSIENT)
+        advice = "; if it is lost, see \"A host does not answer\" in docs/providers/ssh.md";
+    else if (code == MEMORIES_DENIED)
+        advice = plugin_format(call, "; make `ssh %s true` work without a question", task->ssh);
     if (!provider_recall(call, batch->provider, "warned", task->ssh))
         plugin_log(call, MEMORIES_LOG_WARNING, "the state of %s on %s is unknown: %s%s", task->operation->key,
-                   task->ssh, login_problem(call, &task->login),
-                   is_silent ? "; if it is lost, see \"A host does not answer\" in docs/providers/ssh.md" : "");
+                   task->ssh, login_problem(call, &task->login), advice ? advice : "");
     provider_remember(batch->provider, "warned", task->ssh, "");
     return plugin_operation_result(call, index, MEMORIES_STATE_UNKNOWN, NULL, SILENT_POLL_MS);
 }

@@ -81,6 +81,7 @@ expect 2 memories show consensus
 contains "$err" "say more of it: $id, $second"
 expect 4 memories show nothing
 contains "$err" 'there is no deployment "nothing"'
+contains "$err" "for a team's, set MEMORIES_STATE"
 expect 0 memories delete "$second" --json
 equal "$(json 'd["deployment_id"], d["status"]')" "('$second', 'deleted')"
 expect 0 memories show "${id%?}"

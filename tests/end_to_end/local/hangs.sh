@@ -69,6 +69,7 @@ echo '{topology: standalone, provider: local, config: {isolation: process,
 memories deploy late.yaml --name late >/dev/null 2>&1 &
 find_data() { data=$(find "$MEMORIES_STATE_DIR" -name migrating -printf %h) && [ -n "$data" ]; }
 wait_until 60 find_data
+memories status late | lacks "Last start"
 expect 0 memories status late --json
 touch "$data/go"
 wait $!

@@ -32,6 +32,8 @@ mv "$hosts_dir/known_hosts" known_hosts
 expect 1 memories update one one.yaml --timeout 60
 contains "$err" "can't deploy to host1"
 contains "$err" "its host key is not known"
+expect 0 memories status one
+contains "$err" "make \`ssh host1 true\` work"
 mv known_hosts "$hosts_dir"
 expect 0 memories update one one.yaml
 equal "$(admitted)" "10.0.0.1 10.0.0.2 10.0.0.3"
