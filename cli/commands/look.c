@@ -431,7 +431,8 @@ static void print_troubles(json_object *entries)
     for (size_t i = 0; entries && i < json_object_array_length(entries); i++) {
         json_object *entry = json_object_array_get_idx(entries, i);
         const char *lines = json_get_string(entry, "last_lines");
-        if (!json_get_bool(entry, "launcher", false)) /* otherwise only that has started */
+        bool has_started = !json_get_bool(entry, "launcher", false) || json_get_int(entry, "restarts", 0);
+        if (has_started)
             print_last_time("start", entry, "started_ms");
         print_last_time("failure", entry, "failed_ms");
         if (!lines)

@@ -189,7 +189,7 @@ static int begin_holding(struct session *session, const char *status, memories_e
     memories_error *problem = NULL;
     int failed = hooks_begin(session, &problem);
     if (failed == MEMORIES_FAILED && !strcmp(status, "deploying")) {
-        error_set(error, failed, "%s can't be backed up, because its deploy was interrupted", session->id);
+        error_set(error, failed, "%s may not be ready for a backup: its deploy was interrupted", session->id);
         error_hint(error, "finish that with: memories resume %s", session->id);
     }
     if (failed)

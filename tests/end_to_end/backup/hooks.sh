@@ -29,7 +29,7 @@ calls() {
     rm "$data/calls"
 }
 
-echo "a deploy that was interrupted is named as the cause"
+echo "a deploy that was interrupted is named first"
 configuration "exit 1" 60 >"$test_dir/early.yaml"
 memories deploy "$test_dir/early.yaml" --name early --set 'workload.health={port: 9, start_period_s: 600}' >/dev/null 2>&1 &
 has_started() { memories exec early -- test -e starts; }
@@ -37,7 +37,8 @@ wait_until 60 has_started
 kill -KILL $!
 wait $! || :
 expect 1 memories backup early "$backup"
-contains "$err" "because its deploy was interrupted"
+contains "$err" "its deploy was interrupted"
+contains "$err" "command before a backup failed: exit 1"
 expect 0 memories delete early
 
 echo "the workload goes on"
