@@ -21,11 +21,14 @@
 #define SIGNS_LANES_MIN 3      /* the codes of fewer notes are read sooner than their block of signs */
 #define OFFER_ROWS_MIN 32      /* their codes come from memory side by side */
 #define WAVE_CLUSTERS 16       /* as do their centres and slots */
+#define BAND_GRADES 8          /* below the aim are listed at first, and then ever more */
 #define REACH_GRADES 1024      /* between -1 and 1 */
 
 struct probed_layer {
     const struct vector_layer *layer; /* NULL for one that is scanned */
     struct clusters clusters;
+    const float *ceilings;                            /* of its centres' cosines */
+    uint32_t nearest;                                 /* the cluster to which the query would belong */
     uint32_t selected[OFFER_ROWS_MIN + LOOKUP_LANES]; /* rows that are yet to be offered */
     size_t selected_count;
 };
@@ -147,22 +150,35 @@ static uint16_t grade_of(float reach)
     return grade > 0 ? (uint16_t)MIN(grade, REACH_GRADES - 1) : 0;
 }
 
-static bool is_promising(const struct probe *probe, uint16_t grade)
+static bool is_promising(const struct probe *probe, int grade)
 {
     return grade >= grade_of((float)probe->collector->aim) || probe->passed < 2 * probe->passed_at_rise;
 }
 
-/* Reads the cluster to which the query would belong. Lists the others, and returns how many they are. */
-static size_t begin_layer(struct probe *probe, uint32_t layer, struct unread *unread)
+/* Reads the nearest cluster. `ceilings` has room for all of the layer. */
+static void begin_layer(struct probe *probe, struct probed_layer *probed, float *ceilings)
 {
-    const struct clusters *clusters = &probe->layers[layer].clusters;
-    float ceilings[CENTRES_MAX];
-    struct near_centre nearest = centres_nearest(&clusters->centres, &probe->query, ceilings);
-    read_cluster(probe, &probe->layers[layer], clusters_at(clusters, nearest.number), nearest.cosine);
+    struct near_centre nearest = centres_nearest(&probed->clusters.centres, &probe->query, ceilings);
+    probed->ceilings = ceilings;
+    probed->nearest = nearest.number;
+    read_cluster(probe, probed, clusters_at(&probed->clusters, nearest.number), nearest.cosine);
+}
+
+/* Lists the layer's other clusters with a grade from `low` on and below `high`, and returns how many they are. */
+static size_t list_band(const struct probe *probe, uint32_t layer, int low, int high, struct unread *unread)
+{
+    const struct probed_layer *probed = &probe->layers[layer];
+    const struct cluster_header *headers = probed->clusters.headers;
+    float too_low = low ? (float)(low - 1) / (REACH_GRADES / 2) - 1 : -INFINITY;
     size_t count = 0;
-    for (uint16_t i = 0; i < clusters->centres.count; i++)
-        if (i != nearest.number)
-            unread[count++] = (struct unread){ layer, i, grade_of(cluster_reach(&clusters->headers[i], ceilings[i])) };
+    for (uint32_t first = 0; first < probed->clusters.centres.count; first += LOOKUP_LANES)
+        for (uint32_t lanes = clusters_may_reach(headers + first, probed->ceilings + first, too_low); lanes;
+             lanes &= lanes - 1) {
+            uint32_t i = first + (uint32_t)__builtin_ctz(lanes);
+            uint16_t grade = grade_of(cluster_reach(&headers[i], probed->ceilings[i]));
+            if (grade >= low && grade < high && i != probed->nearest)
+                unread[count++] = (struct unread){ layer, (uint16_t)i, grade };
+        }
     return count;
 }
 
@@ -201,27 +217,42 @@ static void read_wave(struct probe *probe, const struct unread *wave, size_t cou
     flush(probe);
 }
 
+/* Few clusters are ever read, so they are sorted one band of grades at a time. Both arrays have room for all. */
+static void read_bands(struct probe *probe, struct unread *unread, struct unread *sorted)
+{
+    for (int high = REACH_GRADES, low, width = BAND_GRADES; high && is_promising(probe, high - 1);
+         high = low, width *= 2) {
+        low = MAX(0, MIN(high, grade_of((float)probe->collector->aim)) - width);
+        size_t count = 0;
+        for (uint32_t i = 0; i < probe->comparison->layer_count; i++)
+            if (probe->layers[i].layer)
+                count += list_band(probe, i, low, high, unread + count);
+        sort_unread(unread, count, sorted);
+        for (size_t at = 0; at < count && is_promising(probe, sorted[at].grade); at += WAVE_CLUSTERS)
+            read_wave(probe, sorted + at, MIN(WAVE_CLUSTERS, count - at));
+    }
+}
+
 /* False if memory runs out. */
 static bool read_clusters(struct comparison *comparison, struct probed_layer *layers, struct collector *collector)
 {
-    size_t total = 0, count = 0;
+    size_t total = 0;
     for (size_t i = 0; i < comparison->layer_count; i++)
         total += layers[i].clusters.centres.count;
+    AUTO_FREE float *ceilings = reallocarray(NULL, total, sizeof *ceilings);
     AUTO_FREE struct unread *unread = reallocarray(NULL, total, sizeof *unread);
     AUTO_FREE struct unread *sorted = reallocarray(NULL, total, sizeof *sorted);
-    if (!unread || !sorted)
+    if (!ceilings || !unread || !sorted)
         return false;
 
     struct probe probe = { .comparison = comparison, .collector = collector, .layers = layers };
     struct coded_vector query = { comparison->codes, &comparison->coding };
     sign_query_init(&probe.query, query, comparison->dimensions);
-    for (uint32_t i = 0; i < comparison->layer_count; i++)
+    for (size_t i = 0, first = 0; i < comparison->layer_count; first += layers[i++].clusters.centres.count)
         if (layers[i].layer)
-            count += begin_layer(&probe, i, unread + count);
+            begin_layer(&probe, &layers[i], ceilings + first);
     flush(&probe);
-    sort_unread(unread, count, sorted);
-    for (size_t at = 0; at < count && is_promising(&probe, sorted[at].grade); at += WAVE_CLUSTERS)
-        read_wave(&probe, sorted + at, MIN(WAVE_CLUSTERS, count - at));
+    read_bands(&probe, unread, sorted);
     return true;
 }
 

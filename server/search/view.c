@@ -1,7 +1,7 @@
 /*
  * view.c - the notes that one search is about, see view.h
  *
- * Testing a note's facets costs a nanosecond or two, and a row of one of the store's indexes a few hundred. So the
+ * Testing a note's facets costs a few nanoseconds, and a row of one of the store's indexes a few hundred. So the
  * store is asked only as long as it seems that very few notes pass.
  */
 #include "server/search/view.h"

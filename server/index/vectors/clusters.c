@@ -58,6 +58,22 @@ struct cluster clusters_at(const struct clusters *clusters, uint32_t number)
     return (struct cluster){ header->count, bytes, (const uint8_t *)bytes + slots_bytes };
 }
 
+/* A sine is at most 1 - cosine² / 2. Without the root, and with the factors side by side, the loop is vectorized. */
+uint32_t clusters_may_reach(const struct cluster_header *headers, const float *cosines, float floor)
+{
+    float tightness[LOOKUP_LANES], spreads[LOOKUP_LANES], bounds[LOOKUP_LANES];
+#pragma GCC unroll 32
+    for (size_t i = 0; i < LOOKUP_LANES; i++) {
+        tightness[i] = headers[i].tightness;
+        spreads[i] = headers[i].spread;
+    }
+    for (size_t i = 0; i < LOOKUP_LANES; i++) {
+        float least = MIN(cosines[i], tightness[i]);
+        bounds[i] = tightness[i] * cosines[i] + spreads[i] * (1 - least * least / 2);
+    }
+    return lanes_reaching(bounds, floor);
+}
+
 /* ---- Calibration: some of the vectors serve as queries ---- */
 
 struct trial {

@@ -32,6 +32,9 @@ static inline float cluster_reach(const struct cluster_header *header, float cos
            header->spread * sine_for(cosine < header->tightness ? cosine : header->tightness);
 }
 
+/* A bit for each of LOOKUP_LANES clusters whose reach is `floor` or more, and for a few whose reach is just below. */
+uint32_t clusters_may_reach(const struct cluster_header *headers, const float *cosines, float floor);
+
 /* Those of one set. It points into the segment. */
 struct clusters {
     struct centres centres;

@@ -93,17 +93,22 @@ WITH_AVX2 static __m256i look_up_32(const uint8_t *table, __m256i bytes)
     return _mm256_shuffle_epi8(twice, _mm256_and_si256(bytes, _mm256_set1_epi8(0x0F)));
 }
 
+WITH_AVX2 static __m256i look_up_halves(const struct nibble_table *table, const uint8_t *bytes)
+{
+    __m256i low = _mm256_loadu_si256((const void *)bytes), high = _mm256_srli_epi16(low, 4);
+    return _mm256_add_epi8(look_up_32(table->low, low), look_up_32(table->high, high));
+}
+
 /* Two lanes are added as one number of 16 bits. What the odd one has put into it is taken out in the end. */
 WITH_AVX2 static void look_up_avx2(const struct nibble_table *tables, size_t count, const uint8_t *bytes,
                                    const uint8_t *later, uint16_t *sums)
 {
     __m256i pairs = _mm256_setzero_si256(), odd = pairs;
-    for (size_t i = 0; i < count; i++, bytes += LOOKUP_LANES) {
+    for (size_t i = 0; i < count; i += 2, bytes += 2 * LOOKUP_LANES) {
         __builtin_prefetch(later + i * LOOKUP_LANES);
-        __m256i low = _mm256_loadu_si256((const void *)bytes), high = _mm256_srli_epi16(low, 4);
-        __m256i values = _mm256_add_epi8(look_up_32(tables[i].low, low), look_up_32(tables[i].high, high));
-        pairs = _mm256_add_epi16(pairs, values);
-        odd = _mm256_add_epi16(odd, _mm256_srli_epi16(values, 8));
+        __m256i front = look_up_halves(&tables[i], bytes), back = look_up_halves(&tables[i + 1], bytes + LOOKUP_LANES);
+        pairs = _mm256_add_epi16(pairs, _mm256_add_epi16(front, back));
+        odd = _mm256_add_epi16(odd, _mm256_add_epi16(_mm256_srli_epi16(front, 8), _mm256_srli_epi16(back, 8)));
     }
     __m256i even = _mm256_sub_epi16(pairs, _mm256_slli_epi16(odd, 8));
     _mm256_storeu2_m128i((void *)(sums + 16), (void *)sums, _mm256_unpacklo_epi16(even, odd));

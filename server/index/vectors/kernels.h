@@ -22,8 +22,8 @@ struct kernel {
     bool (*is_supported)(void);
     /* The product of the query with each row. */
     void (*multiply)(const int8_t *query, const int8_t *const *rows, size_t count, size_t row_bytes, int32_t *products);
-    /* For each table there are LOOKUP_LANES bytes. Adds up what they stand for, lane by lane, modulo 2^16. As many
-     * bytes at `later` are fetched into the cache meanwhile. */
+    /* For each of an even number of tables there are LOOKUP_LANES bytes. Adds up what they stand for, lane by lane,
+     * modulo 2^16. As many bytes at `later` are fetched into the cache meanwhile. */
     void (*look_up)(const struct nibble_table *tables, size_t count, const uint8_t *bytes, const uint8_t *later,
                     uint16_t *sums);
 };
