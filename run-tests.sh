@@ -15,9 +15,9 @@
 . "$(dirname "$0")/scripts/common.sh"
 lint_packages='clang-format shellcheck shfmt flake8 mypy'
 # docker.io brings the engine of the swarmed topology; its tests run daemons of their own.
-quick_packages='check g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml'
+quick_packages='g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml'
 ci_packages='clang abigail-tools doxygen xz-utils systemd-container debootstrap chromium chromium-driver chromium-headless-shell
-    golang-go wrk postgresql redis-server gdal-bin python3-owslib python3-gdal python3-numpy rclone openssh-client python3-pip
+    golang-go wrk postgresql redis-server gdal-bin python3-owslib python3-gdal python3-numpy rclone python3-pip
     python3-wheel zsh fish debhelper pebble libnss3-tools python3-django python3-gunicorn python3-psycopg2 python3-venv
     patroni python3-etcd'
 all_packages='python3-azure python3-botocore awscli qemu-user'
@@ -44,7 +44,7 @@ export MEMORIES_MACHINE_ROOT="${MEMORIES_MACHINE_ROOT:-$build/machine-root}"
 results=$build/results.txt # as scripts/pool.py writes it
 plain=$build/tree sanitized=$build/asan
 if [ $tier = quick ]; then
-    [ -f "$plain/options" ] || plain=$build/quick
+    grep -qs '^CHECK_LIBS = .' "$plain/Makefile" || plain=$build/quick
     sanitized=$plain
 fi
 # The plain build is optimized as a user's is, which some warnings need. Without optimization a build takes half the time, and no
@@ -142,6 +142,7 @@ build_for() {
 # choose_tests - writes lines of TIER LIST TEST BUILD, the longest first: those to run, and those left out
 choose_tests() {
     make -s -C "$plain" tests/lists.txt >/dev/null
+    grep -q '^CHECK_LIBS = .' "$plain/Makefile" || fail "$plain was configured without Check, and has no unit tests: remove it"
     { cat "$plain/tests/lists.txt" && echo "plain tests/installcheck"; } |
         /usr/bin/python3 -B "$root/scripts/tiers.py" "$root/tests/tiers.txt" "$root/tests/durations.txt" "$part" >"$build/tiers.txt"
     : >"$build/chosen.txt"

@@ -15,8 +15,8 @@ mkdir -p "$directory"
 # The mirror that this machine's apt uses.
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Component: main' | grep '/debian/*$' | head -n 1)
 
-# Runs in mount and process namespaces of its own, which end with all that is left in them. The tree becomes a mount, as
-# the root of a real system is one: nodes with namespaces need that.
+# Runs in mount and process namespaces of its own, which end with all that is left in them. The tree becomes their root:
+# whoever enters a mount namespace, as `docker exec` does, would leave a chroot.
 enter='set -eu
 mount --bind "$1" "$1"
 mount -t proc proc "$1/proc"
@@ -24,7 +24,10 @@ mount --rbind /sys "$1/sys"
 mount --rbind /dev "$1/dev"
 mount -t tmpfs -o mode=1777 memories "$1/tmp"
 mount -t tmpfs -o mode=0755 memories "$1/run"
-exec chroot "$1" /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 http_proxy="${http_proxy:-}" \
+cd "$1"
+pivot_root . mnt
+umount --lazy /mnt
+exec /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 http_proxy="${http_proxy:-}" \
     sh -c "cd /root/memories && $2"'
 
 try() {

@@ -181,7 +181,7 @@ refuse_logins() {
     mkdir -p "$test_dir/no-ssh"
     printf '#!/bin/sh\necho "Host key verification failed." >&2\nexit 255\n' >"$test_dir/no-ssh/ssh"
     chmod +x "$test_dir/no-ssh/ssh"
-    case $(command -v ssh) in "$test_dir"/*) ;; *) PATH=$test_dir/no-ssh:$PATH ;; esac
+    case $(command -v ssh || :) in "$test_dir"/*) ;; *) PATH=$test_dir/no-ssh:$PATH ;; esac
 }
 
 # clear_cloud_environment PREFIX…: what the user who runs the tests has set is none of the tests' business.
