@@ -1,5 +1,6 @@
 /* test_metrics.c - what a local node's supervisor measures, and how its samples are read back */
 #include <arpa/inet.h>
+#include <linux/magic.h>
 #include <netinet/in.h>
 #include <signal.h>
 #include <stdio.h>
@@ -8,6 +9,7 @@
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -173,7 +175,11 @@ START_TEST(memory_and_disk_follow_what_services_do)
     struct samples *samples = read_samples(node);
     const struct node_sample *last = &samples->items[samples->count - 1];
     ck_assert_int_ge(last->memory_bytes, 30000000);
-    if (last->disk_write_bytes >= 0)
+    struct statfs file_system;
+    ck_assert_int_eq(statfs(node, &file_system), 0);
+    if (file_system.f_type == TMPFS_MAGIC)
+        fputs("skipped: writes to disk: the temporary directory is in memory\n", stderr);
+    else if (last->disk_write_bytes >= 0)
         ck_assert_int_ge(last->disk_write_bytes, 50000000);
 }
 END_TEST
