@@ -260,6 +260,8 @@ static int set_option(struct program *program, enum option_id id, const char *va
     case OPTION_SECRET_ARGUMENT:
         return append(&settings->secrets, value) ? GO_ON : report_no_memory(program);
     case OPTION_FROM:
+        if (!*value)
+            return report_usage(program, "--from is empty: it takes the file or URL of a backup");
         settings->from = value;
         break;
     case OPTION_PASSPHRASE_FILE:

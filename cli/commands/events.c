@@ -48,6 +48,8 @@ static void print_entry(FILE *out, json_object *entry)
         fputs(i ? ", " : ": ", out);
         text_put(out, json_object_get_string(json_object_array_get_idx(keys, i)));
     }
+    if (!message && json_says(entry, "event", "backup"))
+        message = json_get_string(detail, "file");
     if (message) {
         fputs(": ", out);
         text_put(out, message);

@@ -101,7 +101,7 @@ static json_object *stay(struct session *session, int64_t number, memories_error
     session_printf(session, MEMORIES_EVENT_WARNING, "note", "%s is at release %" PRId64 " already%s", session->id,
                    number,
                    pending_get(session->record, PENDING_ROLLED_BACK)
-                       ? ", since its last update was rolled back; to go further back, name a release"
+                       ? ", since its last update was rolled back; to go further back, give the number of a release"
                        : "");
     return releases_recorded(session->store, session->record, error);
 }

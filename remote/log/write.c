@@ -211,8 +211,10 @@ static int enter(struct catalog *catalog, const void *wish, memories_error **err
         error_set(error, MEMORIES_CONFLICT, "the shared state at %s has a deployment \"%s\" already", address,
                   is_name_taken ? log->name : log->id);
         if (is_name_taken)
-            error_hint(error, "update that one, or give another --name; if its machines are gone for good, delete it "
-                              "with --forget");
+            error_hint(error,
+                       "update that one, or give this one another --name; only if `memories status %s` shows that its "
+                       "machines are gone for good, delete it with --forget",
+                       log->name);
         return MEMORIES_CONFLICT;
     }
     if (catalog->epoch != log->epoch) {

@@ -46,6 +46,7 @@ echo "there and back, in spite of a lost answer"
 bucket_faults '{"action": "put", "key": "one.backup", "kind": "reset_after"}'
 expect 0 memories backup one $url --passphrase-file own
 contains "$out" "Backup: $url"
+memories events one | finds "backup by .*: $url"
 equal "$(ls "$objects" | paste -sd ' ')" "notes one.backup"
 equal "$(head -c 27 "$objects/one.backup")" "memories-backup 2 scrypt 16"
 lacks -a evergreen <"$objects/one.backup"
@@ -58,6 +59,8 @@ equal "$(colour one)" evergreen
 echo "what is missing, changed or in clear is not restored"
 expect 4 memories restore one s3://bucket/backups/none.backup
 contains "$err" 'there is no backup "none.backup" in s3://bucket/backups'
+expect 2 memories deploy --from ""
+contains "$err" "--from is empty"
 truncate -s -1 "$objects/one.backup"
 expect 2 memories restore one $url --passphrase-file own
 contains "$err" "$url is damaged or cut off"
