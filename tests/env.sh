@@ -89,7 +89,7 @@ MEMORIES_IMAGE_DIR=$builddir/server/image
 MEMORIES_STATE_DIR=$test_dir/state
 # What a simulator writes here fails the test, even if all commands have ended as they should.
 export MEMORIES_TEST_COMPLAINTS="$failures"
-PATH=$builddir/cli:$builddir/sdk:$PATH
+PATH=$builddir/cli:$builddir/sdk:$PATH:/usr/sbin # on Debian only root has that, with haproxy and nft
 # pyenv and its like put a script before a Python that is built without optimization: the system's starts in a third of the
 # time. A test that needs packages which the user has installed calls use_own_python.
 export MEMORIES_TEST_OWN_PYTHON="${MEMORIES_TEST_OWN_PYTHON:-$(command -v python3 || :)}"

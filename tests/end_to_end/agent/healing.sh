@@ -6,7 +6,7 @@
 
 command -v etcd >/dev/null || skip "etcd is not installed (apt-get install etcd-server)"
 for program in curl haproxy python3; do
-    PATH=$PATH:/usr/sbin:/sbin command -v $program >/dev/null || skip "$program is not installed"
+    command -v $program >/dev/null || skip "$program is not installed"
 done
 
 # Each of these takes a deployment's id and a node.

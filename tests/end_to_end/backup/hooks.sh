@@ -31,7 +31,7 @@ calls() {
 
 echo "a deploy that was interrupted is named first"
 configuration "exit 1" 60 >"$test_dir/early.yaml"
-memories deploy "$test_dir/early.yaml" --name early --set 'workload.health={port: 9, start_period_s: 600}' >/dev/null 2>&1 &
+memories deploy "$test_dir/early.yaml" --name early --set 'workload.health={port: 8126, start_period_s: 600}' >/dev/null 2>&1 &
 has_started() { memories exec early -- test -e starts; }
 wait_until 60 has_started
 kill -KILL $!

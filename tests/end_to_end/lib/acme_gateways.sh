@@ -5,7 +5,6 @@
 . "$srcdir/tests/end_to_end/lib/cloud.sh"
 . "$srcdir/tests/end_to_end/lib/acme.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"
-PATH=$PATH:/usr/sbin
 need_acme
 for program in haproxy jq nft; do command -v $program >/dev/null || skip "$program is not installed"; done
 cloud_alone "$@"

@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # what tests/env.sh defines
 # django.sh - examples/django without a registry; sourced
 command -v pg_ctlcluster >/dev/null || skip "postgresql is not installed"
-PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+command -v haproxy >/dev/null || skip "haproxy is not installed"
 /usr/bin/python3 -c 'import django, ensurepip, gunicorn, psycopg2' 2>/dev/null ||
     skip "apt-get install python3-django python3-gunicorn python3-psycopg2 python3-venv"
 

@@ -2,7 +2,7 @@
 # local_balancer.sh - a standalone with shop.c behind the balancer of local; sourced
 
 for program in haproxy curl python3; do
-    PATH=$PATH:/usr/sbin:/sbin command -v "$program" >/dev/null || skip "$program is not installed"
+    command -v "$program" >/dev/null || skip "$program is not installed"
 done
 
 # shop_config ISOLATION PROGRAM BALANCER: prints the configuration. The workload has the port 18080.

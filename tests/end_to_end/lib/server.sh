@@ -9,7 +9,7 @@
 
 command -v curl >/dev/null || skip "curl is not installed (apt-get install curl)"
 command -v python3 >/dev/null || skip "python3 is not here to read JSON"
-PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || skip "haproxy is not installed (apt-get install haproxy)"
+command -v haproxy >/dev/null || skip "haproxy is not installed (apt-get install haproxy)"
 
 connect() {
     variables=$(memories env "$1" 2>/dev/null) || fail "memories env $1 failed"

@@ -13,7 +13,7 @@ certify() {
 # prepare_shop ISOLATION
 prepare_shop() {
     for program in haproxy curl openssl; do
-        PATH=$PATH:/usr/sbin command -v $program >/dev/null || skip "$program is not installed"
+        command -v $program >/dev/null || skip "$program is not installed"
     done
     cd "$test_dir" || exit 1
     build_shop app/shop

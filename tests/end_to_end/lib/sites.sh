@@ -7,7 +7,7 @@
 # prepare_sites [ARGUMENT…] - first of all; the script goes on with these arguments. $acme is the value of network.acme.
 prepare_sites() {
     need_acme
-    PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+    command -v haproxy >/dev/null || skip "haproxy is not installed"
     cloud_alone "$@"
     cd "$test_dir" || exit 1
     echo "127.0.0.1 localhost" >hosts

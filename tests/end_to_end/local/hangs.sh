@@ -3,7 +3,7 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 for program in haproxy python3; do
-    PATH=$PATH:/usr/sbin:/sbin command -v $program >/dev/null || skip "$program is not installed"
+    command -v $program >/dev/null || skip "$program is not installed"
 done
 cd "$test_dir" || exit 1
 

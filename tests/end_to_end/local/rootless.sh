@@ -8,7 +8,7 @@
 . "$srcdir/tests/end_to_end/lib/local_balancer.sh"
 
 for program in etcd dockerd iptables ip nft newuidmap setpriv curl python3; do
-    command -v "$program" >/dev/null || PATH=$PATH:/usr/sbin:/sbin command -v "$program" >/dev/null ||
+    command -v "$program" >/dev/null ||
         skip "$program is not installed (apt-get install etcd-server docker.io iptables iproute2 nftables uidmap util-linux curl python3)"
 done
 

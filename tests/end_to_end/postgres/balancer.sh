@@ -2,7 +2,7 @@
 # balancer.sh - one address leads to the primary, after a switchover, on a new node, and when the primary's node is dead
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/postgres.sh"
-PATH=$PATH:/usr/sbin:/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+command -v haproxy >/dev/null || skip "haproxy is not installed"
 
 echo '{topology: postgres, provider: local, config: {network: {load_balancer: true, operators: [192.0.2.0/24]}}}' \
     >"$test_dir/db.yaml"

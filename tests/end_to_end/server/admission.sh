@@ -1,5 +1,5 @@
 #!/bin/sh
 # admission.sh - what the server and its gateway refuse
 . "${srcdir:-.}/tests/env.sh"
-PATH=$PATH:/usr/sbin:/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+command -v haproxy >/dev/null || skip "haproxy is not installed"
 python3 -B "$srcdir/tests/end_to_end/server/admission.py"

@@ -30,7 +30,7 @@ run_script() {
     echo 0 >clock
     rm -f "bin/$program"
     unshare -rm sh -c 'mount -t tmpfs none /run && mkdir -p /run/systemd/system || exit 2
-        if present=$(PATH=$PATH:/usr/sbin:/sbin command -v $program); then mount --bind /dev/null "$present" || exit 2; fi
+        if present=$(command -v $program); then mount --bind /dev/null "$present" || exit 2; fi
         PATH=$PWD/bin:$PATH exec sh script'
 }
 

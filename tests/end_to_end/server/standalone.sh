@@ -134,7 +134,7 @@ contains "$err" "has no data"
 expect 0 memories delete two
 
 echo "without HAProxy the old routes answer"
-hidden="mount --bind /dev/null $(PATH=$PATH:/usr/sbin command -v haproxy)"
+hidden="mount --bind /dev/null $(command -v haproxy)"
 if unshare -m sh -c "$hidden" 2>/dev/null; then
     expect 0 unshare -m sh -c "$hidden && exec memories deploy one.yaml --name bare --set isolation=process"
     contains "$err" "node1 keeps no notes, and answers only /healthz and /v1/info: "

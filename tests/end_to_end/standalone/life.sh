@@ -160,7 +160,7 @@ config:
       b: sleep 1000
       c: sleep 1000
       d: sleep 1000
-    health: {port: 9, start_period_s: 0}
+    health: {port: 8126, start_period_s: 0}
 END
 expect 1 memories deploy "$test_dir/deaf.yaml"
 contains "$err" "no table here"

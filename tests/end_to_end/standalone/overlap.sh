@@ -2,7 +2,7 @@
 # overlap.sh - the new version of `web` starts beside the old one, without a domain or a balancer
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/overlap.sh"
-PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+command -v haproxy >/dev/null || skip "haproxy is not installed"
 
 deploy_shop local "isolation: process"
 contains "$MEMORIES_ENDPOINT" http://

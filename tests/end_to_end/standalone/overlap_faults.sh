@@ -3,7 +3,7 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"
 . "$srcdir/tests/end_to_end/lib/overlap.sh"
-PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+command -v haproxy >/dev/null || skip "haproxy is not installed"
 
 deploy_shop local "isolation: process" "network: {load_balancer: {hold_s: 30}}"
 begin_load "$MEMORIES_ENDPOINT" --pause 0.1

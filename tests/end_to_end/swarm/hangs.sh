@@ -6,7 +6,7 @@
 . "$srcdir/tests/end_to_end/lib/agent.sh"
 . "$srcdir/tests/end_to_end/lib/healing.sh"
 need_swarm
-PATH=$PATH:/usr/sbin:/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+command -v haproxy >/dev/null || skip "haproxy is not installed"
 
 echo '{topology: swarmed, provider: local, config: {network: {load_balancer: true},
     swarm: {manager_nodes: 1, worker_nodes: 1}, server: {replicas: 1}}}' >"$test_dir/swarm.yaml"

@@ -7,7 +7,7 @@ need_swarm
 command -v openssl >/dev/null || skip "openssl is not installed"
 
 # The server comes as it does to nodes of another processor: from their directory, and with their HAProxy.
-PATH=$PATH:/usr/sbin command -v haproxy >/dev/null || skip "haproxy is not installed"
+command -v haproxy >/dev/null || skip "haproxy is not installed"
 mkdir -p "$test_dir/images/$(uname -m | sed s/aarch64/arm64/)"
 sh "$srcdir/server/image.sh" --haproxy-of-node "$MEMORIES_IMAGE_DIR/memories-server" \
     "$(echo "$test_dir"/images/*)/memories-server.tar" memories-server:1
