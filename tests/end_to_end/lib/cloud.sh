@@ -23,11 +23,11 @@ command -v curl >/dev/null || skip "curl is not installed"
 
 # in_namespaces MADE [ARGUMENT…]: runs the script again in a network of its own that MADE makes; skips where there can be none.
 in_namespaces() {
-    if [ "$(id -u)" -eq 0 ]; then namespaces=-nm; else namespaces=-Urnm; fi
-    unshare $namespaces sh -c "$1" 2>"$test_dir/err" || skip "no namespaces with a network of their own: $(cat "$test_dir/err")"
+    [ "$(id -u)" -eq 0 ] || skip "not root" # in a user namespace, / belongs to nobody, and no plugin is safe to load
+    unshare -nm sh -c "$1" 2>"$test_dir/err" || skip "no namespaces with a network of their own: $(cat "$test_dir/err")"
     made=$1
     shift
-    unshare $namespaces sh -c "$made"' && exec "$@"' sh /bin/sh "$0" "$@" || has_told_why=$?
+    unshare -nm sh -c "$made"' && exec "$@"' sh /bin/sh "$0" "$@" || has_told_why=$?
     exit "${has_told_why:-0}"
 }
 
