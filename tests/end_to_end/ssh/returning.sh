@@ -82,8 +82,8 @@ runs_on 1
 echo "a host is cleaned after its deployment is gone"
 expect 0 memories delete job --forget
 regain 2
-expect 0 memories recover "$id" job.yaml
-expect 0 memories delete job
+expect 0 memories recover "$id" job.yaml --name former --set 'hosts=[host2]'
+expect 0 memories delete former
 host_files 2 | diff before2 -
 
 echo "the node of another state directory's deployment with the same id is left alone"
