@@ -212,7 +212,7 @@ static float score_of(const struct text_query *query, struct ceiling *ceiling, c
         return tally->own;
     float own = tally->has_named_tag ? tally->own / (1 + TAG_GAIN) : tally->own;
     for (; ceiling->score > own && ceiling->score >= floor; lower_ceiling(query, ceiling))
-        if (ceiling->next == query->view->count)
+        if (ceiling->next >= query->view->count)
             return fmaxf(own, below_ceiling(tally->own + tally->borrowed, ceiling->score));
     return own < floor ? 0 : own;
 }
