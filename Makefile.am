@@ -54,6 +54,7 @@ nodist_pkginclude_HEADERS = include/memories/version.h
 installed_plugins = $(notdir $(plugin_LTLIBRARIES))
 install-exec-hook:
 	rm -f '$(DESTDIR)$(libdir)/libmemories-core.la'
+	ln -sf $(library_file) '$(DESTDIR)$(libdir)/$(library_file_of_1_0)'
 install-data-hook:
 	for file in $(installed_plugins); do rm -f '$(DESTDIR)$(plugindir)'/$$file; done
 
@@ -61,7 +62,9 @@ install-data-hook:
 own_directories = '$(pkgincludedir)' '$(pkglibexecdir)' '$(pkglibdir)' '$(pkgdatadir)' '$(docdir)' '$(pythonpackagesdir)/memories'
 uninstall-hook:
 	for file in $(installed_plugins:.la=.so); do rm -f '$(DESTDIR)$(plugindir)'/$$file; done
-	for file in libmemories-core.so $(library_soname) $(library_file); do rm -f '$(DESTDIR)$(libdir)'/$$file; done
+	for file in libmemories-core.so $(library_soname) $(library_file) $(library_file_of_1_0); do \
+	  rm -f '$(DESTDIR)$(libdir)'/$$file; \
+	done
 	rm -rf '$(DESTDIR)$(python_packagedir)/__pycache__'
 	for directory in $(own_directories); do \
 	  case $${directory##*/} in memories*) ;; *) continue ;; esac; \

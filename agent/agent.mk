@@ -22,6 +22,6 @@ include agent/main/main.mk
 agent_memories_agent_SOURCES = $(agent_main_sources)
 agent_memories_agent_CFLAGS = $(agent_cflags)
 agent_memories_agent_LDFLAGS = $(AM_LDFLAGS) $(pkglibexec_RUNPATH)
-agent_memories_agent_LDADD = $(agent_libs)
+agent_memories_agent_LDADD = common/product/libcommit.la $(agent_libs)
 
 include agent/courier/courier.mk

@@ -51,7 +51,7 @@ cli_libcli_la_SOURCES = \
 	cli/terminal/screen.c cli/terminal/screen.h \
 	cli/terminal/table.c cli/terminal/table.h \
 	cli/terminal/when.c cli/terminal/when.h
-cli_libcli_la_LIBADD = common/base/libbase.la common/product/libinstallation.la
+cli_libcli_la_LIBADD = common/base/libbase.la common/product/libcommit.la common/product/libinstallation.la
 cli_libcli_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 
 bin_PROGRAMS += cli/memories

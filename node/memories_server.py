@@ -64,7 +64,7 @@ def parse_options():
     for name in ("--deployment", "--role", "--data"):
         parser.add_argument(name)
     parser.add_argument("--check", action="store_true")
-    parser.add_argument("--version", action="version", version="memories-server @VERSION@")
+    parser.add_argument("--version", action="version", version="memories-server 1.0.0")
     return parser.parse_args()
 
 
@@ -79,7 +79,7 @@ def answer(path):
         return (200, {"status": "ok"}) if is_usable() else (503, {"status": "data directory not writable"})
     if path == "/v1/info":
         return 200, {"deployment": options.deployment, "node": options.node, "role": options.role,
-                     "version": "@VERSION@", "uptime_s": int(time.monotonic() - started)}
+                     "version": "1.0.0", "uptime_s": int(time.monotonic() - started)}
     return 404, {"error": "not found"}
 
 
@@ -218,7 +218,7 @@ def main():
     signal.pthread_sigmask(signal.SIG_BLOCK, signals)
     listener = listen()
     threading.Thread(target=run, args=(listener,), daemon=True).start()
-    print(f"memories-server @VERSION@ listens on {options.listen} port {listener.getsockname()[1]} "
+    print(f"memories-server 1.0.0 listens on {options.listen} port {listener.getsockname()[1]} "
           f"(deployment {options.deployment or '-'}, node {options.node or '-'})", file=sys.stderr, flush=True)
     name = signal.Signals(signal.sigwait(signals)).name
     print(f"memories-server: ended by {name} after {int(time.monotonic() - started)} s", file=sys.stderr, flush=True)

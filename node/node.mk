@@ -11,11 +11,11 @@ node_libingress_a_SOURCES = $(ingress_sources)
 node_libingress_a_CFLAGS = $(service_cflags)
 
 # A script becomes a string that core and plugins carry: memories_server.py -> script_memories_server[]
+# That script is in the nodes' user data, so its version is its own, and does not follow the releases.
 CLEANFILES += node/postgresql.py.c node/memories_server.py.c
 EXTRA_DIST += node/postgresql.py node/memories_server.py
-node/memories_server.py.c: configure.ac node/node.mk
 .py.py.c:
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/[@]VERSION[@]/$(VERSION)/g' -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -e 's/\\/\\\\/g' -e 's/"/\\"/g' -e 's/^/"/' -e 's/$$/\\n"/' \
 	  -e '1i extern const char script_$(*F)[]; const char script_$(*F)[] =' -e '$$a ;' $< > $@.tmp && mv $@.tmp $@
 
 # So does a shell script, which the core carries: node/scripts/node_data.sh -> script_node_data[]

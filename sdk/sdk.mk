@@ -53,7 +53,7 @@ sdk_memories_plugin_SOURCES = \
 	sdk/tool/output.c \
 	sdk/tool/tool.h
 sdk_memories_plugin_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
-sdk_memories_plugin_LDADD = core/libcore.la $(core_libs)
+sdk_memories_plugin_LDADD = common/product/libcommit.la core/libcore.la $(core_libs)
 EXTRA_sdk_memories_plugin_DEPENDENCIES = $(builtin_plugins)
 # Plugins that it loads shall get its clocks and pauses (purity.c and libc.c in sdk/check/watch). The linker also exports, unasked,
 # each visible function that the C library defines too.

@@ -5,12 +5,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <memories/version.h>
+
 #include "agent/base/text.h"
 #include "agent/notices/recipients.h"
 #include "agent/systemd/paths.h"
 #include "agent/web/web.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/commit.h"
 
 static const char usage[] = "Usage: memories agent [OPTION...]\n"
                             "Looks after the deployments of a state directory: see memories-agent(1).\n";
@@ -69,7 +72,9 @@ void options_read(struct options *options, int count, char **arguments)
         { "link", .flag = &options->link },
         { "heartbeat-file", .text = &options->heartbeat_file },
     };
-    const struct command_line line = { "memories-agent", usage, rules, ARRAY_COUNT(rules) };
+    const struct command_line line = {
+        "memories-agent", usage, rules, ARRAY_COUNT(rules), MEMORIES_VERSION, source_commit,
+    };
     command_line_read(&line, count, arguments);
     read_listen(options);
     recipients_check_addresses(&options->mail);

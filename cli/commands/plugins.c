@@ -7,6 +7,7 @@
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
 #include "common/base/json.h"
+#include "common/product/commit.h"
 #include "common/product/wrap.h"
 
 static int print_plugins(const struct program *program, json_object *plugins)
@@ -86,6 +87,8 @@ int run_version(struct program *program)
     if (!program_has(program, OPTION_JSON)) {
         printf("memories %s\nlibmemories-core %s\nplugin ABI %u.%u\n", MEMORIES_VERSION, memories_version(),
                MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
+        if (source_commit)
+            printf("commit %s\n", source_commit);
         return EXIT_OK;
     }
     char abi[32];
@@ -94,6 +97,8 @@ int run_version(struct program *program)
     json_object_object_add(json, "version", json_object_new_string(MEMORIES_VERSION));
     json_object_object_add(json, "library_version", json_object_new_string(memories_version()));
     json_object_object_add(json, "abi", json_object_new_string(abi));
+    if (source_commit)
+        json_object_object_add(json, "commit", json_object_new_string(source_commit));
     int code = print_json_object(program, json);
     json_object_put(json);
     return code;

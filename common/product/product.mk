@@ -1,6 +1,6 @@
 # What the parts of memories have to agree on: most of it is headers alone.
 noinst_HEADERS = %D%/gateway.h %D%/log_header.h %D%/names.h %D%/notes.h %D%/own_files.h %D%/room.h \
-	%D%/sites.h %D%/specifiers.h %D%/state.h
+	%D%/shipped_version.h %D%/sites.h %D%/specifiers.h %D%/state.h
 
 # Every program wraps its messages, so this is compiled with the base.
 base_sources += %D%/wrap.c %D%/wrap.h
@@ -14,3 +14,18 @@ common_product_libinstallation_la_CPPFLAGS = $(AM_CPPFLAGS) -DPREFIX='"$(prefix)
 	-DTEMPLATEDIR='"$(kitdir)/sdk/templates"'
 common_product_libinstallation_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 $(common_product_libinstallation_la_OBJECTS): config.status
+
+# The commit, for --version. Each make asks for it, and writes the file only if it is another one.
+noinst_LTLIBRARIES += common/product/libcommit.la
+common_product_libcommit_la_SOURCES = %D%/commit.h
+nodist_common_product_libcommit_la_SOURCES = %D%/commit.c
+CLEANFILES += %D%/commit.c
+EXTRA_DIST += .commit .gitattributes scripts/commit.sh
+print_commit = $(SHELL) $(srcdir)/scripts/commit.sh $(srcdir)
+%D%/commit.c: ask-for-commit
+	@commit=`$(print_commit)` && value=$${commit:+\"$$commit\"} && \
+	  text=`printf '#include "%D%/commit.h"\nconst char *const source_commit = %s;' "$${value:-0}"` && \
+	  { test "$$text" = "`cat $@ 2>/dev/null`" || { $(MKDIR_P) $(@D) && echo "$$text" >$@; }; }
+dist-hook:
+	rm -f '$(distdir)/.commit' && $(print_commit) >'$(distdir)/.commit'
+.PHONY: ask-for-commit

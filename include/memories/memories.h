@@ -68,7 +68,7 @@ typedef struct memories_services memories_services;
 
 /* ---- Version ----------------------------------------------------------------------------------------------------- */
 
-/* The version of the library, "1.0.0". It may differ from the header's MEMORIES_VERSION. */
+/* The version of the library, such as "1.1.0". It may differ from the header's MEMORIES_VERSION. */
 MEMORIES_API const char *memories_version(void);
 
 /* The same as a number, see MEMORIES_VERSION_NUMBER of memories/version.h. Since 1.2. */
@@ -156,9 +156,9 @@ struct memories_event {
     uint32_t done;          /* number of operations that this call has finished; never gets smaller */
     /* Number of operations of this call that are known so far; 0: none yet; never gets smaller. */
     uint32_t total;
-    int64_t elapsed_ms; /* since the call began */
-    const char *json;   /* the event as one JSON object */
-    double progress;    /* of the whole call, from 0 to 1, for a progress bar; never gets smaller. Since 1.2 */
+    int64_t elapsed_ms;   /* since the call began */
+    const char *json;     /* the event as one JSON object */
+    double progress;      /* of the whole call, from 0 to 1, for a progress bar; never gets smaller. Since 1.2 */
     uint64_t bytes_done;  /* while files are sent to a node: how many bytes have arrived. Since 1.2 */
     uint64_t bytes_total; /* how many bytes are to be sent; 0: the event is not about a transfer. Since 1.2 */
 };
@@ -285,9 +285,9 @@ MEMORIES_API char *memories_config_yaml(const memories_config *config);
  * that may be a secret it has `secret:ID/FINGERPRINT`. Every function that gets a configuration puts the value in
  * again, as long as deployment ID has it. After memories_context_set_reveal it has the values themselves. Since 1.2. */
 MEMORIES_API memories_config *memories_export(memories_context *context, const char *id, memories_error **error);
-/* The configuration of the topology swarmed for a Compose file, with the variables of the environment and of .env beside
- * it. "-" is standard input. Returns {"yaml": the text, for memories_config_parse; "configuration": the same as a
- * document; "notes": [{"key", "text", "hint"}]: what could not be carried over as it is, and what to do about it;
+/* The configuration of the topology swarmed for a Compose file, with the variables of the environment and of .env
+ * beside it. "-" is standard input. Returns {"yaml": the text, for memories_config_parse; "configuration": the same as
+ * a document; "notes": [{"key", "text", "hint"}]: what could not be carried over as it is, and what to do about it;
  * "secrets": [{"name", "key", "required", "file"}]: the `secret:NAME` in the place of passwords, whether a random value
  * would not do, and the file that has the value, or null}. Paths in it are relative to the working directory, unless
  * `path` is absolute. The caller frees it with memories_free. Since 1.2. */
@@ -363,11 +363,11 @@ MEMORIES_API char *memories_plan_update(memories_context *context, const char *i
 #define MEMORIES_ROLL_BACK_UNHEALTHY 16u
 /* delete, and heal of named nodes: what can't be deleted is given up: it goes from the record, and may stay at the
  * provider. A deletion needs no working plugins for that. The context's time limit holds for each attempt. Each such
- * resource is told as MEMORIES_EVENT_WARNING with the operation "forgotten", as an event "forgotten" of the audit trail,
- * and until the next update, scale or heal in the deployment's JSON: "forgotten": [{"key", "type", "node", "outputs",
- * "provider", "reason", "message", "may_hold": ["programs", "data", "keys", "secrets"], "secret_names"}]. A node with
- * the only copy of data needs MEMORIES_ALLOW_DATA_LOSS too. The flag is recorded, for memories_resume. Calls with a
- * purpose (care.h) never give anything up. Since 1.3. */
+ * resource is told as MEMORIES_EVENT_WARNING with the operation "forgotten", as an event "forgotten" of the audit
+ * trail, and until the next update, scale or heal in the deployment's JSON: "forgotten": [{"key", "type", "node",
+ * "outputs", "provider", "reason", "message", "may_hold": ["programs", "data", "keys", "secrets"], "secret_names"}]. A
+ * node with the only copy of data needs MEMORIES_ALLOW_DATA_LOSS too. The flag is recorded, for memories_resume. Calls
+ * with a purpose (care.h) never give anything up. Since 1.3. */
 #define MEMORIES_FORGET 32u
 
 /* Deploys, and waits until the topology says that the deployment works. If this fails, everything that was created is
@@ -673,9 +673,10 @@ static inline struct memories_trial_options memories_trial_options_init(void)
  * "began_at", "well", "steps": [{"name", "status": "ok" | "failed" | "skipped", "text", "ms", "error"}], "incidents":
  * retries, failures and warnings, and "remove_with": null, or the command that removes what is left. Nothing in it
  * names the account. options may be NULL. To memories_free. Since 1.2.
- * With `stages`, each stage is such a trial with a deployment trial-PROVIDER-STAGE and an hour of its own. What concerns
- * one deployment is then in its entry of "stages", with "stage", "summary", "minutes", "status": "planned" | "ok" |
- * "failed" | "not tried", "error" and "delays_ms" (memories-doctor(1)). A failed stage does not end the others. */
+ * With `stages`, each stage is such a trial with a deployment trial-PROVIDER-STAGE and an hour of its own. What
+ * concerns one deployment is then in its entry of "stages", with "stage", "summary", "minutes", "status": "planned" |
+ * "ok" | "failed" | "not tried", "error" and "delays_ms" (memories-doctor(1)). A failed stage does not end the others.
+ */
 MEMORIES_API char *memories_trial(memories_context *context, const memories_config *config,
                                   const struct memories_trial_options *options, memories_error **error);
 

@@ -4,10 +4,9 @@
 #include <string.h>
 #include <sys/signalfd.h>
 
-#include <memories/version.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/product/shipped_version.h"
 #include "common/service/support/failure.h"
 #include "node/ingress/control.h"
 #include "node/ingress/log.h"
@@ -46,7 +45,7 @@ static int start(struct ingress *ingress, const char *address, long port, struct
         (options->control && control_open(&ingress->control, options->control, problem)) ||
         status_serve(&ingress->status, &ingress->daemon, problem))
         return problem->status;
-    fprintf(stderr, "memories-server %s listens on %s port %ld (the gateway for %s)\n", MEMORIES_VERSION, address,
+    fprintf(stderr, "memories-server %s listens on %s port %ld (the gateway for %s)\n", SHIPPED_VERSION, address,
             ingress->daemon.port, options->file);
     return 0;
 }

@@ -10,7 +10,7 @@
 # DEB_BUILD_PROFILES=pkg.memories.cross adds the server for the other processor.
 set -eu
 root=$(cd "$(dirname "$0")/../.." && pwd)
-last_release=8544bb90
+last_release=3d0748b0
 fail() { echo "check.sh: $*" >&2; exit 1; }
 [ "$(id -u)" -eq 0 ] || fail "only root can make a system to try this in"
 for program in git:git mmdebstrap:mmdebstrap systemd-nspawn:systemd-container; do
@@ -88,6 +88,7 @@ build() {
     rm -rf "$work/builder/build/$1"
     mkdir -p "$work/builder/build/$1/memories"
     tar -C "$work/builder/build/$1/memories" -xf -
+    [ "$1" = release ] || "$root/scripts/commit.sh" "$root" >"$work/builder/build/$1/memories/.commit"
     run_in "$work/builder" ${CCACHE_DIR:+"--bind=$CCACHE_DIR:/ccache"} --setenv=DEB_BUILD_OPTIONS="${DEB_BUILD_OPTIONS:-}" \
         --setenv=DEB_BUILD_PROFILES="${DEB_BUILD_PROFILES:-}" /scripts/build.sh "$1"
 }

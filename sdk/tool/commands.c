@@ -5,6 +5,7 @@
 
 #include "cli/terminal/screen.h"
 #include "common/base/suggest.h"
+#include "common/product/commit.h"
 #include "common/product/wrap.h"
 #include "core/base/cleanup.h"
 #include "sdk/tool/tool.h"
@@ -244,6 +245,8 @@ int tool_read(struct tool_request *request, int argc, char **argv)
         return code;
     if (tool_has(request, TOOL_OPTION_VERSION)) {
         printf("memories-plugin %s\nplugin ABI %u.%u\n", memories_version(), MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
+        if (source_commit)
+            printf("commit %s\n", source_commit);
         return TOOL_OK;
     }
     if (tool_has(request, TOOL_OPTION_HELP)) {

@@ -2,12 +2,11 @@
 #include <inttypes.h>
 #include <unistd.h>
 
-#include <memories/version.h>
-
 #include "common/base/clock.h"
 #include "common/product/gateway.h"
 #include "common/product/notes.h"
 #include "common/product/room.h"
+#include "common/product/shipped_version.h"
 #include "server/api/api.h"
 
 static void tell_of_lineage(struct request *request, const struct api *api, const struct log_figures *log)
@@ -90,7 +89,7 @@ static int answer_info(struct request *request)
         { "deployment", api->deployment },
         { "node", api->node },
         { "role", api->role },
-        { "version", MEMORIES_VERSION },
+        { "version", SHIPPED_VERSION },
     };
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         buffer_printf(&request->answer, "%c\"%s\":", i ? ',' : '{', texts[i].name);

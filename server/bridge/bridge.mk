@@ -4,6 +4,6 @@ server_memories_mcp_SOURCES = %D%/bridge.c %D%/bridge.h %D%/main.c %D%/message.c
 	%D%/target.c %D%/target.h
 server_memories_mcp_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS) $(CURL_CFLAGS)
 server_memories_mcp_LDFLAGS = $(AM_LDFLAGS) $(bin_RUNPATH)
-server_memories_mcp_LDADD = common/service/libservice.a common/base/libbase.la core/libmemories-core.la $(CURL_LIBS) \
-	$(JSON_C_LIBS) -lm
+server_memories_mcp_LDADD = common/service/libservice.a common/base/libbase.la common/product/libcommit.la \
+	core/libmemories-core.la $(CURL_LIBS) $(JSON_C_LIBS) -lm
 dist_man_MANS += docs/man/memories-mcp.1

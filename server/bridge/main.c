@@ -3,7 +3,10 @@
 #include <err.h>
 #include <signal.h>
 
+#include <memories/version.h>
+
 #include "common/base/cleanup.h"
+#include "common/product/commit.h"
 #include "common/service/program/command_line.h"
 #include "server/bridge/bridge.h"
 
@@ -27,7 +30,10 @@ int main(int count, char **arguments)
         { "token-name", .text = &options.token_name },
         { "space", .text = &options.space },
     };
-    command_line_read(&(struct command_line){ "memories-mcp", usage, rules, ARRAY_COUNT(rules) }, count, arguments);
+    const struct command_line line = {
+        "memories-mcp", usage, rules, ARRAY_COUNT(rules), MEMORIES_VERSION, source_commit,
+    };
+    command_line_read(&line, count, arguments);
     signal(SIGPIPE, SIG_IGN);
     if (curl_global_init(CURL_GLOBAL_DEFAULT))
         errx(EXIT_FAILURE, "libcurl can't be set up");

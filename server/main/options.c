@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/product/gateway.h"
+#include "common/product/shipped_version.h"
 #include "common/service/gateway/gateway.h"
 #include "common/service/program/sockets.h"
 
@@ -141,7 +142,7 @@ static void read_arguments(int count, char **arguments, struct options *options)
         { "snapshot", .flag = &options->snapshot },
         { "drop-snapshot", .flag = &options->drop_snapshot, .abbreviation = "dr" },
     };
-    const struct command_line line = { "memories-server", usage, rules, ARRAY_COUNT(rules) };
+    const struct command_line line = { "memories-server", usage, rules, ARRAY_COUNT(rules), SHIPPED_VERSION, NULL };
     command_line_read(&line, count, arguments);
 }
 

@@ -4,11 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <memories/version.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/product/gateway.h"
+#include "common/product/shipped_version.h"
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
@@ -191,7 +190,7 @@ static int start(struct server *server, struct problem *problem)
 static void announce(const struct server *server)
 {
     const struct options *options = server->options;
-    fprintf(stderr, "memories-server %s listens on %s port %ld (deployment %s, node %s)\n", MEMORIES_VERSION,
+    fprintf(stderr, "memories-server %s listens on %s port %ld (deployment %s, node %s)\n", SHIPPED_VERSION,
             options->address, server->daemon.port, options->deployment ? options->deployment : "-",
             options->node ? options->node : "-");
     if (server->api.missing && server->daemon.tokens.count)

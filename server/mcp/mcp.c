@@ -4,7 +4,6 @@
  * Up to the revision 2025-11-25 a client begins with `initialize`. From 2026-07-28 on, each request names its revision
  * and repeats its method in headers. The specification calls these eras legacy and modern (basic/versioning).
  */
-#include <memories/version.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,6 +11,7 @@
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/product/shipped_version.h"
 #include "server/mcp/arguments.h"
 #include "server/mcp/quota.h"
 #include "server/mcp/tools.h"
@@ -26,7 +26,7 @@ static const char *const legacy_revisions[] = { "2025-11-25", "2025-06-18", "202
 
 #define REVISION_HEADER "MCP-Protocol-Version"
 #define META "io.modelcontextprotocol/"
-#define SERVER_INFO "{\"name\":\"memories-server\",\"title\":\"Memories\",\"version\":\"" MEMORIES_VERSION "\"}"
+#define SERVER_INFO "{\"name\":\"memories-server\",\"title\":\"Memories\",\"version\":\"" SHIPPED_VERSION "\"}"
 /* The tools change only with the program, but depend on the token. */
 #define CACHING "\"ttlMs\":300000,\"cacheScope\":\"private\""
 

@@ -7,8 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include <memories/version.h>
-
 #include "common/base/cleanup.h"
 #include "common/product/wrap.h"
 
@@ -86,6 +84,13 @@ static struct option *list_options(const struct command_line *line)
     return known;
 }
 
+static void print_version(const struct command_line *line)
+{
+    printf("%s %s\n", line->program, line->version);
+    if (line->commit)
+        printf("commit %s\n", line->commit);
+}
+
 void command_line_read(const struct command_line *line, int count, char **arguments)
 {
     AUTO_FREE struct option *known = list_options(line);
@@ -101,7 +106,7 @@ void command_line_read(const struct command_line *line, int count, char **argume
     if (help)
         wrap_text(stdout, line->usage, wrap_columns(stdout), WRAP_HELP);
     else if (version)
-        printf("%s %s\n", line->program, MEMORIES_VERSION);
+        print_version(line);
     if (help || version)
         exit(EXIT_SUCCESS);
     if (optind < count)

@@ -26,6 +26,7 @@ struct command_line {
     const char *program, *usage;
     const struct option_rule *rules; /* but for --help and --version, which end the program */
     size_t rule_count;
+    const char *version, *commit; /* for --version; commit may be NULL */
 };
 
 void command_line_read(const struct command_line *line, int count, char **arguments);

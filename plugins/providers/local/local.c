@@ -7,6 +7,8 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include <memories/version.h>
+
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/balancer/resources.h"
@@ -231,5 +233,5 @@ static const struct memories_provider_ops local_ops = {
     .enter = local_enter,
 };
 
-MEMORIES_PLUGIN(provider, local, "1.0.0", "Apache-2.0", NULL, MEMORIES_THREADS_CONCURRENT, 0, &local_ops,
+MEMORIES_PLUGIN(provider, local, MEMORIES_VERSION, "Apache-2.0", NULL, MEMORIES_THREADS_CONCURRENT, 0, &local_ops,
                 sizeof local_ops)

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include <memories/version.h>
+
 /* the text of ssh.json */
 extern const char *const ssh_description;
 
@@ -83,4 +85,4 @@ static const struct memories_provider_ops ops = {
     .objects = provider_objects,
 };
 
-MEMORIES_PLUGIN(provider, ssh, "1.0.0", "Apache-2.0", NULL, MEMORIES_THREADS_CONCURRENT, 3, &ops, sizeof ops)
+MEMORIES_PLUGIN(provider, ssh, MEMORIES_VERSION, "Apache-2.0", NULL, MEMORIES_THREADS_CONCURRENT, 3, &ops, sizeof ops)

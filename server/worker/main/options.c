@@ -2,6 +2,7 @@
 #include "server/worker/main/options.h"
 
 #include "common/base/cleanup.h"
+#include "common/product/shipped_version.h"
 #include "common/service/program/command_line.h"
 #include "common/service/program/sockets.h"
 
@@ -61,7 +62,7 @@ void options_parse(int count, char **arguments, struct options *options)
         { "check", .flag = &options->check },
         { "probe", .flag = &options->probe },
     };
-    const struct command_line line = { "memories-worker", usage, rules, ARRAY_COUNT(rules) };
+    const struct command_line line = { "memories-worker", usage, rules, ARRAY_COUNT(rules), SHIPPED_VERSION, NULL };
     command_line_read(&line, count, arguments);
     check(options);
 }

@@ -1,9 +1,8 @@
 /* routes.c - all that the worker answers, see routes.h */
 #include "server/worker/main/routes.h"
 
-#include <memories/version.h>
-
 #include "common/base/clock.h"
+#include "common/product/shipped_version.h"
 #include "common/service/http/relayed.h"
 #include "server/worker/models/models.h"
 
@@ -24,7 +23,7 @@ static int answer_info(struct request *request)
 {
     const struct worker *worker = request->context;
     buffer_printf(&request->answer,
-                  "{\"role\":\"worker\",\"version\":\"" MEMORIES_VERSION "\",\"gdal\":" HAS_GDAL
+                  "{\"role\":\"worker\",\"version\":\"" SHIPPED_VERSION "\",\"gdal\":" HAS_GDAL
                   ",\"landlock\":%s,\"uptime_s\":%lld}",
                   worker->has_landlock ? "true" : "false",
                   (long long)(clock_monotonic_ms() - worker->started_ms) / 1000);

@@ -4,10 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include <memories/version.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/product/shipped_version.h"
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
 #include "common/service/support/failure.h"
@@ -118,7 +117,7 @@ int serve(const struct options *options, struct problem *problem)
     daemon_init(&program.daemon);
     int received = 0, status = start(&program, problem);
     if (!status) {
-        fprintf(stderr, "memories-worker %s listens on %s port %ld (sources: %zu, models: %zu)\n", MEMORIES_VERSION,
+        fprintf(stderr, "memories-worker %s listens on %s port %ld (sources: %zu, models: %zu)\n", SHIPPED_VERSION,
                 options->address, program.daemon.port, program.worker.settings.source_count,
                 program.worker.settings.model_count);
         status = daemon_run(&program.daemon, &received, problem);

@@ -52,7 +52,7 @@ if [ "$(id -u)" -eq 0 ]; then
 else
     expect 0 env -i "$program" --version
 fi
-contains "$out" "memories-server ${tag#*:}"
+equal "$out" "$("$MEMORIES_SERVER_PROGRAM" --version)"
 "$program" --port 0 --node here 2>"$test_dir/log" &
 pid=$!
 listens() { grep -q 'listens on' "$test_dir/log"; }

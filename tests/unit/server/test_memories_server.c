@@ -374,7 +374,7 @@ static const struct {
     const char *by_script; /* where it has other words, which its language brings */
 } options[] = {
     { { "--help" }, 0, "Usage: memories-server [OPTION]", "usage: memories-server [OPTION]" },
-    { { "--version" }, 0, "memories-server 1", "memories-server @VERSION@\n" },
+    { { "--version" }, 0, "memories-server 1", "memories-server 1.0.0\n" },
     { { "--port", "65536" }, 2, "memories-server: --port: expected 0 to 65535, found: 65536\n", NULL },
     { { "--port", "8x" }, 2, "memories-server: --port: expected 0 to 65535, found: 8x\n", NULL },
     { { "--request-timeout", "0" }, 2, "memories-server: --request-timeout: expected 1 to 86400, found: 0\n", NULL },

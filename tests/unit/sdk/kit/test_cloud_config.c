@@ -82,7 +82,6 @@ START_TEST(files_have_their_content_and_secrets)
     ck_assert_str_eq(file_of(document, "/etc/memories/tls/node.key", "0600"), "fake secret:node/node1/key");
     ck_assert_str_eq(file_of(document, "/var/lib/memories/motd", "0640"), "100% in /var/log/memories\n\"quoted\"\t");
     contains(file_of(document, "/usr/local/bin/memories-server", "0755"), "#!/usr/bin/env python3");
-    ck_assert_ptr_null(strstr(file_of(document, "/usr/local/bin/memories-server", "0755"), "@VERSION@"));
     ck_assert_str_eq(name_script(document), "echo 'node1' >/etc/hostname\nhostname -F /etc/hostname\n");
     ck_assert_ptr_null(json_get(document, "swap"));
 }
