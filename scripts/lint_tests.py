@@ -6,6 +6,7 @@ tests/assert.sh traps each command that fails, but no shell does so within a con
 that shfmt makes of a script, and prints FILE:LINE: and what to write instead.
 """
 import json
+import os
 import re
 import subprocess
 import sys
@@ -18,6 +19,9 @@ Finding = tuple[Node, str]
 AND, OR, PIPE = "&&", "||", "|"
 # `CONDITION && return` is an if.
 LEAVING = {"break", "continue", "exit", "fail", "return", "skip"}
+ASSERT_SH = os.path.join(os.path.dirname(__file__), os.pardir, "tests", "assert.sh")
+with open(ASSERT_SH, encoding="utf-8") as library:
+    ASSERTIONS = set(re.findall(r"^(\w+)\(\)", library.read(), re.MULTILINE))
 
 
 class Script:
@@ -82,6 +86,8 @@ class Script:
         if kind == "CallExpr":
             yield from self.check_call(command)
         elif kind == "FuncDecl":
+            if command["Name"]["Value"] in ASSERTIONS:
+                yield command, "this replaces a function of tests/assert.sh: choose another name"
             yield from self.check_statement(command["Body"], True)
         yield from self.check_list(command.get("Stmts", []), is_heeded or kind == "Subshell")
         yield from self.check_list(command.get("Cond", []), True)

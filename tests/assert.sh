@@ -72,8 +72,9 @@ $out
 $err"
 }
 
-# contains TEXT PART: fails the test unless PART stands somewhere in TEXT.
+# contains TEXT PART: fails the test unless PART stands somewhere in TEXT. An empty PART, which any text has, is a mistake.
 contains() {
+    [ -n "$2" ] || fail "contains was given an empty part" || return
     case $1 in
     *"$2"*) ;;
     *) fail "not found: $2
@@ -90,8 +91,11 @@ $2
 $1"
 }
 
-# different ONE OTHER WHY
-different() { [ "$1" != "$2" ] || fail "$3"; }
+# different ONE OTHER WHY - neither may be empty: a value that was not found would differ from any other
+different() {
+    [ -n "$1" ] && [ -n "$2" ] || fail "different was given an empty value: \"$1\" and \"$2\"" || return
+    [ "$1" != "$2" ] || fail "$3"
+}
 
 # prints_nothing COMMAND… - whether it succeeds, and does so without output. An assertion, or a condition.
 prints_nothing() {
@@ -99,14 +103,26 @@ prints_nothing() {
     [ -z "$printed" ]
 }
 
+# strict_grep GREP_ARGUMENT… - grep, whose status says only whether a line matches. An error of grep (a missing file, a bad
+# pattern) and an empty pattern, which every line has, fail the test, also within a condition.
+strict_grep() {
+    for grep_argument; do
+        [ -n "$grep_argument" ] || fail "grep was given an empty argument: $*" || return
+    done
+    grep "$@" || case $? in
+    1) return 1 ;;
+    *) fail "grep $* has ended with $?" ;;
+    esac
+}
+
 # finds GREP_ARGUMENT… - grep -q for the end of a pipeline: it reads all, so that no command before it dies of SIGPIPE
-finds() { grep "$@" >/dev/null; }
+finds() { strict_grep "$@" >/dev/null; }
 
 # lacks GREP_ARGUMENT… - the opposite; `! COMMAND | finds …` would also hold if the command failed
 lacks() { ! finds "$@"; }
 
 # matching GREP_ARGUMENT… - grep, where it is no failure to find nothing
-matching() { grep "$@" || [ $? = 1 ]; }
+matching() { strict_grep "$@" || :; }
 
 # wait_until SECONDS COMMAND…: runs it again and again until it succeeds; fails the test when the time is over. The time is
 # that of an idle machine, and there to end what hangs: a busy one has five times as much. The pauses grow from

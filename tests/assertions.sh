@@ -54,10 +54,21 @@ fails 'a command has ended with 2: ls' 'different "$(ls /nonexistent)" before "i
 fails 'a pipeline has ended with 2 0' 'ls /nonexistent | lacks x'
 fails 'a pipeline has ended with 0 1' 'echo x | lacks x'
 
+# ---- An assertion that would hold whatever has happened ----
+
+fails 'contains was given an empty part' 'contains text "$mistyped"'
+fails 'different was given an empty value: "" and "before"' 'different "$(true)" before "it is the same"'
+fails 'different was given an empty value: "after" and ""' 'different after "$mistyped" "it is the same"'
+for search in lacks finds matching; do
+    fails 'grep x /nonexistent has ended with 2' "$search x /nonexistent || :"
+    fails 'grep -E ( has ended with 2' "if $search -E '(' </dev/null; then :; fi"
+    fails 'grep was given an empty argument' "$search -F \"\$mistyped\" <\"\$0\""
+done
+
 # ---- What is no failure ----
 
 runs 0 'false || :' 'if false; then :; fi' 'expect 1 false' 'equal "$(echo a | matching b)" ""' 'prints_nothing true' \
-    'seq 200000 | finds -x 1'
+    'seq 200000 | finds -x 1' 'echo a | lacks b' 'different a b why' 'if echo a | finds b; then false; fi'
 equal "$out$err" ""
 runs 77 'skip not here'
 equal "$out$err" "skipped: not here"
@@ -90,10 +101,11 @@ step() { ! true; echo; }
 equal "$(exit 3)" ""
 is_gone() { ! memories list | finds one; }
 (cmp a b; true) || exit 1
+lacks() { true; }
 ! grep -q secret log || fail "it is in the log"
 is_up() { test -e a && ! test -e b; }
 if cmp a b && cmp b c; then :; fi
 test -e a && exit
 END
 expect 1 python3 -B "$srcdir/scripts/lint_tests.py" "$script"
-equal "$(printf '%s\n' "$out" | cut -d : -f 2 | xargs)" "1 2 3 4 5 6 7 8 9 10 11 12"
+equal "$(printf '%s\n' "$out" | cut -d : -f 2 | xargs)" "1 2 3 4 5 6 7 8 9 10 11 12 13"

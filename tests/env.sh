@@ -25,7 +25,7 @@ expect_timeout() {
     shift
     for limit_s in 1 3 9 27; do
         expect 1 "$@" --timeout $limit_s
-        case $err in *"$late_part"*) return ;; esac
+        case $err in *"$late_part"*) break ;; esac
     done
     contains "$err" "$late_part"
 }

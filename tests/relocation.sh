@@ -20,8 +20,8 @@ compile -shared -o usr/$lib/libwhere.so installation.o
 compile -o foreign relocation.o -Lusr/$lib -lwhere
 for directory in lib/memories $lib/memories/plugins-1; do cp usr/bin/where "usr/$directory"; done
 
-# finds PREFIX COMMAND…
-finds() {
+# locates PREFIX COMMAND…
+locates() {
     found=$1
     shift
     expect 0 "$@"
@@ -31,32 +31,32 @@ $found/$lib/memories/images
 $prefix-data/templates"
 }
 
-finds "$prefix" usr/bin/where
+locates "$prefix" usr/bin/where
 
 # A copy is on its own, whichever of its files asks, and however that was named.
 copy="$top/a copy"
 cp -R usr "$copy"
-for directory in bin lib/memories $lib/memories/plugins-1; do finds "$copy" "$copy/$directory/where"; done
-finds "$copy" env LD_LIBRARY_PATH="a copy/$lib" ./foreign
+for directory in bin lib/memories $lib/memories/plugins-1; do locates "$copy" "$copy/$directory/where"; done
+locates "$copy" env LD_LIBRARY_PATH="a copy/$lib" ./foreign
 ln -s "$copy/bin/where" usr/bin/link
-finds "$copy" usr/bin/link
+locates "$copy" usr/bin/link
 
 # A file that was copied alone uses the installation.
 mkdir -p alone/bin alone/$lib
 cp usr/bin/where alone/bin
 cp usr/bin/where alone
 cp usr/$lib/libwhere.so alone/$lib
-finds "$prefix" alone/bin/where
-finds "$prefix" alone/where
-finds "$prefix" env LD_LIBRARY_PATH=alone/$lib ./foreign
+locates "$prefix" alone/bin/where
+locates "$prefix" alone/where
+locates "$prefix" env LD_LIBRARY_PATH=alone/$lib ./foreign
 
 # A prefix to which everybody can add is none.
 chmod 1777 "$copy"
-finds "$prefix" "$copy/bin/where"
+locates "$prefix" "$copy/bin/where"
 chmod 755 "$copy"
 
 # The variables come first, but for relative directories that nodes would use.
-finds "$copy" env MEMORIES_LIBEXEC_DIR=here MEMORIES_IMAGE_DIR= "$copy/bin/where"
+locates "$copy" env MEMORIES_LIBEXEC_DIR=here MEMORIES_IMAGE_DIR= "$copy/bin/where"
 expect 0 env MEMORIES_LIBEXEC_DIR=/a MEMORIES_IMAGE_DIR=/b MEMORIES_TEMPLATE_DIR=c "$copy/bin/where"
 equal "$(echo "$out" | sed 1d | paste -sd ' ')" "/a /b c"
 
@@ -64,15 +64,15 @@ equal "$(echo "$out" | sed 1d | paste -sd ' ')" "/a /b c"
 cp "$copy/bin/where" "$copy/bin/set-id"
 cp "$(command -v id)" id
 if chgrp 65534 id "$copy/bin/set-id" 2>/dev/null && chmod g+s id "$copy/bin/set-id" && [ "$(./id -g)" != "$(id -g)" ]; then
-    finds "$prefix" env MEMORIES_LIBEXEC_DIR=/a MEMORIES_TEMPLATE_DIR=/c "$copy/bin/set-id"
+    locates "$prefix" env MEMORIES_LIBEXEC_DIR=/a MEMORIES_TEMPLATE_DIR=/c "$copy/bin/set-id"
 else
     echo "skipped: a set-id program (needs root, and a file system without nosuid)"
 fi
 
 # Links in the configured prefix, as GNU Stow makes them: that is where others install their plugins.
 ln -sf "$copy/bin/where" usr/bin/where
-finds "$prefix" usr/bin/where
+locates "$prefix" usr/bin/where
 
 # What is missing in both is missed beside the program.
 rm -r usr "$copy/lib/memories"
-finds "$copy" "$copy/bin/where"
+locates "$copy" "$copy/bin/where"

@@ -40,7 +40,7 @@ echo "the file has all of it, and no secret in clear"
 expect 0 memories backup one "$backup"
 runs
 [ "$(stat -c %s "$backup")" -lt 1000000 ] || fail "the hole was written out"
-if grep -q hunter2 "$backup"; then fail "the password is in the backup"; fi
+if finds hunter2 "$backup"; then fail "the password is in the backup"; fi
 equal "$(tree "$directory")" "$before"
 
 echo "it comes back"

@@ -35,7 +35,7 @@ expect 2 memories backup db "$sealed" --seal
 expect 1 env MEMORIES_PASSPHRASE= memories backup db "$sealed"
 MEMORIES_PASSPHRASE="correct horse" memories backup db /dev/stdout --json >"$sealed" 2>"$test_dir/err"
 contains "$(cat "$test_dir/err")" '"sealed":true,"keep":[]'
-if grep -qa -e "$first" -e db-password -e standalone "$sealed"; then fail "the sealed file tells what is in it"; fi
+if finds -a -e "$first" -e db-password -e standalone "$sealed"; then fail "the sealed file tells what is in it"; fi
 
 echo "a passphrase that is mistyped or forgotten does not go unnoticed"
 cp "$sealed" "$test_dir/nightly.backup"

@@ -75,7 +75,6 @@ one() {
 }
 balanced='network: {load_balancer: true}, server: {}'
 with_models='server: {models: [{name: large, url: "https://api.example.com/v1", model: large}]}'
-lacks() { case $1 in *"$2"*) fail "found: $2 in $1" ;; esac }
 for topology in standalone consensus; do
     one 0 $topology "$arm, server: {}"
     contains "$out$err" "is arm64, so it answers only /healthz and /v1/info; install the one for arm64"
@@ -84,7 +83,7 @@ one 3 consensus "$arm, $balanced"
 contains "$err" "the gateway of this installation is for x86_64 CPUs, and node1 is arm64"
 program arm64/memories-server '\267'
 one 0 consensus "$arm, $balanced"
-lacks "$out$err" arm64
+printf %s "$out$err" | lacks arm64
 one 3 standalone "$arm, $with_models"
 contains "$err" "the worker of this installation is for x86_64 CPUs, and node1 is arm64"
 program memories-server '\267'
@@ -118,7 +117,7 @@ swarm 0 plan aws "region: us-west-2, instance_type: m7g.large" --json
 contains "$out" "{\"image_id\":\"$(sed 's/.* is //' "$test_dir/id")\",\"architecture\":\"arm64\",\"haproxy\":\"node\"}"
 contains "$out" '{"name":"haproxy","commands":["haproxy"]}'
 swarm 0 plan aws "region: us-west-2, instance_type: t3.small" --json
-lacks "$out" haproxy
+printf %s "$out" | lacks haproxy
 
 echo "a package that this machine lacks is named before anything is created"
 export MEMORIES_IMAGE_DIR="$test_dir/none"
@@ -138,7 +137,7 @@ contains "$out$err" "lacks the package memories-server, which node1 needs, so it
 swarm 0 validate aws "region: us-west-2"
 contains "$out$err" "lacks the package memories-server, which has the image of service memories-api"
 swarm 0 validate aws "$(web arm), $arm"
-lacks "$out$err" "lacks the package"
+printf %s "$out$err" | lacks "lacks the package"
 program none/x86_64/memories-server '\076'
 cluster 0 plan "$balanced"
-lacks "$out$err" "lacks the package"
+printf %s "$out$err" | lacks "lacks the package"

@@ -32,7 +32,7 @@ tried() {
     equal "$(told 'd["well"], d["remove_with"]')" "(True, None)"
     [ "$(told 'len([one for one in d["incidents"] if "lost on purpose" in json.dumps(one)])')" -ge 3 ] || fail "no answer was lost"
     for word in "$@"; do
-        if grep -q -e "$word" "$test_dir/report.json"; then fail "the report has $word: $(cat "$test_dir/report.json")"; fi
+        if finds -e "$word" "$test_dir/report.json"; then fail "the report has $word: $(cat "$test_dir/report.json")"; fi
     done
 }
 

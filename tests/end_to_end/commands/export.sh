@@ -66,7 +66,7 @@ exported=$(cat "$test_dir/work.yaml")
 contains "$exported" "# secret:ID/... stands for a value"
 contains "$exported" "PASSWORD: secret:$id/"
 contains "$exported" "TOKEN: secret:token"
-if grep -rq -e hunter2 -e 0123456789 "$test_dir/work.yaml" "$test_dir/work.json"; then fail "a secret is exported"; fi
+if finds -e hunter2 -e 0123456789 "$test_dir/work.yaml" "$test_dir/work.json"; then fail "a secret is exported"; fi
 
 # The references go where their lines go, and to other deployments as long as there is the first.
 sed 's/name: show/name: moved/; s/^name: work/name: copy/' "$test_dir/work.yaml" >"$test_dir/copy.yaml"
@@ -126,7 +126,7 @@ config:
 END
 expect 0 memories --quiet deploy "$test_dir/swarm.yaml"
 comes_back swarm
-if grep -q hunter2 "$test_dir/swarm.yaml" "$test_dir/swarm.json"; then fail "a secret is exported"; fi
+if finds hunter2 "$test_dir/swarm.yaml" "$test_dir/swarm.json"; then fail "a secret is exported"; fi
 expect 0 memories --quiet scale swarm --worker-nodes 2
 expect 0 memories export swarm
 contains "$out" "worker_nodes: 2"

@@ -43,7 +43,7 @@ left = [line for line in lines if line["call"] == create["call"] and line["event
 assert [(a["key"], a["state"]) for a in left["answers"]] == [("node/node1", "ready"), ("node/node2", "ready")], left
 assert any(line["event"] == "host" and line["service"] == "progress" for line in lines)
 END
-grep -q 'PRIVATE KEY' "$trace" && fail "a private key is in the trace"
+finds 'PRIVATE KEY' "$trace" && fail "a private key is in the trace"
 [ "$(stat -c %a "$trace")" = 600 ] || fail "others can read the trace"
 
 # On standard error, and for one plugin only.
@@ -80,7 +80,7 @@ if [ -x "$builddir/server/memories-server" ]; then
     contains "$(cat "$trace.3")" 'was made to fail (transient)'
     equal "$(find "$MEMORIES_STATE_DIR/local" -ignore_readdir_race -name node.json | wc -l)" 1
     expect 0 memories delete real
-    grep -q 'PRIVATE KEY' "$trace.3" && fail "a private key is in the trace"
+    finds 'PRIVATE KEY' "$trace.3" && fail "a private key is in the trace"
 fi
 
 # Wrong ones.

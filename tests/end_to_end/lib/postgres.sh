@@ -16,6 +16,8 @@ print(eval(sys.argv[1], {"s": json.load(sys.stdin)}))' "$2"
 }
 # postgres_node ID ROLE - the nodes that are primary, sync-standby or standby
 postgres_node() { postgres_status "$1" "' '.join(m['name'] for m in s['members'] if m['role'] == '$2')"; }
+# postgres_primary_is_not ID NODE - whether there is a primary, and it is another node
+postgres_primary_is_not() { postgres_node "$1" primary | finds -vx -e "$2" -e ' *'; }
 postgres_is() { [ "$(postgres_status "$1" 's["status"]')" = "$2" ]; }
 # postgres_is_settled ID - whether all nodes are healthy, and one of them is the synchronous standby
 postgres_is_settled() {

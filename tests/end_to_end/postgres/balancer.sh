@@ -24,7 +24,7 @@ equal "$(eval "$(memories env db)"; psql -XAtc 'SELECT count(*) FROM notes')" 6
 
 former=$(postgres_node db primary)
 expect 0 memories action db switchover
-different "$(postgres_node db primary)" "$former" "the primary has stayed"
+wait_until 20 postgres_primary_is_not db "$former"
 write switched
 # No gateway stands between this balancer and a known primary.
 nodes=$(postgres_status db '" ".join(m["address"] for m in s["members"])')

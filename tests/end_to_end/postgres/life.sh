@@ -40,7 +40,7 @@ writers_check switchover
 writers_start db
 postgres_kill_node db "$standby"
 writers_check "primary's node killed"
-different "$(postgres_node db primary)" "$standby" "the dead node is still the primary"
+wait_until 20 postgres_primary_is_not db "$standby"
 wait_until 20 postgres_is db degraded
 
 count=$(postgres_sql db 'SELECT count(*) FROM commits')

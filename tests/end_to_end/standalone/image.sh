@@ -46,7 +46,7 @@ mkdir "$root"
 tar -xf "$image/$layer" -C "$root"
 program=$root$(member Entrypoint "$image/$config")
 readelf -l "$program" >"$test_dir/headers" || fail "no program: $program"
-grep -q INTERP "$test_dir/headers" && fail "it is linked dynamically"
+finds INTERP "$test_dir/headers" && fail "it is linked dynamically"
 if [ "$(id -u)" -eq 0 ]; then
     expect 0 chroot "$root" /memories-server --version
 else

@@ -14,8 +14,7 @@ END
 expect 0 memories deploy "$test_dir/work.yaml"
 node=$(echo "$MEMORIES_STATE_DIR"/local/*/nodes/node1)
 change() { expect 0 memories update work --set "$1"; }
-lacks() { case $1 in *"$2"*) fail "found: $2, in $1" ;; esac; }
-lacks "$err" "watching the new version"
+printf %s "$err" | lacks "watching the new version"
 
 # ---- A new version is watched ----
 

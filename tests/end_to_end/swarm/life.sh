@@ -79,7 +79,7 @@ equal "$(curl -sS --max-time 20 -o /dev/null -w '%{http_code}' "http://$address/
 servers=$(containers memories-api memories-db)
 { echo "$server_token"; cat "$secrets/tokens/replica"; echo; echo "PRIVATE KEY"; } >"$test_dir/hidden"
 engine manager-1 /services >"$test_dir/services"
-if grep -qF -f "$test_dir/hidden" "$test_dir/services"; then fail "a service's definition has a token or key"; fi
+if finds -F -f "$test_dir/hidden" "$test_dir/services"; then fail "a service's definition has a token or key"; fi
 
 # Only the deployment's own client may talk to an engine: a client without a certificate, with one that the engine's CA
 # did not sign, or with a manager's is hung up on in the handshake or behind it.

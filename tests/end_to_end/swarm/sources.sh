@@ -71,7 +71,7 @@ model_says other 'GGUF of an image'
 equal "$(built_images manager-1) $(built_images worker-1)" "0 3"
 awk 1 key "$secrets"/tokens/memories-* >hidden
 engine manager-1 /services >"$test_dir/services"
-if grep -qF -f hidden "$test_dir/services"; then fail "a service's definition has a token or key"; fi
+if finds -F -f hidden "$test_dir/services"; then fail "a service's definition has a token or key"; fi
 equal "$(pick 'd["Driver"], len(d["Containers"])' "$(engine worker-1 /networks/memories-models)")" "('bridge', 3)"
 
 echo "other files replace only the tasks that have them"
