@@ -62,11 +62,11 @@ writers_await() { wait_until 60 writers_have "${1:-url}" $(($(writers_count "${1
 writers_have() { [ "$(writers_count "$1")" -ge "$2" ]; }
 writers_count() { matching -c " $1 " "$test_dir/commits"; }
 
-# writers_check WHAT - stops them, prints their counts, and fails unless all is well
+# writers_check WHAT [PAUSE_MAX_S] - stops them, prints their counts, and fails unless all is well
 writers_check() {
     writers_await url
     writers_stop
-    writers check "$test_dir" "$1"
+    writers check "$test_dir" "$@"
 }
 
 writers_stop() {

@@ -2,6 +2,7 @@
 # faults.sh [FAULT:ROLE]… - kills, power cuts and partitions under load lose no commit, and make no second primary
 #
 # No command runs between a fault and the commits that follow it. The lines `commits:` have the counts and pauses.
+# Without arguments it has each fault but those of failover.sh.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/postgres.sh"
@@ -65,8 +66,12 @@ end() {
 }
 has_given_way() { memories logs db --node "$node" --lines 200 | finds -iE 'has lost its lock|demot'; }
 
-[ $# != 0 ] || set -- power-cut:primary partition:primary kill-postgres:primary kill-patroni:primary kill-etcd:primary \
-    freeze-patroni:primary freeze-node:primary power-cut:sync-standby partition:sync-standby
+[ $# != 0 ] || set -- power-cut:primary kill-postgres:primary kill-patroni:primary kill-etcd:primary freeze-patroni:primary \
+    power-cut:sync-standby partition:sync-standby
+
+# The sum of the timeouts in the manual's table.
+pause_max_s=$(awk -F '|' '/^#/ { is_failover = $0 == "## Failover" } is_failover && $3 ~ /^ [0-9]+ s $/ { sum += $3 }
+    END { print sum + 0 }' "$srcdir/docs/topologies/postgres.md")
 
 echo '{topology: postgres, provider: local, config: {isolation: namespace}}' >"$test_dir/db.yaml"
 expect 0 memories deploy "$test_dir/db.yaml" --name db
@@ -80,5 +85,5 @@ for fault in "$@"; do
     writers_await url
     end "${fault%:*}"
     wait_until 60 postgres_is_settled db
-    writers_check "$fault"
+    writers_check "$fault" "$pause_max_s"
 done

@@ -1,6 +1,6 @@
 # The topology postgres, with real PostgreSQL, Patroni and etcd.
 sanitized_tests += %D%/life.sh %D%/changes.sh
-system_tests += %D%/faults.sh
+system_tests += %D%/failover.sh %D%/faults.sh
 EXTRA_DIST += %D%/writers.py
 sanitized_tests += %D%/backup.sh %D%/data_loss.sh %D%/restore.sh
 plain_tests += %D%/loader.sh %D%/late_founder.sh %D%/user_data.sh

@@ -1,7 +1,7 @@
 """Clients that commit all the time, and the proof that the cluster has kept its word.
 
     writers.py write DIRECTORY         until it is killed; it reads DIRECTORY/url and appends to DIRECTORY/commits
-    writers.py check DIRECTORY WHAT
+    writers.py check DIRECTORY WHAT [PAUSE_MAX_S]
 
 Two clients follow the URL. One more stays with each node, whatever its role, and so would find a second primary.
 """
@@ -56,7 +56,7 @@ def write():
     keep_writing(log, "url")
 
 
-def check(what):
+def check(what, pause_max_s="inf"):
     lines = map(str.split, (DIRECTORY / "commits").read_text().splitlines())
     commits = [Commit(key, client, *map(float, numbers)) for key, client, *numbers in lines]
     commits.sort(key=lambda commit: commit.acknowledged)
@@ -72,6 +72,8 @@ def check(what):
     pause = max(later - earlier for earlier, later in zip(times, times[1:]))
     print(f"commits: {what}: {len(commits)} acknowledged, {len(lost)} lost, {len(stale)} by a second primary; "
           f"{len(first) - 1} promotions, longest pause {pause:.1f} s")
+    if pause > float(pause_max_s):
+        sys.exit(f"FAILED: writes have paused for {pause:.1f} s, but the timeouts add up to {pause_max_s} s")
     sys.exit(bool(lost or stale))
 
 
