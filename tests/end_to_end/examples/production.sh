@@ -3,12 +3,10 @@
 #
 # With MEMORIES_TEST_PACKAGES=DIRECTORY, memories is that of the Debian packages there.
 . "${srcdir:-.}/tests/env.sh"
-. "$srcdir/tests/end_to_end/lib/hosts.sh"
-. "$srcdir/tests/end_to_end/lib/acme.sh"
+. "$srcdir/tests/end_to_end/lib/django_site.sh"
 . "$srcdir/tests/end_to_end/lib/agent.sh"
 . "$srcdir/tests/end_to_end/lib/bucket.sh"
 . "$srcdir/tests/end_to_end/lib/seaweedfs.sh"
-. "$srcdir/tests/end_to_end/lib/load.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
 . "$srcdir/tests/end_to_end/examples/production_setup.sh"
 
@@ -16,17 +14,6 @@ prepare_world
 open_guide docs/production.md
 passphrase="what only Ann and Bob know"
 
-visit() { site_curl shop.example.org "$site" "$@"; }
-orders() { visit /orders | sort; }
-# begin_orders WORD; has_orders WORD - each that was acknowledged
-begin_orders() {
-    begin_load https://shop.example.org/orders --authority "$acme_trusted" --pause 0.2 --body "$1 SERIAL" --written "$test_dir/$1"
-}
-has_orders() {
-    test -s "$test_dir/$1"
-    orders >"$test_dir/orders"
-    equal "$(sed "s/^/$1 /" "$test_dir/$1" | sort | comm -23 - "$test_dir/orders")" ""
-}
 has_backed_up() { grep -q "made the backup s3://bucket/backups/shop.*\.00000$1\." "$agent_log"; }
 
 echo "Ann deploys"
@@ -36,7 +23,7 @@ export MEMORIES_STATE_PASSPHRASE="$passphrase" # in place of a terminal
 follow_to 'state init'
 unset MEMORIES_STATE_PASSPHRASE
 follow_to 'memories init'
-sed -i "/^  network:/a\\    acme: {directory: '$acme_directory', root: '$acme_root', resolver: '$acme_resolver'}" memories.yaml
+use_test_authority
 follow_to deploy
 wait_until 30 visit /orders
 follow_to status

@@ -15,7 +15,7 @@ expect 0 memories delete notes
 
 for provider in aws gcp azure; do expect 0 memories validate notes.yaml --provider $provider; done
 
-# The other commands for a rented server need one: bench/first_site.sh runs them.
+# The other commands for a rented server need one: first_site.sh types them.
 echo "os.environ.setdefault('DJANGO_SETTINGS_MODULE', 'shop.settings')" >manage.py
 cp "$srcdir/examples/django/requirements.txt" .
 expect 0 sh -c "$(grep '^    memories init ' "$srcdir/README.md")"

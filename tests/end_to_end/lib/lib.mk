@@ -13,6 +13,6 @@ EXTRA_DIST += %D%/cloud_trial.sh
 EXTRA_DIST += %D%/hosts.sh %D%/with-hosts
 EXTRA_DIST += %D%/postgres.sh
 EXTRA_DIST += %D%/acme.sh %D%/acme_gateways.sh %D%/sites.sh
-EXTRA_DIST += %D%/django.sh %D%/router.sh
+EXTRA_DIST += %D%/django.sh %D%/django_site.sh %D%/router.sh
 EXTRA_DIST += %D%/acme.sh
 EXTRA_DIST += %D%/team_walk.py
