@@ -110,14 +110,20 @@ check-threads: $(check_PROGRAMS)
 
 # The installed package, from outside: pkg-config, the C example, the guide's consensus example on this machine; then the
 # author's kit; then a second installation, which is moved and uninstalled.
-installcheck-local:
+installcheck_parts = installcheck-package installcheck-kit installcheck-guide installcheck-moved
+installcheck-local: $(installcheck_parts)
+.PHONY: $(installcheck_parts)
+installcheck-package:
 	srcdir='$(abs_srcdir)' bindir='$(DESTDIR)$(bindir)' pkgconfigdir='$(DESTDIR)$(pkgconfigdir)' \
 	  docdir='$(DESTDIR)$(docdir)' imagedir='$(DESTDIR)$(imagedir)' pkglibexecdir='$(DESTDIR)$(pkglibexecdir)' CC='$(CC)' \
 	  pythonpackagesdir='$(DESTDIR)$(pythonpackagesdir)' $(SHELL) '$(srcdir)/tests/installed.sh'
+installcheck-kit:
 	srcdir='$(abs_srcdir)' bindir='$(DESTDIR)$(bindir)' pkgconfigdir='$(DESTDIR)$(pkgconfigdir)' \
 	  aclocaldir='$(DESTDIR)$(aclocaldir)' CC='$(CC)' $(SHELL) '$(srcdir)/tests/installed_kit.sh'
+installcheck-guide:
 	srcdir='$(abs_srcdir)' bindir='$(DESTDIR)$(bindir)' pkgconfigdir='$(DESTDIR)$(pkgconfigdir)' \
 	  docdir='$(DESTDIR)$(docdir)' $(SHELL) '$(srcdir)/tests/installed_guide.sh'
+installcheck-moved:
 	srcdir='$(abs_srcdir)' prefix='$(prefix)' bindir='$(bindir)' libdir='$(libdir)' pkgconfigdir='$(pkgconfigdir)' \
 	  pkglibexecdir='$(pkglibexecdir)' pythonpackagesdir='$(pythonpackagesdir)' python_to_libdir='$(python_to_libdir)' \
 	  CC='$(CC)' MAKE='$(MAKE_COMMAND)' $(SHELL) '$(srcdir)/tests/installed_moved.sh'

@@ -1,6 +1,6 @@
 #!/bin/sh
 # installed_guide.sh - the commands of docs/plugins.md work with nothing but the installed package
-# shellcheck disable=SC2154 # the directories: of installcheck-local in Makefile.am
+# shellcheck disable=SC2154 # the directories: of installcheck-guide in Makefile.am
 . "$srcdir/tests/assert.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
 umask 022

@@ -1,6 +1,6 @@
 #!/bin/sh
 # installed_moved.sh - an installation works after it was moved, also with nodes that run meanwhile; `make uninstall` removes it
-# shellcheck disable=SC2154 # the directories: of installcheck-local in Makefile.am
+# shellcheck disable=SC2154 # the directories: of installcheck-moved in Makefile.am
 . "$srcdir/tests/assert.sh"
 set -u
 umask 022
