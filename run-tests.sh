@@ -1,12 +1,13 @@
 #!/bin/sh
 # run-tests.sh - installs what is missing, lints, builds memories, and runs one of three tiers of tests (tests/tiers.txt)
 #
-#     (nothing)           for each commit: unit tests, a life of each topology and provider; in the build of quickstart.sh
+#     (nothing)           for each commit: unit tests, and the lives of some deployments; in the build of quickstart.sh
 #                         if that is there, or else in one without optimization
-#     --ci                a test for each promise of README.md, and most others; in two builds: the optimized one of
-#                         quickstart.sh, and one with AddressSanitizer and UBSan
+#     --ci                a test for each promise of README.md, and the main cases of the rest; in two builds: the
+#                         optimized one of quickstart.sh, and one with AddressSanitizer and UBSan
 #     --all               every test, in these builds
 #     --all --part N/M    the Nth of M parts of them; the first has the linters
+#     --record            runs nothing: writes what the tests of the last run have taken to tests/durations.txt
 #
 # Each test runs once, in the build that build_for chooses by its list (tests/tests.mk). What failed is run once more, alone.
 # What passes then counts as passed and is named as unsteady: whether the test or the product is at fault has to be found out.
@@ -16,19 +17,26 @@
 lint_packages='clang-format shellcheck shfmt flake8 mypy'
 # docker.io brings the engine of the swarmed topology; its tests run daemons of their own.
 quick_packages='g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml'
-ci_packages='clang abigail-tools doxygen xz-utils systemd-container debootstrap chromium chromium-driver chromium-headless-shell
-    golang-go wrk postgresql redis-server gdal-bin python3-owslib python3-gdal python3-numpy rclone python3-pip
-    python3-wheel zsh fish debhelper pebble libnss3-tools python3-django python3-gunicorn python3-psycopg2 python3-venv
-    patroni python3-etcd'
-all_packages='python3-azure python3-botocore awscli qemu-user'
+ci_packages='clang abigail-tools doxygen xz-utils systemd-container debootstrap golang-go wrk postgresql redis-server gdal-bin
+    python3-owslib python3-gdal python3-numpy rclone python3-pip python3-wheel zsh fish pebble python3-django python3-gunicorn
+    python3-psycopg2 python3-venv patroni python3-etcd'
+all_packages='python3-azure python3-botocore awscli qemu-user chromium chromium-driver chromium-headless-shell libnss3-tools
+    debhelper'
 
-usage() { fail "usage: ./run-tests.sh [--ci | --all [--part N/M]]"; }
-part=1/1
+results=$build/results.txt # as scripts/pool.py writes it
+record_durations() {
+    [ -f "$results" ] && [ -f "$build/lists.txt" ] || fail "$build has no results: run a tier first"
+    exec /usr/bin/python3 -B "$root/scripts/durations.py" "$root/tests/durations.txt" "$results" <"$build/lists.txt"
+}
+
+usage() { fail "usage: ./run-tests.sh [--ci | --all [--part N/M] | --record]"; }
+part=1/1 budget_minutes=
 case $#:$* in
-0: | 1:--quick) tier=quick ;;
-1:--ci) tier=ci ;;
+0: | 1:--quick) tier=quick budget_minutes=8 ;;
+1:--ci) tier=ci budget_minutes=40 ;;
 1:--all) tier=all ;;
 3:'--all --part '*) tier=all part=$3 ;;
+1:--record) record_durations ;;
 *) usage ;;
 esac
 echo "$part" | grep -Eqx '[1-9][0-9]{0,2}/[1-9][0-9]{0,2}' && [ "${part%/*}" -le "${part#*/}" ] || usage
@@ -38,10 +46,8 @@ echo "$part" | grep -Eqx '[1-9][0-9]{0,2}/[1-9][0-9]{0,2}' && [ "${part%/*}" -le
 export MEMORIES_SHARED_DIR="${MEMORIES_SHARED_DIR:-$(dirname "$root")/shared}"
 [ ! -d "$MEMORIES_SHARED_DIR/specs/json-schema" ] ||
     export JSON_SCHEMA_TEST_SUITE="${JSON_SCHEMA_TEST_SUITE:-$MEMORIES_SHARED_DIR/specs/json-schema}"
-as_a_newcomer() { (export MEMORIES_SHARED_DIR=/nonexistent && unset JSON_SCHEMA_TEST_SUITE && "$@"); }
 export MEMORIES_MACHINE_ROOT="${MEMORIES_MACHINE_ROOT:-$build/machine-root}"
 
-results=$build/results.txt # as scripts/pool.py writes it
 plain=$build/tree sanitized=$build/asan
 if [ $tier = quick ]; then
     grep -qs '^CHECK_LIBS = .' "$plain/Makefile" || plain=$build/quick
@@ -89,7 +95,7 @@ beside() {
 }
 
 # Downloads, configure and debootstrap leave processors idle. Only root can boot machines; swarm/booted.sh wants needrestart,
-# lib/hosts.sh sudo and nftables, and examples/production.sh Django.
+# lib/hosts.sh sudo and nftables, and lib/django_site.sh Django.
 begin_side_work() {
     groups= linting= fetching= rooting=
     # shellcheck disable=SC2086 # a list of words on purpose
@@ -100,7 +106,7 @@ begin_side_work() {
     esac
     case $tier in
     ci) beside clients "$root/scripts/install-clients.sh" "$build/clients" && fetching=$! ;;
-    all) beside clients "$root/scripts/install-clients.sh" --clouds "$build/clients" && fetching=$! ;;
+    all) beside clients "$root/scripts/install-clients.sh" --all "$build/clients" && fetching=$! ;;
     esac
     [ $tier != quick ] && [ "$(id -u)" -eq 0 ] || return 0
     beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart \
@@ -130,41 +136,46 @@ configure_builds() {
 }
 
 # build_for TIER LIST TEST - sanitizers double the cost of a script that starts many short commands. So --ci keeps them for the
-# unit tests, the quick tier, each subject's life, and the programs that read requests.
+# unit tests, the quick tier, each subject's life, and the programs that read requests; not for the two longest unit tests.
 build_for() {
     case $tier:$1:$2:$3 in
     *:sanitized:*/life.sh | *:sanitized:*/server/* | *:sanitized:*/worker/* | *:sanitized:*/balancer/*) echo "$sanitized" ;;
-    ci:ci:*.sh | *:plain:* | *:system:*) echo "$plain" ;;
+    ci:ci:*.sh | ci:ci:*/test_crash | ci:ci:*/test_engine | *:plain:* | *:system:*) echo "$plain" ;;
     *) echo "$sanitized" ;;
     esac
 }
 
-# choose_tests - writes lines of TIER LIST TEST BUILD, the longest first: those to run, and those left out
+# choose_tests - writes lines of TIER TRAITS TEST BUILD, the longest first: those to run, and those left out. The traits, for
+# scripts/pool.py, begin with the list.
 choose_tests() {
     make -s -C "$plain" tests/lists.txt >/dev/null
     grep -q '^CHECK_LIBS = .' "$plain/Makefile" || fail "$plain was configured without Check, and has no unit tests: remove it"
-    { cat "$plain/tests/lists.txt" && echo "plain tests/installcheck"; } |
-        /usr/bin/python3 -B "$root/scripts/tiers.py" "$root/tests/tiers.txt" "$root/tests/durations.txt" "$part" >"$build/tiers.txt"
+    { cat "$plain/tests/lists.txt" && printf 'plain tests/installcheck-%s\n' package kit guide moved; } >"$build/lists.txt"
+    /usr/bin/python3 -B "$root/scripts/tiers.py" "$root/tests/tiers.txt" "$root/tests/durations.txt" "$part" \
+        <"$build/lists.txt" >"$build/tiers.txt"
     : >"$build/chosen.txt"
     : >"$build/left-out.txt"
-    while read -r its_tier list name; do
+    while read -r its_tier traits name; do
         case $tier:$its_tier in all:* | ci:ci | *:quick) file=chosen ;; *) file=left-out ;; esac
-        echo "$its_tier $list $name $(build_for "$its_tier" "$list" "$name")" >>"$build/$file.txt"
+        [ $tier = all ] || [ "$its_tier" != quick ] || traits=$traits,newcomer
+        echo "$its_tier $traits $name $(build_for "$its_tier" "${traits%%,*}" "$name")" >>"$build/$file.txt"
     done <"$build/tiers.txt"
 }
 
-# build_in DIRECTORY - with the test programs that are to run there; shows warnings and errors only
-build_in() {
-    programs=$(while read -r _ _ name directory; do
-        case $name in *.sh | tests/installcheck) ;; *) [ "$directory" != "$1" ] || printf '%s ' "$name" ;; esac
-    done <"$build/chosen.txt")
-    find "$1/tests" -name '*.trs' -delete
-    set -- -s -C "$1" -j "$jobs" V=1 LIBTOOLFLAGS=--silent
-    if [ $tier = quick ]; then # even in the build of quickstart.sh, the tests themselves need no optimizing
-        make "$@"
-        set -- "$@" CFLAGS=-O0
-    fi
-    make "$@" for-tests programs="$programs"
+# programs_in DIRECTORY - prints the test programs that are to run in this build
+programs_in() {
+    while read -r _ _ name directory; do
+        case $name in *.sh | tests/installcheck*) ;; *) [ "$directory" != "$1" ] || printf '%s ' "$name" ;; esac
+    done <"$build/chosen.txt"
+}
+
+# with_make_options COMMAND… - with them, make shows warnings and errors only
+with_make_options() { "$@" -s -j "$jobs" V=1 LIBTOOLFLAGS=--silent; }
+
+# Even in the build of quickstart.sh, the tests themselves need no optimizing.
+build_plain() {
+    with_make_options make -C "$plain"
+    with_make_options make -C "$plain" CFLAGS=-O0 for-tests programs="$(programs_in "$plain")"
 }
 
 # The README's first command installs the plain build, which `make installcheck` needs.
@@ -177,12 +188,18 @@ try_quickstart() (
     grep -q '"text":"Hail; a third' "$build/quickstart.log" || fail "quickstart.sh has not found its note: $build/quickstart.log"
 )
 
+# Both builds at once, since one leaves processors idle while it links and installs.
 build_all() {
-    build_in "$plain"
-    if [ $tier != quick ]; then
+    find "$plain/tests" "$sanitized/tests" -name '*.trs' -delete
+    if [ $tier = quick ]; then
+        build_plain
+    else
+        with_make_options beside asan make -C "$sanitized" for-tests programs="$(programs_in "$sanitized")"
+        sanitizing=$!
+        build_plain
         try_quickstart
         progress "The plain build is there, and quickstart.sh works"
-        build_in "$sanitized"
+        wait "$sanitizing" || { tail -n 40 "$build/asan.log"; fail "the build with sanitizers failed; all of it: $build/asan.log"; }
     fi
     # Simulators start by the hundred, and Python may have been told not to keep what it compiles.
     /usr/bin/python3 -m compileall -q "$build/source/tests"
@@ -192,25 +209,13 @@ build_all() {
 
 pool() { /usr/bin/python3 "$root/scripts/pool.py" "$@"; }
 
-# run_tiers PATTERN - runs the chosen tests of these tiers, and adds to the results. AddressSanitizer records the stack of each
-# malloc and free. Two frames cost less, and it finds the same errors; the second try has its default, and so whole stacks.
-run_tiers() {
-    grep -E "^($1) " "$build/chosen.txt" | cut -d ' ' -f 2- |
-        ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}" pool "$build/latest.txt"
-    cat "$build/latest.txt" >>"$results"
-}
-
+# AddressSanitizer records the stack of each malloc and free. Two frames cost less, and it finds the same errors; the second try
+# has its default, and so whole stacks.
 run_chosen() {
-    : >"$results"
-    if [ $tier = all ]; then
-        run_tiers 'quick|ci|all'
-    else
-        as_a_newcomer run_tiers quick
-        run_tiers ci
-    fi
+    cut -d ' ' -f 2- "$build/chosen.txt" | ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}" pool "$results"
 }
 
-# ended PATTERN FILE - prints the tests, each with its list and build, whose result in this file matches
+# ended PATTERN FILE - prints the tests, each with its traits and build, whose result in this file matches
 ended() { grep -E "^($1) " "$2" | cut -d ' ' -f 4-; }
 
 # try_again - runs each test that failed alone, unless so many failed that it is no matter of chance
@@ -220,8 +225,7 @@ try_again() {
     say "Once more, alone"
     for name in $(ended 'FAIL|ERROR' "$results" | cut -d ' ' -f 2); do
         line=$(grep -F " $name " "$build/chosen.txt")
-        case $tier:$line in all:* | *:ci\ *) way= ;; *) way=as_a_newcomer ;; esac
-        echo "${line#* }" | $way pool --alone "$build/again.txt"
+        echo "${line#* }" | pool --alone "$build/again.txt"
         grep -q '^PASS ' "$build/again.txt" || continue
         unsteady="$unsteady $name" passed=$((passed + 1)) failed=$((failed - 1))
     done
@@ -255,6 +259,18 @@ show_left_out() {
         sed -n "s,^$later [a-z]* tests/\(end_to_end/\)\?\([^/ ]*\).*,\2,p" "$build/left-out.txt" | sort | uniq -c |
             awk '{ print $2 ($1 > 1 ? "(" $1 ")" : "") }' | paste -s -d ' ' | fold -s -w 116 | sed 's/^/    /'
     done
+}
+
+# A slow or busy machine is no fault of the change that is tested, so this fails nothing.
+show_budget() {
+    [ -n "$budget_minutes" ] || return 0
+    minutes=$((($(date +%s) - began + 59) / 60))
+    if [ $minutes -le "$budget_minutes" ]; then
+        echo "It took $minutes of its $budget_minutes minutes."
+    else
+        echo "OVER BUDGET: it took $minutes minutes, and has $budget_minutes on two idle cores." \
+            "If this machine has those, move costly tests (above) to a later tier in tests/tiers.txt."
+    fi
 }
 
 mkdir -p "$build"
@@ -295,5 +311,6 @@ for name in $unsteady; do
     echo "unsteady: $name failed, and passed when it was run again alone. Why it failed: above, and $build/first.log"
 done
 show_left_out
+show_budget
 echo "$passed passed, $failed failed, $skipped skipped"
 [ "$failed" -eq 0 ]

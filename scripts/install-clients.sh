@@ -1,14 +1,14 @@
 #!/bin/sh
-# install-clients.sh [--clouds] DIRECTORY - puts other people's clients and peers there, for the tests; run-tests.sh calls it
+# install-clients.sh [--all] DIRECTORY - puts other people's clients and peers there, for the tests; run-tests.sh calls it
 #
-# They are npm's packages in tests/end_to_end/server/clients/package-lock.json, promtool, llama-server, SeaweedFS and
-# Azurite. What can't be installed is no failure: the tests that need it are skipped. They look in $MEMORIES_CLIENTS_DIR, or
-# else in clients/ beside their build. --clouds adds gcloud and moto_server unless they are installed, in DIRECTORY/bin,
-# which belongs in PATH.
+# They are npm's packages in tests/end_to_end/server/clients/package-lock.json, promtool, SeaweedFS and Azurite. What can't
+# be installed is no failure: the tests that need it are skipped. They look in $MEMORIES_CLIENTS_DIR, or else in clients/
+# beside their build. --all adds llama-server; and gcloud and moto_server unless they are installed, in DIRECTORY/bin, which
+# belongs in PATH.
 set -eu
-clouds=
-if [ "${1:-}" = --clouds ]; then clouds=yes && shift; fi
-[ $# -eq 1 ] || { echo "usage: $0 [--clouds] DIRECTORY" >&2; exit 2; }
+all=
+if [ "${1:-}" = --all ]; then all=yes && shift; fi
+[ $# -eq 1 ] || { echo "usage: $0 [--all] DIRECTORY" >&2; exit 2; }
 tests=$(cd "$(dirname "$0")/../tests/end_to_end" && pwd)
 mkdir -p "$1"
 cd "$1"
@@ -57,7 +57,7 @@ install_llama_server() {
 install_seaweedfs() { [ -x seaweedfs/bin/weed ] || from_conda_forge seaweedfs seaweedfs=4.18; }
 
 {
-    install_llama_server >llama.log 2>&1 || echo "llama-server is not installed. See $PWD/llama.log"
+    [ -z "$all" ] || install_llama_server >llama.log 2>&1 || echo "llama-server is not installed. See $PWD/llama.log"
     install_seaweedfs >seaweedfs.log 2>&1 || echo "SeaweedFS is not installed; it needs micromamba. See $PWD/seaweedfs.log"
 } &
 (mkdir -p azurite && cd azurite && install_npm_packages buckets/azurite) >azurite.log 2>&1 ||
@@ -66,5 +66,5 @@ install_npm_packages server/clients >npm.log 2>&1 ||
     echo "The MCP SDKs, OpenAI's client and the OpenAPI validator are not installed; they need Node.js 20 and npm. See $PWD/npm.log"
 install_promtool >promtool.log 2>&1 || echo "promtool is not installed; apt-get update may help. See $PWD/promtool.log"
 wait
-[ -z "$clouds" ] || { install_program gcloud google-cloud-sdk=588.0.0 && install_program moto_server moto=5.1.22 flask flask-cors; } \
+[ -z "$all" ] || { install_program gcloud google-cloud-sdk=588.0.0 && install_program moto_server moto=5.1.22 flask flask-cors; } \
     >clouds.log 2>&1 || echo "gcloud or moto_server is not installed; they need micromamba. See $PWD/clouds.log"

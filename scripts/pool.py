@@ -2,15 +2,20 @@
 
 usage: pool.py [--alone] RESULTS <QUEUE
 
-QUEUE has lines of LIST TEST BUILD, the longest first; each is run by BUILD/tests/run, and leaves a .log and a .trs
-file as under `make check`, and a line of RESULT WALL_S PROCESSOR_S LIST TEST BUILD in the file RESULTS.
+QUEUE has lines of TRAITS TEST BUILD, the longest first; each is run by BUILD/tests/run, and leaves a .log and a .trs
+file as under `make check`, and a line of RESULT WALL_S PROCESSOR_S TRAITS TEST BUILD in the file RESULTS. TRAITS are
+words between commas, of which these count:
 
-The long tests, at the head of the queue, wait for much of their time, and are busy in bursts: two for each processor
-always run. The short ones at its end hardly wait. They fill the gaps: one begins whenever processors are idle. A test
-of the list "system" has dozens of processes that get busy all at once: of these, one more than there are processors run
-at most, and one more than twice as many when no others are left to begin. Of those that boot machines
-(BOOTING) one for each processor runs at most: with more, the machines miss the time limits of memories.
-With --alone one test runs at a time.
+    room      it holds an election or boots a machine, and fails at a timeout of the product if it is starved
+    system    it has dozens of processes that get busy all at once
+    newcomer  it does not see the data that tests take from others (MEMORIES_SHARED_DIR)
+
+Long tests wait for much of their time, and are busy in bursts. Short ones hardly wait, so they fill the gaps: the
+shortest begins whenever processors are idle, unless it is a system test.
+
+The tests that need room run first, one for each processor, and beside them only a few that fill gaps. Of the other
+long tests two for each processor always run. Of system tests, one more than there are processors run at most, and one
+more than twice as many when no others are left to begin. With --alone one test runs at a time.
 
 A test that has not ended after MEMORIES_TEST_LIMIT_S seconds (default: 900) is ended, and has failed.
 """
@@ -32,13 +37,12 @@ IDLE_PERIOD_S = 0.25
 LINGER_S = 0.5
 CLEANUP_S = 120
 PR_SET_CHILD_SUBREAPER = 36
-BOOTING = ("booted", "local/machine.sh", "local/accounts.sh")  # parts of their names
 RESULTS = {0: "PASS", 77: "SKIP", 99: "ERROR"}
 
 
 @dataclass
 class Test:
-    list_name: str
+    traits: str
     name: str
     directory: str
     began: float = field(default=0, init=False)
@@ -47,8 +51,15 @@ class Test:
     def path(self, suffix: str) -> str:
         return os.path.join(self.directory, self.name.removesuffix(".sh") + suffix)
 
-    def boots(self) -> bool:
-        return any(part in self.name for part in BOOTING)
+    def has(self, trait: str) -> bool:
+        return trait in self.traits.split(",")
+
+    def environment(self) -> dict[str, str]:
+        variables = dict(os.environ)
+        if self.has("newcomer"):
+            variables["MEMORIES_SHARED_DIR"] = "/nonexistent"
+            variables.pop("JSON_SCHEMA_TEST_SUITE", None)
+        return variables
 
 
 class IdleMeter:
@@ -66,7 +77,7 @@ class IdleMeter:
     def restart(self) -> None:
         self.since, self.idle_before_s = time.monotonic(), self.idle_s()
 
-    def has_room(self) -> bool:
+    def is_idle(self) -> bool:
         """True at most once in a period."""
         period_s = time.monotonic() - self.since
         if period_s < IDLE_PERIOD_S:
@@ -112,7 +123,7 @@ def supervise(test: Test) -> int:
     os.makedirs(os.path.dirname(test.path(".log")), exist_ok=True)
     with open(test.path(".log"), "wb") as emptied, open(emptied.name, "ab") as log:
         process = subprocess.Popen([os.path.join(test.directory, "tests/run"), test.name], stdin=subprocess.DEVNULL,
-                                   stdout=log, stderr=log)
+                                   stdout=log, stderr=log, env=test.environment())
     signal.signal(signal.SIGTERM, lambda number, _: os.kill(process.pid, number))
     sent = limit_time(test, process.pid)
     while (ended := os.wait())[0] != process.pid:
@@ -151,24 +162,38 @@ def record(test: Test, code: int, processor_s: float, results: TextIO) -> None:
     with open(test.path(".trs"), "w", encoding="ascii") as file:
         print(f":test-result: {result}", file=file)
     wall_s = time.monotonic() - test.began
-    print(f"{result} {wall_s:.1f} {processor_s:.1f}", test.list_name, test.name, test.directory,
+    print(f"{result} {wall_s:.1f} {processor_s:.1f}", test.traits, test.name, test.directory,
           file=results, flush=True)
     print(f"{result}: {test.name}", flush=True)
 
 
+def choose_long(queue: list[Test], running: list[Test], processors: int) -> Test | None:
+    waits_for_room = next((test for test in queue if test.has("room")), None)
+    with_room = sum(test.has("room") for test in running)
+    if waits_for_room or with_room:
+        return waits_for_room if with_room < processors else None
+    others = [test for test in queue if not test.has("system")]
+    if sum(not test.is_filler for test in running) >= PLACES_PER_PROCESSOR * processors + (0 if others else 1):
+        return None
+    admits_system = not others or sum(test.has("system") for test in running) <= processors
+    return next(iter(queue if admits_system else others), None)
+
+
+def choose_filler(queue: list[Test], running: list[Test], processors: int) -> Test | None:
+    if any(test.has("room") for test in running):
+        is_full = len(running) > PLACES_PER_PROCESSOR * processors
+    else:
+        is_full = sum(test.is_filler for test in running) >= FILLERS_PER_PROCESSOR * processors
+    filler = next((test for test in reversed(queue) if not test.has("system") and not test.has("room")), None)
+    if is_full or not filler:
+        return None
+    filler.is_filler = True
+    return filler
+
+
 def choose(queue: list[Test], running: list[Test], processors: int, is_idle: bool) -> Test | None:
     """The test that is to begin now, if any."""
-    if sum(test.boots() for test in running) >= processors:
-        queue = [test for test in queue if not test.boots()]
-    others = [test for test in queue if test.list_name != "system"]
-    fillers = sum(test.is_filler for test in running)
-    if len(running) - fillers < PLACES_PER_PROCESSOR * processors + (0 if others else 1):
-        has_room = not others or sum(test.list_name == "system" for test in running) <= processors
-        return next(iter(queue if has_room else others), None)
-    if not (is_idle and others and fillers < FILLERS_PER_PROCESSOR * processors):
-        return None
-    others[-1].is_filler = True
-    return others[-1]
+    return choose_long(queue, running, processors) or (choose_filler(queue, running, processors) if is_idle else None)
 
 
 def run(queue: list[Test], alone: bool, results: TextIO) -> int:
@@ -181,7 +206,7 @@ def run(queue: list[Test], alone: bool, results: TextIO) -> int:
         signal.signal(number, lambda number, _: signals.append(number))
 
     while (queue or running) and not signals:
-        test = choose(queue, list(running.values()), len(processors), meter.has_room())
+        test = choose(queue, list(running.values()), len(processors), meter.is_idle())
         if test and not (alone and running):
             queue.remove(test)
             running[start(test)] = test

@@ -3,34 +3,37 @@
 usage: tiers.py TIERS DURATIONS [N/M] <LISTS
 
 LISTS has lines of LIST TEST. This prints them as TIER LIST TEST, the longest first; with N/M only the Nth of M parts,
-which take about the same time. TIERS and DURATIONS are tests/tiers.txt and tests/durations.txt.
+which take about the same time. A test that needs room has LIST,room in place of LIST.
+TIERS and DURATIONS are tests/tiers.txt and tests/durations.txt.
 """
 import fnmatch
 import re
 import sys
 
+from durations import read_durations, read_rows
+
 TIERS = ("quick", "ci", "all")
 DEFAULT_TIER = "ci"
+ROOM = "room"
 
 
-def read_rows(path: str) -> list[list[str]]:
-    with open(path, encoding="utf-8") as file:
-        return [line.split() for line in file if line.strip() and not line.startswith("#")]
-
-
-def assign_tiers(path: str, names: list[str]) -> dict[str, str]:
+def read_marks(path: str, names: list[str]) -> tuple[dict[str, str], set[str]]:
+    """Returns the tiers of the tests that the file names, and the tests that need room."""
     tiers: dict[str, str] = {}
-    for tier, *patterns in read_rows(path):
-        if tier not in TIERS:
-            sys.exit(f"{path}: \"{tier}\" is not a tier; there are: {', '.join(TIERS)}")
+    with_room: set[str] = set()
+    for mark, *patterns in read_rows(path):
+        if mark not in (*TIERS, ROOM):
+            sys.exit(f"{path}: \"{mark}\" is not a tier; a line begins with {', '.join(TIERS)} or {ROOM}")
         for pattern in patterns:
             matches = fnmatch.filter(names, pattern)
             # Which unit tests there are depends on the libraries that configure has found.
             if not matches and pattern.endswith(".sh"):
                 sys.exit(f"{path}: {pattern} matches no test")
-            for name in matches:
-                tiers.setdefault(name, tier)
-    return tiers
+            if mark == ROOM:
+                with_room.update(matches)
+            else:
+                tiers = dict.fromkeys(matches, mark) | tiers
+    return tiers, with_room
 
 
 def guess_seconds(list_name: str, name: str) -> int:
@@ -56,12 +59,12 @@ def main() -> None:
     if not part or int(part[1]) > int(part[2]):
         sys.exit(f"\"{sys.argv[3]}\" is not a part like 2/4")
     lists = {name: list_name for list_name, name in map(str.split, sys.stdin)}
-    tiers = assign_tiers(sys.argv[1], list(lists))
-    known = {name: int(count) for count, name in read_rows(sys.argv[2])}
+    tiers, with_room = read_marks(sys.argv[1], list(lists))
+    known = {name: duration.wall_s for name, duration in read_durations(sys.argv[2]).items()}
     seconds = {name: known.get(name) or guess_seconds(lists[name], name) for name in lists}
     names = sorted(lists, key=lambda name: (-seconds[name], name))
     for name in take_part(names, seconds, int(part[1]), int(part[2])):
-        print(tiers.get(name, DEFAULT_TIER), lists[name], name)
+        print(tiers.get(name, DEFAULT_TIER), lists[name] + (f",{ROOM}" if name in with_room else ""), name)
 
 
 if __name__ == "__main__":

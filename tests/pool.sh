@@ -11,6 +11,7 @@ cd "$(dirname "$0")" || exit 99
 echo "$1" | tee -a begun
 case $1 in
 */absent.sh) exit 77 ;;
+*/data.sh) echo "$MEMORIES_SHARED_DIR ${JSON_SCHEMA_TEST_SUITE-none}" ;;
 */bad.sh) exit 1 ;;
 */killed) kill -KILL $$ ;;
 */first.sh) read -r _ <meeting ;;
@@ -52,6 +53,13 @@ queue first.sh second.sh
 expect 0 pool
 equal "$(grep -c '^PASS ' "$test_dir/results")" 2
 
+# Only a newcomer's test does not see the data from others.
+export MEMORIES_SHARED_DIR=/data JSON_SCHEMA_TEST_SUITE=/suite
+printf '%s\n' "plain,newcomer tests/first/data.sh $build" "plain tests/second/data.sh $build" >"$test_dir/queue"
+expect 0 pool --alone
+finds -x '/nonexistent none' "$build/tests/first/data.log"
+finds -x '/data /suite' "$build/tests/second/data.log"
+
 # With no others left, more system tests run: the first ones wait for the last.
 list=system
 # shellcheck disable=SC2046 # words
@@ -59,11 +67,12 @@ queue $(seq -f held%g 0 "$(nproc)") passing.sh
 expect 0 pool
 
 # chosen NAMES: which tests of this queue run on one processor, in the order of their beginning: at first, once it is idle, and
-# after the first one has ended. Capitals are system tests, and X boots machines.
+# after the first one has ended. Capitals are system tests; x, y, z and their capitals need room.
 chosen() {
     PYTHONPATH="$srcdir/scripts" python3 -B -c 'import pool, sys
-names = [name.replace("X", "booted") for name in sys.argv[1]]
-queue, running = [pool.Test("plain" if name in "abcdefgh" else "system", name, "") for name in names], []
+def traits(name):
+    return ("system" if name.isupper() else "plain") + (",room" if name in "xyzXYZ" else "")
+queue, running = [pool.Test(traits(name), name, "") for name in sys.argv[1]], []
 def fill(is_idle):
     while test := pool.choose(queue, running, 1, is_idle):
         queue.remove(test)
@@ -78,7 +87,9 @@ print(at_first, when_idle, fill(False))' "$1"
 equal "$(chosen abcdefgh)" "ab abhgf bhgfc"
 # System tests fill no gaps, and get a further place when they are all that is left.
 equal "$(chosen ABCDEfg)" "AB ABgfC BgfCD"
-equal "$(chosen XXAB)" "bootedAB bootedAB ABbooted"
+# A test that needs room has a processor to itself. Only while that is idle, two short tests join it, and no system test.
+equal "$(chosen AbXcdeyF)" "X Xed edy"
+equal "$(chosen AXB)" "X X AB"
 
 queue endless.sh never.sh
 python3 "$srcdir/scripts/pool.py" --alone "$test_dir/results" <"$test_dir/queue" &

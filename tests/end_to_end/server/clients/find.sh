@@ -26,7 +26,8 @@ find_llama_server() {
 }
 
 need_llama_server() {
-    find_llama_server || skip "llama-server is not installed: set MEMORIES_LLAMA_SERVER, or with micromamba $how_to_install"
+    find_llama_server ||
+        skip "llama-server is not installed: set MEMORIES_LLAMA_SERVER, or with micromamba run scripts/install-clients.sh --all $MEMORIES_CLIENTS_DIR"
 }
 
 # find_mcp_schemas - sets MCP_SCHEMAS_DIR; fails if they are not here
