@@ -1,0 +1,22 @@
+#!/bin/sh
+# lint.sh - in scripts/lint.sh, shellcheck knows the variables of sourced files, and still finds those that are misspelled
+. "${srcdir:-.}/tests/assert.sh"
+for program in clang-format shellcheck shfmt flake8 mypy; do
+    command -v $program >/dev/null || skip "$program is not installed"
+done
+
+cd "$test_dir"
+mkdir scripts lib
+cp "$srcdir/scripts/lint.sh" scripts
+: >scripts/lint-later.list
+# shellcheck disable=SC2016 # the texts of scripts
+{
+    printf '%s\n' 'set -e' 'given=1' 'sum() { echo "$plain" "${braced}" $((1 + counted)); }' >lib/inner.sh
+    echo '. "$top/lib/inner.sh"' >lib/outer.sh
+    printf '%s\n' '#!/bin/sh' 'top=. plain=1 braced=2 counted=3' '. "$top/lib/outer.sh"' 'cd "$given"' >user.sh
+    expect 0 scripts/lint.sh
+    printf '%s\n' 'echo "$gievn"' 'unused=1' >>user.sh
+}
+expect 1 scripts/lint.sh
+contains "$out" "gievn is referenced but not assigned"
+contains "$out" "unused appears unused"
