@@ -71,6 +71,8 @@ upward_includes() {
     rule "of the server the worker uses only notes" "$(foreign_includes server/worker 'server/(worker|notes)|common')"
     rule "what the library has of sdk/ uses only the core" \
         "$(for tool in sdk/compose sdk/decorators sdk/inspect sdk/logs sdk/loops sdk/recover sdk/run sdk/trial sdk/uses; do foreign_includes $tool "$tool|sdk/inspect|core|$base"; done)"
+    rule "json-c's strict mode differs by version: json_parse_strict" \
+        "$(grep -n 'set_flags.*JSON_TOKENER_STRICT' $product)"
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/base/clock.h"
+#include "common/base/json_strict.h"
 #include "common/base/text.h"
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
@@ -39,10 +40,55 @@ static int32_t invoke(const struct invocation *invocation, struct memories_call 
     return MEMORIES_INTERNAL;
 }
 
+/* Replaces *text by an escaped copy in the call's memory, if it needs one. False without memory. */
+static bool escape_text(struct memories_call *call, const char **text)
+{
+    if (!json_needs_escaping(*text))
+        return true;
+    char *escaped = call_allocate(call, JSON_ESCAPED_BYTES(strlen(*text)));
+    if (escaped)
+        json_escape_non_ascii(*text, escaped);
+    *text = escaped;
+    return escaped != NULL;
+}
+
+/* The same for the documents of a batch. */
+static bool escape_operations(struct memories_call *call, struct invocation *invocation)
+{
+    const struct memories_operation *const *given = invocation->operations;
+    bool is_needed = false;
+    for (size_t i = 0; !is_needed && i < invocation->count; i++)
+        is_needed = json_needs_escaping(given[i]->inputs) || json_needs_escaping(given[i]->outputs);
+    if (!is_needed)
+        return true;
+    struct memories_operation *copies = call_allocate(call, invocation->count * sizeof *copies);
+    const struct memories_operation **pointers = call_allocate(call, invocation->count * sizeof *pointers);
+    if (!copies || !pointers)
+        return false;
+    for (size_t i = 0; i < invocation->count; i++) {
+        copies[i] = *given[i];
+        pointers[i] = &copies[i];
+        if (!escape_text(call, &copies[i].inputs) || !escape_text(call, &copies[i].outputs))
+            return false;
+    }
+    invocation->operations = pointers;
+    return true;
+}
+
+/* Compiled plugins hold their own copy of the kit, and that of 1.0.0 parses with JSON_TOKENER_STRICT (json_strict.h).
+ * Escaping is the last step, so the store, digests and decorators see the text as it is. */
+static int32_t invoke_escaped(const struct invocation *invocation, struct memories_call *call)
+{
+    struct invocation escaped = *invocation;
+    if (!escape_text(call, &escaped.request) || !escape_operations(call, &escaped))
+        return MEMORIES_NO_MEMORY;
+    return invoke(&escaped, call);
+}
+
 static int32_t invoke_decorated(struct decorator *decorator, const struct invocation *invocation,
                                 struct memories_call *call)
 {
-    return decorator ? decorator->call(decorator, invocation, call) : invoke(invocation, call);
+    return decorator ? decorator->call(decorator, invocation, call) : invoke_escaped(invocation, call);
 }
 
 int32_t decorator_pass(const struct decorator *decorator, const struct invocation *invocation,

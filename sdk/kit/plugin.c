@@ -8,6 +8,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/json_strict.h"
+
+#define REQUEST_DEPTH_MAX 64
 
 const struct memories_host *plugin_host;
 
@@ -215,19 +218,15 @@ void plugin_log(struct memories_call *call, int32_t level, const char *format, .
 json_object *plugin_parse(struct memories_call *call, const char *text, const char *name)
 {
     plugin_begin();
-    struct json_tokener *tokener = json_tokener_new_ex(64);
-    if (!tokener) {
+    AUTO_JSON json_object *document = NULL;
+    struct json_syntax_error syntax;
+    int failed = json_parse_strict(text, REQUEST_DEPTH_MAX, &document, &syntax);
+    if (failed == ENOMEM) {
         plugin_no_memory(call);
         return NULL;
     }
-    json_tokener_set_flags(tokener, JSON_TOKENER_STRICT | JSON_TOKENER_VALIDATE_UTF8);
-    /* The terminating NUL is passed too: it ends a bare number. */
-    AUTO_JSON json_object *document = json_tokener_parse_ex(tokener, text, (int)strlen(text) + 1);
-    enum json_tokener_error reason = json_tokener_get_error(tokener);
-    json_tokener_free(tokener);
-    if (reason != json_tokener_success) {
-        plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the %s is not JSON: %s", name,
-                    json_tokener_error_desc(reason));
+    if (failed) {
+        plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the %s is not JSON: %s", name, syntax.reason);
         return NULL;
     }
     if (!json_object_is_type(document, json_type_object)) {

@@ -700,6 +700,59 @@ START_TEST(decorators_stand_round_each_other)
 }
 END_TEST
 
+#define FOREIGN "Zürich € 🌷"
+#define FOREIGN_DOCUMENT "{\"city\":\"" FOREIGN "\"}"
+
+/* Parses as plugin_parse does in plugins that were compiled with the kit of 1.0.0. */
+static void expect_foreign_document(const char *text)
+{
+    struct json_tokener *tokener = json_tokener_new();
+    json_tokener_set_flags(tokener, JSON_TOKENER_STRICT | JSON_TOKENER_VALIDATE_UTF8);
+    AUTO_JSON json_object *document = json_tokener_parse_ex(tokener, text, (int)strlen(text) + 1);
+    json_tokener_free(tokener);
+    ck_assert_pstr_eq(json_get_string(document, "city"), FOREIGN);
+}
+
+static int32_t plans_with_an_old_kit(struct memories_call *call, const char *request)
+{
+    expect_foreign_document(request);
+    return host->result(call, FOREIGN_DOCUMENT);
+}
+
+static int32_t updates_with_an_old_kit(void *instance, struct memories_call *call,
+                                       const struct memories_operation *const *operations, size_t count)
+{
+    (void)instance;
+    ck_assert_str_eq(operations[0]->inputs, "{}");
+    ck_assert_ptr_null(operations[0]->outputs);
+    expect_foreign_document(operations[1]->inputs);
+    expect_foreign_document(operations[1]->outputs);
+    for (size_t i = 0; i < count; i++)
+        host->operation_result(call, i, MEMORIES_STATE_READY, FOREIGN_DOCUMENT, 0);
+    return 0;
+}
+
+START_TEST(an_old_kit_reads_text_beyond_ascii)
+{
+    AUTO_JSON json_object *request = json_parse(FOREIGN_DOCUMENT, "request", NULL), *result = NULL;
+    ck_assert_int_eq(call_document(&plugin, NULL, "plan", plans_with_an_old_kit, request, &result, NULL), 0);
+    ck_assert_pstr_eq(json_get_string(result, "city"), FOREIGN);
+
+    static const struct memories_operation a = { .size = sizeof a, .key = "node/a", .inputs = "{}" };
+    static const struct memories_operation b = {
+        .size = sizeof b, .key = "node/b", .inputs = FOREIGN_DOCUMENT, .outputs = FOREIGN_DOCUMENT
+    };
+    const struct memories_operation *operations[] = { &a, &b };
+    struct operation_answer answers[2];
+    ck_assert_int_eq(call_batch(&plugin, NULL, "update", updates_with_an_old_kit, NULL, operations, 2, answers, NULL),
+                     0);
+    for (size_t i = 0; i < 2; i++) {
+        ck_assert_pstr_eq(json_get_string(answers[i].outputs, "city"), FOREIGN);
+        operation_answer_clear(&answers[i]);
+    }
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("call");
@@ -720,6 +773,7 @@ int main(void)
     tcase_add_test(tests, a_concurrent_plugin_is_entered_by_many);
     tcase_add_test(tests, a_call_serves_threads_of_the_plugin);
     tcase_add_test(tests, decorators_stand_round_each_other);
+    tcase_add_test(tests, an_old_kit_reads_text_beyond_ascii);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

@@ -96,10 +96,10 @@ END_TEST
 
 START_TEST(good_documents_are_parsed)
 {
-    json_object *document = plugin_parse(call, "{\"version\":1,\"a\":[true,\"x\",7,null]}", "request");
+    json_object *document = plugin_parse(call, "{\"version\":1,\"a\":[true,\"ü\",7,null]}", "request");
     json_object *array = json_get_array(document, "a");
     ck_assert_uint_eq(json_count(array), 4);
-    ck_assert_str_eq(json_object_get_string(json_at(array, 1)), "x");
+    ck_assert_str_eq(json_object_get_string(json_at(array, 1)), "ü");
     ck_assert_ptr_null(json_at(array, 4));
     ck_assert_ptr_null(json_get_string(document, "a"));
     ck_assert_int_eq(json_get_int(document, "b", 5), 5);
