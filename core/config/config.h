@@ -78,6 +78,7 @@ char *config_write_text(json_object *tree);
 /* The line of a value, or of its key if it has one. 0 if it is unknown, which is always so for null and for numbers
  * with a fraction. */
 unsigned config_line(json_object *value);
+void config_set_line(json_object *value, size_t line);
 
 /* combine.c: the JSON Schema of a configuration's `config` part for this pair: schemas/config.json with the
  * properties of both plugins' descriptions, of which one may be NULL. New reference. */

@@ -18,7 +18,7 @@ static int merge(json_object *tree, json_object *overlay)
 {
     int failed = !tree;
     if (tree && overlay)
-        json_object_set_userdata(tree, json_object_get_userdata(overlay), NULL);
+        config_set_line(tree, config_line(overlay));
     json_each_member(tree ? overlay : NULL, key, value) {
         json_object *present = json_get_object(tree, key);
         if (!value)

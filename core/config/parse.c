@@ -197,10 +197,29 @@ unsigned config_line(json_object *value)
     return has_room_for_line(value) ? (unsigned)(uintptr_t)json_object_get_userdata(value) : 0;
 }
 
+/* json-c 0.19 takes the user data that a freed object or array still has for a pointer to its parent (json-c issue
+ * 934). So this deleter clears them; json-c calls it once more for that. */
+static void clear_line(json_object *value, void *line)
+{
+    static _Thread_local bool is_clearing;
+    (void)line;
+    if (is_clearing)
+        return;
+    is_clearing = true;
+    json_object_set_userdata(value, NULL, NULL);
+    is_clearing = false;
+}
+
+void config_set_line(json_object *value, size_t line)
+{
+    if (has_room_for_line(value))
+        json_object_set_userdata(value, (void *)(uintptr_t)line, line ? clear_line : NULL);
+}
+
 static void set_line(const struct reader *reader, json_object *value, size_t line)
 {
-    if (reader->with_lines && has_room_for_line(value))
-        json_object_set_userdata(value, (void *)(uintptr_t)line, NULL);
+    if (reader->with_lines)
+        config_set_line(value, line);
 }
 
 /* ---- Scalars ----------------------------------------------------------------------------------------------------- */
@@ -423,7 +442,7 @@ static int copy_with_line(json_object *source, json_object *parent, const char *
     }
     if (json_c_shallow_copy_default(source, parent, key, index, copy) < 0)
         return -1;
-    json_object_set_userdata(*copy, json_object_get_userdata(source), NULL);
+    config_set_line(*copy, config_line(source));
     return 2; /* 2 tells json-c that the user data is done */
 }
 
