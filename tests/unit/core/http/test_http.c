@@ -249,9 +249,10 @@ START_TEST(what_cannot_be_reached_has_its_code)
 {
     struct http_responses responses = send_one((struct memories_http_request){ .url = unreachable[_i].url }, NULL);
     ck_assert_int_eq(responses.items[0].error_code, unreachable[_i].code);
-    /* The same words each time: no time is in them. */
+    /* The same words each time: no time is in them. Those behind the colon differ between versions of libcurl. */
     if (unreachable[_i].code == MEMORIES_TRANSIENT)
-        ck_assert_str_eq(responses.items[0].error, "Failed to connect to 127.0.0.1 port 1: Couldn't connect to server");
+        ck_assert_msg(strstr(responses.items[0].error, "Failed to connect to 127.0.0.1 port 1: Could"), "%s",
+                      responses.items[0].error);
     http_responses_free(&responses);
 }
 END_TEST

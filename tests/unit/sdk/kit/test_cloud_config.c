@@ -425,9 +425,13 @@ START_TEST(only_an_empty_disk_is_formatted_and_only_at_the_first_boot)
     AUTO_JSON json_object *document = render(&(struct cloud_config){
         .hostname = "n", .bootstrap = bootstrap, .find_data_disk = "find_data_disk() { cat disk; }" });
     const char *script = boot_script(document);
+    setenv("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", 1);
+    if (system("command -v mkfs.ext4 >/dev/null") != 0) {
+        puts("skipped: only_an_empty_disk_is_formatted_and_only_at_the_first_boot: no mkfs.ext4 (e2fsprogs)");
+        return;
+    }
     char directory[] = "/tmp/memories-disks.XXXXXX", command[8192];
     ck_assert_ptr_nonnull(mkdtemp(directory));
-    setenv("PATH", "/usr/sbin:/usr/bin:/sbin:/bin", 1);
     snprintf(command, sizeof command,
              "cd %s && mkdir instance && touch fstab && cat >script <<'END'\n"
              "mountpoint() { [ -e mounted ]; }\n"

@@ -97,9 +97,10 @@ static void compare_golden(const char *path, json_object *document)
         ck_assert_msg(file && fprintf(file, "%s\n", pretty) > 0 && fclose(file) == 0, "%s can't be written", path);
         return;
     }
-    AUTO_FREE char *golden = read_whole(path);
-    ck_assert_msg(golden && *golden, "%s can't be read: UPDATE_GOLDEN=1 writes it", path);
-    golden[strlen(golden) - 1] = '\0'; /* the last newline */
+    /* It is printed again, because json-c's versions indent empty lists and objects differently. */
+    AUTO_JSON json_object *recorded = json_object_from_file(path);
+    ck_assert_msg(recorded, "%s can't be read: UPDATE_GOLDEN=1 writes it", path);
+    AUTO_FREE char *golden = json_pretty(recorded);
     ck_assert_msg(!strcmp(golden, pretty), "%s differs (UPDATE_GOLDEN=1 writes it anew); it is now\n%s", path, pretty);
 }
 
