@@ -2,7 +2,7 @@
 
 It comes first in the script, so that it does not pay for the imports of the server.
 """
-import _signal  # type: ignore[import]
+import _signal  # type: ignore
 import _socket
 import marshal
 import os
