@@ -231,6 +231,15 @@ try_again() {
     done
 }
 
+# The unit tests of the quick tier once more, which counts as one test.
+run_with_debian13_json_c() {
+    code=0
+    # shellcheck disable=SC2046 # a list of words on purpose
+    ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}" "$root/scripts/debian13-json-c.sh" "$build/json-c" \
+        "$sanitized" $(awk '$1 == "quick" && $3 ~ /^tests\/unit\// { print $3 }' "$build/chosen.txt") || code=$?
+    case $code in 0) passed=$((passed + 1)) ;; 77) skipped=$((skipped + 1)) ;; *) failed=$((failed + 1)) ;; esac
+}
+
 # ---- Telling of them ----
 
 show_failures() {
@@ -297,6 +306,7 @@ failed=$(ended 'FAIL|ERROR' "$results" | wc -l)
 skipped=$(ended SKIP "$results" | wc -l)
 unsteady=
 [ "$failed" -eq 0 ] || try_again
+[ $tier = quick ] || run_with_debian13_json_c
 
 say "Result"
 # Once more, in short: whoever sees only the end of this sees why.
