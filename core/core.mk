@@ -10,6 +10,7 @@ include schemas/schemas.mk
 include core/base/base.mk
 include core/bundle/bundle.mk
 include core/config/config.mk
+include core/validator/validator.mk
 include core/loader/loader.mk
 include core/store/store.mk
 include core/engine/engine.mk

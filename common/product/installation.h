@@ -34,5 +34,7 @@ struct installed_directory installed_templates(void);
 
 /* MEMORIES_PLUGIN_PATH is a list, which the loader reads. */
 struct installed_directory installed_plugins(void);
+/* "KIND-NAME" of each plugin that has a package memories-KIND-NAME, and then NULL; made of debian/control. */
+extern const char *const packaged_plugins[];
 
 #endif

@@ -29,3 +29,11 @@ print_commit = $(SHELL) $(srcdir)/scripts/commit.sh $(srcdir)
 dist-hook:
 	rm -f '$(distdir)/.commit' && $(print_commit) >'$(distdir)/.commit'
 .PHONY: ask-for-commit
+
+# The plugins that have a package, for the hint when one is missing.
+nodist_common_product_libinstallation_la_SOURCES = %D%/packaged.c
+CLEANFILES += %D%/packaged.c
+%D%/packaged.c: debian/control
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -En \
+	  -e '1i extern const char *const packaged_plugins[]; const char *const packaged_plugins[] = {' \
+	  -e 's/^Package: memories-((provider|topology)-.*)/"\1",/p' -e '$$a 0 };' $< > $@.tmp && mv $@.tmp $@

@@ -9,11 +9,11 @@
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "core/blueprint/blueprint.h"
-#include "core/config/schema_node.h"
 #include "core/context/packing.h"
 #include "core/context/sources.h"
-#include "core/loader/schemas.h"
 #include "core/record/pending.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_node.h"
 
 #define PREFIX "secret:"
 
@@ -41,7 +41,7 @@ static json_object *hide_secrets(memories_context *context, json_object *record,
     const struct plugin *topology = context_topology(context, record_topology(record), recorded, error);
     const struct plugin *provider =
         topology ? context_provider(context, record_provider(record), recorded, error) : NULL;
-    const struct schema *schema = provider ? schemas_config(topology, provider, error) : NULL;
+    const struct schema *schema = provider ? config_schema(topology, provider, error) : NULL;
     if (!schema)
         return NULL;
     AUTO_JSON json_object *config = recorded ? json_copy(recorded) : json_object_new_object();

@@ -1,22 +1,13 @@
-core_sources += %D%/argument.c
-core_sources += %D%/argument.h
-core_sources += %D%/backoff.c
-core_sources += %D%/backoff.h
-core_sources += %D%/cleanup.h
-core_sources += %D%/error.c
-core_sources += %D%/error.h
-core_sources += %D%/file.c
-core_sources += %D%/file.h
-core_sources += %D%/hint_parts.c
-core_sources += %D%/hint_parts.h
-core_sources += %D%/holder.c
-core_sources += %D%/holder.h
-core_sources += %D%/json.c
-core_sources += %D%/json.h
-core_sources += %D%/program_hint.c
-core_sources += %D%/secret.c
-core_sources += %D%/secret.h
-core_sources += %D%/true_clock.c
-core_sources += %D%/true_clock.h
-core_sources += %D%/user.c
-core_sources += %D%/user.h
+core_sources += \
+	%D%/argument.c %D%/argument.h \
+	%D%/backoff.c %D%/backoff.h \
+	%D%/cleanup.h \
+	%D%/error.c %D%/error.h \
+	%D%/file.c %D%/file.h \
+	%D%/hint_parts.c %D%/hint_parts.h \
+	%D%/holder.c %D%/holder.h \
+	%D%/json.c %D%/json.h \
+	%D%/program_hint.c \
+	%D%/secret.c %D%/secret.h \
+	%D%/true_clock.c %D%/true_clock.h \
+	%D%/user.c %D%/user.h

@@ -26,15 +26,15 @@
 #include "core/bootstrap/shipment.h"
 #include "core/config/config.h"
 #include "core/config/resolve.h"
-#include "core/config/schema_node.h"
 #include "core/context/model_files.h"
 #include "core/context/packing.h"
 #include "core/engine/graph.h"
 #include "core/loader/document.h"
-#include "core/loader/schemas.h"
 #include "core/pki/pki.h"
 #include "core/pki/sites.h"
 #include "core/record/record.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_node.h"
 
 /* Moved ports stay below those that Linux gives to outgoing connections. */
 #define PORT_OFFSET_MAX 20000
@@ -245,7 +245,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
                    const struct call_environment *environment, const memories_config *config, json_object *membership,
                    struct blueprint *blueprint, memories_error **error)
 {
-    const struct schema *schema = schemas_config(topology, provider, error);
+    const struct schema *schema = config_schema(topology, provider, error);
     if (!schema)
         return MEMORIES_INTERNAL;
     int failed = config_check(config, schema, error);
@@ -452,7 +452,7 @@ int blueprint_recorded(json_object *record, struct blueprint *blueprint, memorie
 int blueprint_with_care(const struct plugin *topology, const struct plugin *provider, json_object *record,
                         const memories_config *config, struct blueprint *blueprint, memories_error **error)
 {
-    const struct schema *schema = schemas_config(topology, provider, error);
+    const struct schema *schema = config_schema(topology, provider, error);
     int failed = schema ? config_check(config, schema, error) : MEMORIES_INTERNAL;
     if (!failed)
         failed = blueprint_recorded(record, blueprint, error);
@@ -501,7 +501,7 @@ json_object *blueprint_design(const struct blueprint *blueprint)
 json_object *blueprint_redact(const struct plugin *topology, const struct plugin *provider, json_object *config,
                               memories_error **error)
 {
-    const struct schema *schema = schemas_config(topology, provider, error);
+    const struct schema *schema = config_schema(topology, provider, error);
     json_object *redacted = schema ? schema_redact(schema, config) : NULL;
     if (schema && !redacted)
         error_no_memory(error);

@@ -13,7 +13,7 @@
 #include "core/base/json.h"
 #include "core/config/config.h"
 #include "core/config/key_path.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 
 /* ---- Into the tree ---- */
 

@@ -11,10 +11,10 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/address.h"
 #include "core/config/config.h"
-#include "core/config/protocol.h"
-#include "core/config/schema.h"
+#include "core/validator/address.h"
+#include "core/validator/protocol.h"
+#include "core/validator/schema.h"
 
 /* More problems than this are not reported. */
 #define FINDINGS_MAX 100

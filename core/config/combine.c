@@ -7,7 +7,8 @@
 #include "core/base/json.h"
 #include "core/config/care_keys.h"
 #include "core/config/config.h"
-#include "core/config/schema.h"
+#include "core/loader/schemas.h"
+#include "core/validator/schema.h"
 
 extern const char schema_config[];
 extern const char schema_provider_description[];
@@ -135,6 +136,11 @@ json_object *config_schema_combine(json_object *topology_description, json_objec
     return STEAL(combined);
 }
 
+const struct schema *config_schema(const struct plugin *topology, const struct plugin *provider, memories_error **error)
+{
+    return schemas_of_pair(topology, provider, config_schema_combine, "the schema of this configuration", error);
+}
+
 /* {"description": …, "const": value} */
 static json_object *fixed(const char *description, const char *value)
 {
@@ -185,10 +191,10 @@ static int fill_file_schema(json_object *file, json_object *config, const char *
     return 0;
 }
 
-json_object *config_schema_file(const char *topology, const char *provider, json_object *config_schema,
+json_object *config_schema_file(const char *topology, const char *provider, json_object *combined,
                                 memories_error **error)
 {
-    AUTO_JSON json_object *config = json_copy(config_schema);
+    AUTO_JSON json_object *config = json_copy(combined);
     AUTO_JSON json_object *file = json_object_new_object();
     if (config && file && fill_file_schema(file, config, topology, provider) == 0)
         return STEAL(file);

@@ -23,7 +23,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/config/environments.h"
-#include "core/config/schema_problem.h"
+#include "core/validator/schema_problem.h"
 
 #define DEFAULT_PROVIDER "local"
 

@@ -12,6 +12,7 @@
 
 #include <memories/memories.h>
 
+struct plugin;
 struct schema;
 
 struct memories_config {
@@ -84,8 +85,11 @@ void config_set_line(json_object *value, size_t line);
  * properties of both plugins' descriptions, of which one may be NULL. New reference. */
 json_object *config_schema_combine(json_object *topology_description, json_object *provider_description,
                                    memories_error **error);
+/* The same compiled, once for a context (core/loader/schemas.h). topology may be NULL. Borrowed. */
+const struct schema *config_schema(const struct plugin *topology, const struct plugin *provider,
+                                   memories_error **error);
 /* The schema of a whole file with topology, provider, name and config, for editors. */
-json_object *config_schema_file(const char *topology, const char *provider, json_object *config_schema,
+json_object *config_schema_file(const char *topology, const char *provider, json_object *combined,
                                 memories_error **error);
 
 /* locate.c: sets the file as the error's place, if the configuration comes from one. */

@@ -3,8 +3,8 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/config/address.h"
-#include "core/config/protocol.h"
+#include "core/validator/address.h"
+#include "core/validator/protocol.h"
 
 /* The CIDR in its standard form. It is valid, because check.c has refused others. NULL without memory. */
 static json_object *resolve_block(json_object *block)

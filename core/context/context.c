@@ -251,12 +251,22 @@ static int make_state_dir(memories_context *context, memories_error **error)
     return failed;
 }
 
+/* The keys without secrets in the configurations of early versions, whose schemas did not mark secrets. */
+static const char *const harmless_keys[] = {
+    "instance_type", "machine_type", "vm_size",        "region",     "zone",
+    "location",      "project_id",   "resource_group", "storage",    "hardware",
+    "network",       "logging",      "scaling",        "isolate",    "isolation",
+    "monitoring",    "consensus",    "node_specs",     "swarm",      "profile",
+    "image",         "key_name",     "vpc_id",         "subnet_ids", "security_group_ids",
+    NULL,
+};
+
 struct store *context_store(memories_context *context, memories_error **error)
 {
     if (context_check(context, error))
         return NULL;
     if (!context->store && make_state_dir(context, error) == 0)
-        context->store = store_open(context->state_dir, error);
+        context->store = store_open(context->state_dir, harmless_keys, error);
     return context->store;
 }
 

@@ -22,11 +22,11 @@
 #include "core/bundle/sweep.h"
 #include "core/config/care_keys.h"
 #include "core/config/config.h"
-#include "core/config/schema_node.h"
 #include "core/context/model_files.h"
 #include "core/context/shared.h"
 #include "core/context/sources.h"
-#include "core/loader/schemas.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_node.h"
 
 /* What was built for this machine, and the passwords for working on it. */
 #define LEFT_OUT_OF_BUILDS ".venv\n/venv\nnode_modules\n__pycache__\n.env\n.env.local\n.env.*.local\n"
@@ -262,7 +262,7 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
     const struct plugin *maker = planner ? context_provider(context, provider, config->config, error) : NULL;
     if (!maker || care_keys_settle_paths(config, planner->description, maker->description, error))
         return MEMORIES_FAILED;
-    const struct schema *schema = schemas_config(planner, maker, error);
+    const struct schema *schema = config_schema(planner, maker, error);
     if (!schema)
         return MEMORIES_FAILED;
     AUTO_JSON json_object *places = schema_bundles(schema, config->config, "config");

@@ -114,6 +114,6 @@ int context_settle_typed(memories_context *context, const memories_config *confi
     const struct plugin *planner = topology ? context_topology(context, topology, config->config, error) : NULL;
     const struct plugin *maker =
         planner || !topology ? context_provider(context, provider, config->config, error) : NULL;
-    const struct schema *schema = maker ? schemas_config(planner, maker, error) : NULL;
+    const struct schema *schema = maker ? config_schema(planner, maker, error) : NULL;
     return schema ? config_settle_typed(config, schema, error) : MEMORIES_FAILED;
 }

@@ -1,2 +1,7 @@
-core_sources += core/http/curl.c core/http/curl.h core/http/date.c core/http/date.h core/http/http.c core/http/http.h core/http/observer.h \
-	core/http/sockets.c core/http/sockets.h core/http/transfer.c core/http/transfer.h
+core_sources += \
+	%D%/curl.c %D%/curl.h \
+	%D%/date.c %D%/date.h \
+	%D%/http.c %D%/http.h \
+	%D%/observer.h \
+	%D%/sockets.c %D%/sockets.h \
+	%D%/transfer.c %D%/transfer.h

@@ -28,6 +28,8 @@ struct call_environment {
     int64_t silence_ms;         /* the process of an isolated plugin is killed when it says nothing for so long; 0: never */
     struct http_client *http;
     struct secrets *secrets;    /* certificates and keys of the deployment */
+    /* Has to be set with `secrets`: the text behind a reference, which they own. Any thread may call it. */
+    const char *(*get_secret)(struct secrets *secrets, const char *reference, size_t *bytes, memories_error **error);
     struct admission *admission; /* the addresses that its nodes let in */
     void (*on_log)(const char *plugin, int32_t level, const char *text, void *user_data);
     void (*on_progress)(size_t index, const char *text, void *user_data);

@@ -13,7 +13,6 @@
 #include "core/loader/admission.h"
 #include "core/loader/call_object.h"
 #include "core/loader/run.h"
-#include "core/pki/pki.h"
 
 /* The largest document that a plugin may return. */
 #define DOCUMENT_BYTES_MAX (64u << 20)
@@ -185,7 +184,7 @@ static const char *host_secret(struct memories_call *call, const char *reference
         call_report(call, error);
         return NULL;
     }
-    const char *text = secrets_get(secrets, reference, bytes ? bytes : &count, &error);
+    const char *text = call->environment->get_secret(secrets, reference, bytes ? bytes : &count, &error);
     pthread_mutex_lock(&call->lock);
     if (text)
         secret_list_add(&call->secrets, text, bytes ? *bytes : count);
@@ -197,14 +196,15 @@ static const char *host_secret(struct memories_call *call, const char *reference
 
 static int deployment_identity(struct memories_call *call, struct http_identity *identity, memories_error **error)
 {
-    struct secrets *secrets = call->environment->secrets;
+    const struct call_environment *environment = call->environment;
+    struct secrets *secrets = environment->secrets;
     size_t bytes;
     if (!secrets)
         return error_set(error, MEMORIES_NOT_FOUND, "there is no identity \"deployment\": this call has no deployment");
-    identity->ca_certificate = secrets_get(secrets, "secret:ca/certificate", &bytes, error);
+    identity->ca_certificate = environment->get_secret(secrets, "secret:ca/certificate", &bytes, error);
     identity->certificate =
-        identity->ca_certificate ? secrets_get(secrets, "secret:client/certificate", &bytes, error) : NULL;
-    identity->key = identity->certificate ? secrets_get(secrets, "secret:client/key", &bytes, error) : NULL;
+        identity->ca_certificate ? environment->get_secret(secrets, "secret:client/certificate", &bytes, error) : NULL;
+    identity->key = identity->certificate ? environment->get_secret(secrets, "secret:client/key", &bytes, error) : NULL;
     return identity->key ? 0 : MEMORIES_NOT_FOUND;
 }
 

@@ -1,31 +1,24 @@
 core_sources += \
-	core/loader/call.c core/loader/call.h core/loader/call_object.h \
-	core/loader/channel.c core/loader/channel.h \
-	core/loader/decorator.h \
-	core/loader/descriptor.c core/loader/descriptor.h \
-	core/loader/document.c core/loader/document.h \
-	core/loader/schemas.c core/loader/schemas.h \
-	core/loader/admission.c \
-	core/loader/admission.h \
-	core/loader/host.c \
-	core/loader/isolate.c core/loader/isolate.h \
-	core/loader/isolate_process.c core/loader/isolate_process.h \
-	core/loader/isolate_services.c core/loader/isolate_services.h \
-	core/loader/isolate_wire.c core/loader/isolate_wire.h \
-	core/loader/loader.c core/loader/loader.h core/loader/open.h \
-	core/loader/metadata.c \
-	core/loader/name.c core/loader/name.h \
-	core/loader/object.c core/loader/object.h \
-	core/loader/refuse.c core/loader/refuse.h \
-	core/loader/run.c core/loader/run.h \
-	core/loader/search.c core/loader/search.h \
-	core/loader/slot.c core/loader/slot.h \
-	core/loader/trust.c
-
-# The plugins that have a package, for the hint when one is missing.
-nodist_core_libcore_la_SOURCES += core/loader/packaged.c
-CLEANFILES += core/loader/packaged.c
-core/loader/packaged.c: debian/control
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) -En \
-	  -e '1i extern const char *const packaged_plugins[]; const char *const packaged_plugins[] = {' \
-	  -e 's/^Package: memories-((provider|topology)-.*)/"\1",/p' -e '$$a 0 };' $< > $@.tmp && mv $@.tmp $@
+	%D%/admission.c %D%/admission.h \
+	%D%/call.c %D%/call.h \
+	%D%/call_object.h \
+	%D%/channel.c %D%/channel.h \
+	%D%/decorator.h \
+	%D%/descriptor.c %D%/descriptor.h \
+	%D%/document.c %D%/document.h \
+	%D%/host.c \
+	%D%/isolate.c %D%/isolate.h \
+	%D%/isolate_process.c %D%/isolate_process.h \
+	%D%/isolate_services.c %D%/isolate_services.h \
+	%D%/isolate_wire.c %D%/isolate_wire.h \
+	%D%/loader.c %D%/loader.h \
+	%D%/metadata.c \
+	%D%/name.c %D%/name.h \
+	%D%/object.c %D%/object.h \
+	%D%/open.h \
+	%D%/refuse.c %D%/refuse.h \
+	%D%/run.c %D%/run.h \
+	%D%/schemas.c %D%/schemas.h \
+	%D%/search.c %D%/search.h \
+	%D%/slot.c %D%/slot.h \
+	%D%/trust.c

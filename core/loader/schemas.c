@@ -6,7 +6,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/config.h"
 
 struct known_schema {
     struct known_schema *next;
@@ -39,15 +38,14 @@ static const struct schema *add(struct known_schema **schemas, const void *sourc
     return schema;
 }
 
-const struct schema *schemas_config(const struct plugin *topology, const struct plugin *provider,
-                                    memories_error **error)
+const struct schema *schemas_of_pair(const struct plugin *topology, const struct plugin *provider,
+                                     schemas_combiner *combine, const char *name, memories_error **error)
 {
     const struct schema *schema = find(*provider->schemas, provider, topology);
     if (schema)
         return schema;
-    json_object *document =
-        config_schema_combine(topology ? topology->description : NULL, provider->description, error);
-    return add(provider->schemas, provider, topology, document, "the schema of this configuration", error);
+    json_object *document = combine(topology ? topology->description : NULL, provider->description, error);
+    return add(provider->schemas, provider, topology, document, name, error);
 }
 
 const struct schema *schemas_document(const struct plugin *plugin, const char *text, const char *name,

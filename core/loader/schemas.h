@@ -7,13 +7,17 @@
 #ifndef CORE_LOADER_SCHEMAS_H
 #define CORE_LOADER_SCHEMAS_H
 
-#include "core/config/schema.h"
 #include "core/loader/loader.h"
+#include "core/validator/schema.h"
 
-/* The schema of configurations for this pair (config_schema_combine). topology may be NULL. Borrowed. */
-const struct schema *schemas_config(const struct plugin *topology, const struct plugin *provider,
-                                    memories_error **error);
-/* text: one of schemas. name: for errors. Borrowed. */
+/* Makes a JSON Schema of two plugins' descriptions; the topology's may be NULL. New reference. */
+typedef json_object *schemas_combiner(json_object *topology, json_object *provider, memories_error **error);
+
+/* The one schema of a pair, which `combine` makes at the first call. topology may be NULL. name: for errors. Borrowed.
+ */
+const struct schema *schemas_of_pair(const struct plugin *topology, const struct plugin *provider,
+                                     schemas_combiner *combine, const char *name, memories_error **error);
+/* text: a JSON Schema that is compiled in. name: for errors. Borrowed. */
 const struct schema *schemas_document(const struct plugin *plugin, const char *text, const char *name,
                                       memories_error **error);
 void schemas_free(struct known_schema *schemas);

@@ -151,9 +151,6 @@ static char *what_there_is(uint32_t kind, const char *search_path)
     return text_format("there is none at all; set MEMORIES_PLUGIN_PATH to the directory of the plugins");
 }
 
-/* "KIND-NAME", and then NULL; loader.mk generates them. */
-extern const char *const packaged_plugins[];
-
 /* Names the package of a plugin that is a part of memories. Otherwise NULL. */
 static char *what_to_install(uint32_t kind, const char *name, const char *there)
 {

@@ -8,7 +8,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/bundle/bundle.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 
 /* Longer texts, such as a node's user data, are cut: nobody reads them in a plan. */
 #define SHOWN_BYTES_MAX 1000

@@ -8,7 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/config/config.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 
 json_object *action_list(const struct plugin *topology, memories_error **error)
 {

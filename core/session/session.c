@@ -197,6 +197,7 @@ static int open_services(struct session *session, memories_error **error)
                                                       .cancel = &session->context->cancel,
                                                       .http = http,
                                                       .secrets = session->secrets,
+                                                      .get_secret = secrets_get,
                                                       .on_log = on_plugin_log,
                                                       .log_in = login_for_topology,
                                                       .has_lost_lease = session_has_lost_lease,

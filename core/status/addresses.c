@@ -7,9 +7,9 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/config/address.h"
 #include "core/session/balancer.h"
 #include "core/session/verdict.h"
+#include "core/validator/address.h"
 
 /* Enough for a lost packet to be sent again. */
 #define CONNECT_MS 2500

@@ -10,20 +10,15 @@
 
 #define HIDDEN "(secret)"
 
-/* Whether a key of a configuration has no secrets below it. */
-static bool is_harmless_key(const char *name)
+/* keys: as for store_open. */
+static bool is_harmless_key(const char *const *keys, const char *name)
 {
-    static const char *const keys[] = {
-        "instance_type", "machine_type", "vm_size",        "region",     "zone",
-        "location",      "project_id",   "resource_group", "storage",    "hardware",
-        "network",       "logging",      "scaling",        "isolate",    "isolation",
-        "monitoring",    "consensus",    "node_specs",     "swarm",      "profile",
-        "image",         "key_name",     "vpc_id",         "subnet_ids", "security_group_ids",
-    };
-    return text_is_among(name, keys, ARRAY_COUNT(keys));
+    while (keys && *keys && strcmp(*keys, name) != 0)
+        keys++;
+    return keys && *keys;
 }
 
-/* The same for a member of a workload or service. */
+/* Whether a member of a workload or service is never a secret. */
 static bool is_harmless_member(const char *name)
 {
     static const char *const members[] = { "name", "image", "restart", "role", "mode", "protocol" };
@@ -45,12 +40,12 @@ static void hide_texts(json_object *value)
     }
 }
 
-static void clean_config(json_object *config)
+static void clean_config(const struct store *store, json_object *config)
 {
     if (!json_object_is_type(config, json_type_object))
         return;
     json_each_member(config, name, value) {
-        if (!is_harmless_key(name))
+        if (!is_harmless_key(store->harmless_keys, name))
             hide_texts(value);
     }
 }
@@ -83,7 +78,7 @@ static void clean_detail(sqlite3_context *context, int count, sqlite3_value **va
     if (!detail || !event)
         return;
     if (!strcmp(event, "deploy") || !strcmp(event, "update"))
-        clean_config(detail);
+        clean_config(sqlite3_user_data(context), detail);
     else
         clean_causes(detail);
     AUTO_FREE char *cleaned = json_text(detail);
@@ -145,7 +140,7 @@ int clean_prepare(struct store *store, memories_error **error)
                       { "clean_error", 1, clean_error },
                       { "plain_secrets", 1, plain_secrets } };
     for (size_t i = 0; i < ARRAY_COUNT(functions); i++)
-        if (sqlite3_create_function_v2(store->database, functions[i].name, functions[i].arguments, SQLITE_UTF8, NULL,
+        if (sqlite3_create_function_v2(store->database, functions[i].name, functions[i].arguments, SQLITE_UTF8, store,
                                        functions[i].call, NULL, NULL, NULL) != SQLITE_OK)
             return database_error(store, "bring the store up to date", error);
     return 0;

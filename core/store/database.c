@@ -329,10 +329,13 @@ static struct store *store_new(char *path, memories_error **error)
     return error_null(error);
 }
 
-struct store *store_open(const char *directory, memories_error **error)
+struct store *store_open(const char *directory, const char *const *harmless_keys, memories_error **error)
 {
     struct store *store = store_new(text_format("%s/memories.db", directory), error);
-    if (store && open_database(store, directory, error))
+    if (!store)
+        return NULL;
+    store->harmless_keys = harmless_keys;
+    if (open_database(store, directory, error))
         store_close(STEAL(store));
     return store;
 }

@@ -24,6 +24,7 @@ struct store {
     struct seal *seal; /* see seal.h */
     char *memo;        /* see memo.h */
     int64_t memo_version;
+    const char *const *harmless_keys; /* see store_open */
     pthread_mutex_t lock;
     /* Only a shared store has these (replica.h). */
     struct replica *replica;

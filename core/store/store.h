@@ -22,8 +22,11 @@
 struct store;
 
 /* Opens or creates DIRECTORY/memories.db, and memories.key, the key that encrypts what may be secret (seal.h). Refuses
- * a file that a newer memories has written. Several threads may use the store. */
-struct store *store_open(const char *directory, memories_error **error);
+ * a file that a newer memories has written. Several threads may use the store.
+ *
+ * harmless_keys: the keys of a configuration whose values stay readable in the audit trail when a store of an early
+ * format is upgraded (clean.h); a static list that ends with NULL. NULL: none. */
+struct store *store_open(const char *directory, const char *const *harmless_keys, memories_error **error);
 /* Prepares it for being open for months, during which the disk may become full. */
 void store_stay_open(struct store *store);
 void store_close(struct store *store);

@@ -1,5 +1,18 @@
-core_sources += core/store/configs.c core/store/database.c core/store/deployments.c core/store/leases.c core/store/journal.c core/store/room.c \
-	core/store/history.c core/store/history.h core/store/lineages.c core/store/memo.c core/store/memo.h core/store/releases.c \
-	core/store/copy.c core/store/files.c core/store/files.h core/store/replica.c core/store/replica.h \
-	core/store/clean.c core/store/clean.h core/store/seal.c core/store/seal.h \
-	core/store/database.h core/store/members.h core/store/room.h core/store/store.h
+core_sources += \
+	%D%/clean.c %D%/clean.h \
+	%D%/configs.c \
+	%D%/copy.c \
+	%D%/database.c %D%/database.h \
+	%D%/deployments.c \
+	%D%/files.c %D%/files.h \
+	%D%/history.c %D%/history.h \
+	%D%/journal.c \
+	%D%/leases.c \
+	%D%/lineages.c \
+	%D%/members.h \
+	%D%/memo.c %D%/memo.h \
+	%D%/releases.c \
+	%D%/replica.c %D%/replica.h \
+	%D%/room.c %D%/room.h \
+	%D%/seal.c %D%/seal.h \
+	%D%/store.h

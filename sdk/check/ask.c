@@ -9,8 +9,8 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/config/config.h"
-#include "core/config/schema.h"
 #include "core/pki/pki.h"
+#include "core/validator/schema.h"
 #include "sdk/check/check.h"
 
 /* ---- Saying ------------------------------------------------------------------------------------------------------ */

@@ -21,6 +21,7 @@ void rehearsal_select(struct rehearsal *rehearsal)
 {
     rehearsal->check->environment.deployment = rehearsal->deployment;
     rehearsal->check->environment.secrets = rehearsal->secrets;
+    rehearsal->check->environment.get_secret = secrets_get;
 }
 
 /* ---- Requests ---------------------------------------------------------------------------------------------------- */

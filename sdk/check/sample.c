@@ -7,7 +7,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/config/config.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 #include "sdk/check/watch/watch.h"
 
 static bool is_secret(json_object *schema)

@@ -94,6 +94,7 @@ static bool plan(struct scene *scene)
         return check_no_memory(check);
     scene->secrets = check_secrets(check, scene->deployment, scene->spec, choices);
     check->environment.secrets = scene->secrets;
+    check->environment.get_secret = secrets_get;
     return scene->secrets;
 }
 

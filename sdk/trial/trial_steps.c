@@ -299,7 +299,7 @@ static memories_context *forgetful_context(const struct trial *trial, const char
     context->isolated = json_copy(trial->context->isolated);
     recorder_attach(trial->recorder, context); /* without memory its calls are not recorded */
     context->state_address = strdup("");
-    context->store = context->state_address ? store_open(directory, error) : error_null(error);
+    context->store = context->state_address ? store_open(directory, NULL, error) : error_null(error);
     if (context->store)
         return context;
     memories_context_free(context);

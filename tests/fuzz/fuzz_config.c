@@ -11,7 +11,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/config/config.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

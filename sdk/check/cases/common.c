@@ -9,7 +9,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 #include "sdk/check/model.h"
 #include "sdk/check/rehearsal.h"
 #include "sdk/check/scene.h"

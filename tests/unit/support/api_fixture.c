@@ -177,7 +177,7 @@ void api_expect_error(memories_deployment *deployment, memories_error *error, in
 json_object *api_record(void)
 {
     memories_error *error = NULL;
-    struct store *store = store_open(api_state_dir, &error);
+    struct store *store = store_open(api_state_dir, NULL, &error);
     json_object *record = store ? store_deployment_find(store, "one", &error) : NULL;
     ck_assert_msg(record, "%s", memories_error_message(error));
     store_close(store);

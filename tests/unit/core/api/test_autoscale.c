@@ -59,7 +59,7 @@ static void expect_no_error(int code, memories_error *error)
 /* Sets when nodes were added and taken away last, in seconds before now; 0: never. */
 static void set_scaled(int64_t up_s, int64_t down_s)
 {
-    struct store *store = store_open(api_state_dir, NULL);
+    struct store *store = store_open(api_state_dir, NULL, NULL);
     struct lease *lease = NULL;
     ck_assert_int_eq(store_lease_take(store, api_id(), 10000, &lease, NULL), 0);
     AUTO_JSON json_object *changes = json_object_new_object();
@@ -248,7 +248,7 @@ START_TEST(it_waits_while_something_else_is_done)
 {
     memories_error *error = NULL;
     api_deploy("{fake_nodes: 2, fake_nodes_max: 9, " SCALING ", fake: {load: {node1: 90}}}");
-    struct store *store = store_open(api_state_dir, NULL);
+    struct store *store = store_open(api_state_dir, NULL, NULL);
     struct lease *lease = NULL;
     ck_assert_int_eq(store_lease_take(store, api_id(), 10000, &lease, NULL), 0);
     int code = autoscale(MEMORIES_AUTOSCALE_ONCE, &error);
@@ -267,7 +267,7 @@ static struct lease *busy_lease;
 static int be_busy_once(const char *decision, void *user_data)
 {
     if (!heard.count) {
-        busy_store = store_open(api_state_dir, NULL);
+        busy_store = store_open(api_state_dir, NULL, NULL);
         ck_assert_int_eq(store_lease_take(busy_store, api_id(), 10000, &busy_lease, NULL), 0);
     } else if (busy_lease) {
         store_lease_release(busy_store, busy_lease);

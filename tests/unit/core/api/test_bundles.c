@@ -291,7 +291,7 @@ START_TEST(a_path_that_an_earlier_version_has_recorded_is_kept_by_the_next_updat
     AUTO_JSON json_object *record = api_record();
     AUTO_JSON json_object *changes = json_parse("{\"config\": {\"fake_directory\": \"project/app\"}}", "", NULL);
     const char *id = json_get_string(record, "id");
-    struct store *store = store_open(api_state_dir, NULL);
+    struct store *store = store_open(api_state_dir, NULL, NULL);
     struct lease *lease;
     ck_assert(!store_lease_take(store, id, 60000, &lease, NULL) &&
               !store_deployment_settle(store, lease, changes, NULL));

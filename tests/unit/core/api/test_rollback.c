@@ -34,7 +34,7 @@ static int64_t roll_back(void)
 static void drop_kept_spec(void)
 {
     const char *id = api_id();
-    struct store *store = store_open(api_state_dir, NULL);
+    struct store *store = store_open(api_state_dir, NULL, NULL);
     struct lease *lease = NULL;
     AUTO_JSON json_object *working = NULL;
     ck_assert(store && !store_release_find(store, id, STORE_LATEST_RELEASE, &working, NULL) && working);
@@ -253,7 +253,7 @@ END_TEST
 START_TEST(the_first_release_keeps_its_origin_behind_a_long_trail)
 {
     api_deploy("{}");
-    struct store *store = store_open(api_state_dir, NULL);
+    struct store *store = store_open(api_state_dir, NULL, NULL);
     AUTO_FREE char *sql = text_format("WITH RECURSIVE n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < %d)"
                                       " INSERT INTO audit (deployment, at_ms, actor, event)"
                                       " SELECT id, i, 'agent', 'remark' FROM deployments, n",
@@ -268,7 +268,7 @@ END_TEST
 /* Makes the store what a version without releases leaves after an update. */
 static void be_older(void)
 {
-    struct store *store = store_open(api_state_dir, NULL);
+    struct store *store = store_open(api_state_dir, NULL, NULL);
     ck_assert_int_eq(
         sqlite3_exec(store->database,
                      "CREATE TABLE working (deployment TEXT PRIMARY KEY REFERENCES deployments(id) ON DELETE CASCADE,"

@@ -8,8 +8,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/config/care_keys.h"
-#include "core/config/schema.h"
 #include "core/record/care.h"
+#include "core/validator/schema.h"
 
 /* Names that a plugin may have chosen before the core had these keys. */
 static const char older_topology[] =

@@ -9,7 +9,7 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 #include "tests/unit/core/config/cases.h"
 
 static memories_context *context;

@@ -4,7 +4,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/config/config.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 #include "tests/unit/support/api_fixture.h"
 
 static unsigned compiled;

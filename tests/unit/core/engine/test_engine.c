@@ -69,7 +69,7 @@ static void ok(int failed, memories_error *error)
 static void open_engine(void)
 {
     memories_error *error = NULL;
-    store = store_open(directory, &error);
+    store = store_open(directory, NULL, &error);
     ok(!store, error);
     int failed = store_lease_take(store, ID, 60000, &lease, &error);
     ok(failed, error);
@@ -90,7 +90,7 @@ static void setup(void)
     ck_assert_ptr_nonnull(mkdtemp(directory));
     cloud_open();
     memories_error *error = NULL;
-    store = store_open(directory, &error);
+    store = store_open(directory, NULL, &error);
     ok(!store, error);
     AUTO_JSON json_object *record =
         json_parse("{\"id\":\"" ID "\",\"topology\":\"test\",\"provider\":\"fake\",\"status\":\"deploying\","

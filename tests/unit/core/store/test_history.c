@@ -37,7 +37,7 @@ static void setup(void)
     const char *base = getenv("TMPDIR");
     snprintf(directory, sizeof directory, "%s/memories-history-XXXXXX", base ? base : "/tmp");
     ck_assert_ptr_nonnull(mkdtemp(directory));
-    store = store_open(directory, NULL);
+    store = store_open(directory, NULL, NULL);
     ck_assert_ptr_nonnull(store);
     AUTO_FREE char *path = text_format("%s/memories.db", directory);
     ck_assert_int_eq(sqlite3_open(path, &database), SQLITE_OK);

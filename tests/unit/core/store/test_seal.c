@@ -42,7 +42,7 @@ static void teardown(void)
 static struct store *open_store(void)
 {
     memories_error *error = NULL;
-    struct store *opened = store_open(directory, &error);
+    struct store *opened = store_open(directory, NULL, &error);
     AUTO_FREE char *text = error ? memories_error_text(error) : NULL;
     ck_assert_msg(opened, "%s", text);
     return opened;
@@ -201,7 +201,7 @@ static bool cut_off(int point)
     if (!child) {
         AUTO_FREE char *text = text_format("%d", point);
         setenv("MEMORIES_CRASH_AT", text, 1);
-        store_close(store_open(directory, NULL));
+        store_close(store_open(directory, NULL, NULL));
         _exit(0);
     }
     int status;
@@ -239,7 +239,7 @@ START_TEST(an_older_memories_at_work_is_waited_for)
         SQLITE_OK);
     sqlite3_close(database);
     AUTO_ERROR memories_error *error = NULL;
-    ck_assert_ptr_null(store_open(directory, &error));
+    ck_assert_ptr_null(store_open(directory, NULL, &error));
     ck_assert_int_eq(memories_error_code(error), MEMORIES_BUSY);
     ck_assert_ptr_nonnull(strstr(memories_error_message(error), "an older memories is at work on standalone-local-"));
     ck_assert(stands_somewhere("hunter2-new")); /* nothing has been changed */

@@ -32,7 +32,7 @@ static struct store *store;
 static struct store *open_store(void)
 {
     memories_error *error = NULL;
-    struct store *opened = store_open(directory, &error);
+    struct store *opened = store_open(directory, NULL, &error);
     ck_assert_msg(opened, "%s", memories_error_message(error));
     return opened;
 }
@@ -117,7 +117,7 @@ START_TEST(a_newer_format_is_refused)
 {
     execute("PRAGMA user_version = 99");
     AUTO_ERROR memories_error *error = NULL;
-    ck_assert_ptr_null(store_open(directory, &error));
+    ck_assert_ptr_null(store_open(directory, NULL, &error));
     ck_assert_int_eq(memories_error_code(error), MEMORIES_UNSUPPORTED);
     ck_assert_str_eq(memories_error_message(error), "the store has format 99; this memories knows formats up to 5");
     ck_assert_ptr_nonnull(strstr(memories_error_where(error), "/memories.db"));
@@ -174,7 +174,7 @@ START_TEST(a_damaged_file_is_told)
     static const char junk[] = "this is not a database, however long one looks at it, and looks at it again, and again";
     ck_assert_int_eq(file_write(file, junk, sizeof junk, 0600, false, NULL), 0);
     AUTO_ERROR memories_error *error = NULL;
-    ck_assert_ptr_null(store_open(path, &error));
+    ck_assert_ptr_null(store_open(path, NULL, &error));
     ck_assert_str_eq(memories_error_message(error), "can't open the store");
     ck_assert_str_eq(memories_error_where(error), file);
     ck_assert_str_eq(memories_error_cause(error), "file is not a database");
@@ -206,7 +206,7 @@ START_TEST(a_disk_that_becomes_full_leaves_room_for_records)
     AUTO_FREE char *path = text_format("%s/small", directory);
     if (!mount_small_disk(path, "size=24m"))
         return;
-    struct store *small = store_open(path, NULL);
+    struct store *small = store_open(path, NULL, NULL);
     ck_assert_int_eq(insert(small, ID, NULL, NULL), 0);
     fill_disk(path);
     memories_error *error = NULL;
@@ -225,16 +225,16 @@ START_TEST(a_store_that_stays_open_leaves_room_again_and_again)
     AUTO_FREE char *path = text_format("%s/small", directory);
     if (!mount_small_disk(path, "size=24m"))
         return;
-    struct store *small = store_open(path, NULL);
+    struct store *small = store_open(path, NULL, NULL);
     ck_assert_int_eq(insert(small, ID, NULL, NULL), 0);
     store_close(small);
-    struct store *lasting = store_open(path, NULL);
+    struct store *lasting = store_open(path, NULL, NULL);
     store_stay_open(lasting);
     for (int round = 0; round < 200; round++) {
         fill_disk(path);
         memories_error *error = NULL;
         struct lease *lease = NULL;
-        small = store_open(path, &error);
+        small = store_open(path, NULL, &error);
         check(!small || store_lease_take(small, ID, LEASE_MS, &lease, &error), error);
         store_lease_release(small, lease);
         store_close(small);
@@ -249,10 +249,10 @@ START_TEST(a_full_disk_is_told)
     AUTO_FREE char *path = text_format("%s/small", directory);
     if (!mount_small_disk(path, "size=1m"))
         return;
-    store_close(store_open(path, NULL));
+    store_close(store_open(path, NULL, NULL));
     fill_disk(path);
     AUTO_ERROR memories_error *error = NULL;
-    ck_assert_ptr_null(store_open(path, &error));
+    ck_assert_ptr_null(store_open(path, NULL, &error));
     ck_assert_str_eq(memories_error_hint(error), "the disk is full: free some space and run the command again");
     ck_assert_int_eq(umount(path), 0);
 }
@@ -463,7 +463,7 @@ static void take_and_die(void)
 {
     static struct lease *lease; /* static: reachable at the end, for valgrind */
     static struct store *own;
-    own = store_open(directory, NULL);
+    own = store_open(directory, NULL, NULL);
     if (store_lease_take(own, ID, LEASE_MS, &lease, NULL))
         _exit(1);
     kill(getpid(), SIGKILL);
@@ -730,7 +730,7 @@ static void write_many(struct store *into)
 
 static void write_many_alone(void)
 {
-    struct store *own = store_open(directory, NULL);
+    struct store *own = store_open(directory, NULL, NULL);
     write_many(own);
     store_close(own);
 }
@@ -769,7 +769,7 @@ END_TEST
 static void open_only(void)
 {
     memories_error *error = NULL;
-    struct store *own = store_open(directory, &error);
+    struct store *own = store_open(directory, NULL, &error);
     if (!own)
         fprintf(stderr, "%s: %s\n", memories_error_message(error), memories_error_cause(error));
     _exit(own ? 0 : 1);
@@ -797,7 +797,7 @@ END_TEST
 
 static void insert_and_die(void)
 {
-    struct store *own = store_open(directory, NULL);
+    struct store *own = store_open(directory, NULL, NULL);
     insert(own, ID, NULL, NULL);
 }
 

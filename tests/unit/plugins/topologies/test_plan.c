@@ -15,7 +15,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/config/config.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 #include "tests/unit/plugins/topologies/topology.h"
 #include "tests/unit/support/fake_host.h"
 

@@ -116,7 +116,9 @@ START_TEST(calls_without_secrets)
     ck_assert_msg(plugin != NULL, "%s", memories_error_message(error));
 
     struct http_client *http = http_client_new(NULL);
-    struct call_environment environment = { .deployment = "d", .secrets = secrets, .http = http };
+    struct call_environment environment = {
+        .deployment = "d", .secrets = secrets, .get_secret = secrets_get, .http = http
+    };
     AUTO_JSON json_object *request = json_object_new_object(), *result = NULL;
     ck_assert_int_eq(call_document(plugin, &environment, "plan", plugin->ops.topology.plan, request, &result, &error),
                      0);

@@ -318,7 +318,8 @@ static void setup(void)
     cluster.http = http_client_new(&error);
     must(!cluster.http, error);
     cluster.environment = (struct call_environment){
-        .deployment = DEPLOYMENT, .cancel = &cluster.cancel, .http = cluster.http, .secrets = cluster.secrets
+        .deployment = DEPLOYMENT, .cancel = &cluster.cancel, .http = cluster.http, .secrets = cluster.secrets,
+        .get_secret = secrets_get
     };
     cluster.spec = plan();
     for (size_t i = 0; i < NODES; i++) {

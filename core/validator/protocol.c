@@ -1,5 +1,5 @@
 /* protocol.c - a firewall rule's protocol, see protocol.h */
-#include "core/config/protocol.h"
+#include "core/validator/protocol.h"
 
 #include <netinet/in.h>
 #include <stdio.h>

@@ -1,13 +1,13 @@
 /* schema_problem.h - the list of problems of a check, and the descriptions of values in messages */
-#ifndef CORE_CONFIG_SCHEMA_PROBLEM_H
-#define CORE_CONFIG_SCHEMA_PROBLEM_H
+#ifndef CORE_VALIDATOR_SCHEMA_PROBLEM_H
+#define CORE_VALIDATOR_SCHEMA_PROBLEM_H
 
 #include <json-c/json.h>
 #include <stdbool.h>
 #include <stddef.h>
 
 #include "common/base/buffer.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 
 /* More problems are not reported. */
 #define SCHEMA_PROBLEMS_MAX 100

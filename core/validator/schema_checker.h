@@ -1,6 +1,6 @@
 /* schema_checker.h - the state of one check, shared by schema_check.c, schema_containers.c and schema_alternatives.c */
-#ifndef CORE_CONFIG_SCHEMA_CHECKER_H
-#define CORE_CONFIG_SCHEMA_CHECKER_H
+#ifndef CORE_VALIDATOR_SCHEMA_CHECKER_H
+#define CORE_VALIDATOR_SCHEMA_CHECKER_H
 
 #include <json-c/json.h>
 #include <stdbool.h>
@@ -8,8 +8,8 @@
 
 #include "common/base/buffer.h"
 #include "core/base/error.h"
-#include "core/config/schema_node.h"
-#include "core/config/schema_problem.h"
+#include "core/validator/schema_node.h"
+#include "core/validator/schema_problem.h"
 
 /* How many times schemas may be applied in one check. A configuration with a thousand nodes needs about ten thousand.
  * Without a limit, a schema with nested alternatives could take for ever. */

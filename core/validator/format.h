@@ -1,6 +1,6 @@
 /* format.h - the values of JSON Schema's `format` keyword that memories knows; docs/schema.md lists them */
-#ifndef CORE_CONFIG_FORMAT_H
-#define CORE_CONFIG_FORMAT_H
+#ifndef CORE_VALIDATOR_FORMAT_H
+#define CORE_VALIDATOR_FORMAT_H
 
 #include <stdbool.h>
 

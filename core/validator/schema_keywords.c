@@ -12,7 +12,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/schema_compiler.h"
+#include "core/validator/schema_compiler.h"
 
 /* place: the field of the node that belongs to the keyword. */
 typedef int compile_fn(struct compiler *compiler, struct node *node, json_object *value, void *place);

@@ -4,8 +4,8 @@
  * docs/schema.md lists the keywords of draft 2020-12 that it knows. A schema is compiled first. So an unknown keyword,
  * a wrong pattern or a wrong reference is an error of the schema, and never a check that silently does nothing.
  */
-#ifndef CORE_CONFIG_SCHEMA_H
-#define CORE_CONFIG_SCHEMA_H
+#ifndef CORE_VALIDATOR_SCHEMA_H
+#define CORE_VALIDATOR_SCHEMA_H
 
 #include <json-c/json.h>
 #include <stdbool.h>

@@ -1,11 +1,11 @@
 /* schema_node.c - functions for a compiled JSON Schema, see schema_node.h */
-#include "core/config/schema_node.h"
+#include "core/validator/schema_node.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "core/base/cleanup.h"
-#include "core/config/schema.h"
+#include "core/validator/schema.h"
 
 static int compare_named(const void *a, const void *b)
 {

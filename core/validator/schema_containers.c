@@ -7,7 +7,7 @@
 #include "common/base/suggest.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/config/schema_checker.h"
+#include "core/validator/schema_checker.h"
 
 /* ---- Mappings ---------------------------------------------------------------------------------------------------- */
 

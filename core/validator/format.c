@@ -1,5 +1,5 @@
 /* format.c - the values of JSON Schema's `format` keyword that memories knows */
-#include "core/config/format.h"
+#include "core/validator/format.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -9,8 +9,8 @@
 
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/config/address.h"
-#include "core/config/protocol.h"
+#include "core/validator/address.h"
+#include "core/validator/protocol.h"
 
 /* ---- Addresses --------------------------------------------------------------------------------------------------- */
 

@@ -4,8 +4,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/config/schema.h"
-#include "core/config/schema_checker.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_checker.h"
 
 static json_object *find(const struct schema *schema, json_object *value)
 {

@@ -1,5 +1,5 @@
 /* schema_problem.c - the list of problems of a check, and the descriptions of values in messages */
-#include "core/config/schema_problem.h"
+#include "core/validator/schema_problem.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,7 +7,7 @@
 #include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/config/schema_node.h"
+#include "core/validator/schema_node.h"
 
 #define SHOWN_BYTES_MAX 60
 #define SHOWN_NAMES_MAX 40

@@ -1,6 +1,6 @@
 /* address.h - blocks of IP addresses in CIDR notation ("10.0.0.0/16", "fd00::/8") */
-#ifndef CORE_CONFIG_ADDRESS_H
-#define CORE_CONFIG_ADDRESS_H
+#ifndef CORE_VALIDATOR_ADDRESS_H
+#define CORE_VALIDATOR_ADDRESS_H
 
 #include <stdbool.h>
 

@@ -5,7 +5,7 @@
 
 #include "common/base/buffer.h"
 #include "core/base/json.h"
-#include "core/config/schema_checker.h"
+#include "core/validator/schema_checker.h"
 
 bool checker_finished(const struct checker *checker)
 {

@@ -1,7 +1,7 @@
 /* protocol.h - the protocol of a firewall rule: configurations have a name or number, plugins always get the same text
  */
-#ifndef CORE_CONFIG_PROTOCOL_H
-#define CORE_CONFIG_PROTOCOL_H
+#ifndef CORE_VALIDATOR_PROTOCOL_H
+#define CORE_VALIDATOR_PROTOCOL_H
 
 #include <json-c/json.h>
 #include <stdbool.h>

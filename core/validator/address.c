@@ -1,5 +1,5 @@
 /* address.c - blocks of IP addresses in CIDR notation, see address.h */
-#include "core/config/address.h"
+#include "core/validator/address.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

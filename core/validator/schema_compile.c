@@ -13,8 +13,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/schema.h"
-#include "core/config/schema_compiler.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_compiler.h"
 
 int compiler_fail(struct compiler *compiler, const char *format, ...)
 {

@@ -3,8 +3,8 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/config/schema.h"
-#include "core/config/schema_checker.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_checker.h"
 
 void checker_note_bundle(struct checker *checker, const struct format *format, json_object *value)
 {

@@ -14,8 +14,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/schema.h"
-#include "core/config/schema_checker.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_checker.h"
 
 /* ---- Types, constants -------------------------------------------------------------------------------------------- */
 

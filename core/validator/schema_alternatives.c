@@ -10,7 +10,7 @@
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/config/schema_checker.h"
+#include "core/validator/schema_checker.h"
 
 /* The problems that a value has under one alternative, and how close it is to fitting. */
 struct attempt {

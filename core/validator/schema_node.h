@@ -1,13 +1,13 @@
 /* schema_node.h - a compiled JSON Schema: schema_compile.c creates it, schema_check.c uses it */
-#ifndef CORE_CONFIG_SCHEMA_NODE_H
-#define CORE_CONFIG_SCHEMA_NODE_H
+#ifndef CORE_VALIDATOR_SCHEMA_NODE_H
+#define CORE_VALIDATOR_SCHEMA_NODE_H
 
 #include <json-c/json.h>
 #include <regex.h>
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "core/config/format.h"
+#include "core/validator/format.h"
 
 /* Bits of `types`. A whole number is both an integer and a number. */
 #define TYPE_STRING 1u

@@ -1,6 +1,6 @@
 /* schema_compiler.h - the state of the compiler of JSON Schemas, shared by schema_compile.c and schema_keywords.c */
-#ifndef CORE_CONFIG_SCHEMA_COMPILER_H
-#define CORE_CONFIG_SCHEMA_COMPILER_H
+#ifndef CORE_VALIDATOR_SCHEMA_COMPILER_H
+#define CORE_VALIDATOR_SCHEMA_COMPILER_H
 
 #include <json-c/json.h>
 #include <json-c/linkhash.h>
@@ -8,7 +8,7 @@
 
 #include "common/base/buffer.h"
 #include "core/base/error.h"
-#include "core/config/schema_node.h"
+#include "core/validator/schema_node.h"
 
 struct compiler {
     struct schema *schema;

@@ -1,7 +1,7 @@
 /* schema_types.c - which types a schema takes at a path, whatever the rest of the document is */
 #include "core/base/json.h"
-#include "core/config/schema.h"
-#include "core/config/schema_node.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_node.h"
 
 struct question {
     json_object *steps;
