@@ -25,11 +25,13 @@ dist_man_MANS =
 pkgconfig_DATA =
 # What `make check` tests share.
 unit_cflags = $(AM_CFLAGS) $(CHECK_CFLAGS) $(JSON_C_CFLAGS)
-unit_libs = core/libcore.la $(CHECK_LIBS) $(core_libs)
+unit_libs = $(library_libs) $(CHECK_LIBS)
 
 include common/common.mk
 include node/node.mk
 include core/core.mk
+include operations/operations.mk
+include core/library.mk
 include plugins/plugins.mk
 include server/server.mk
 include server/worker/worker.mk
@@ -100,8 +102,8 @@ check-valgrind: $(check_PROGRAMS)
 	  CK_TIMEOUT_MULTIPLIER=30
 
 # What threads share unguarded, shown by helgrind, which sees inside json-c too.
-thread_tests = $(addprefix tests/unit/core/,context/test_threads context/test_contexts engine/test_engine http/test_http \
-	loader/test_loader store/test_store)
+thread_tests = $(addprefix tests/unit/,operations/context/test_threads operations/context/test_contexts \
+	core/engine/test_engine core/http/test_http core/loader/test_loader core/store/test_store)
 helgrind_command = $(LIBTOOL) --mode=execute valgrind --quiet --tool=helgrind --history-level=approx \
 	--error-exitcode=99 --suppressions='$(abs_srcdir)/tests/helgrind.supp'
 check-threads: $(check_PROGRAMS)

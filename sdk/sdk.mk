@@ -1,5 +1,5 @@
-# For authors of plugins: the program `memories-plugin`. It is linked with libcore.la, as it looks where the library's
-# public functions don't: what a file says, what a call did.
+# For authors of plugins: the program `memories-plugin`. It is linked with the objects of the library, as it looks where
+# its public functions don't: what a file says, what a call did.
 bin_PROGRAMS += sdk/memories-plugin
 sdk_memories_plugin_SOURCES = \
 	cli/terminal/screen.c cli/terminal/screen.h \
@@ -53,7 +53,7 @@ sdk_memories_plugin_SOURCES = \
 	sdk/tool/output.c \
 	sdk/tool/tool.h
 sdk_memories_plugin_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
-sdk_memories_plugin_LDADD = common/product/libcommit.la core/libcore.la $(core_libs)
+sdk_memories_plugin_LDADD = common/product/libcommit.la $(library_libs)
 EXTRA_sdk_memories_plugin_DEPENDENCIES = $(builtin_plugins)
 # Plugins that it loads shall get its clocks and pauses (purity.c and libc.c in sdk/check/watch). The linker also exports, unasked,
 # each visible function that the C library defines too.

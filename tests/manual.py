@@ -6,7 +6,7 @@ from pathlib import Path
 
 TOP = Path(__file__).resolve().parent.parent
 DOCS = TOP / "docs"
-PRODUCT = ["agent", "cli", "common", "core", "node", "plugins", "remote", "sdk", "server"]
+PRODUCT = ["agent", "cli", "common", "core", "node", "operations", "plugins", "remote", "sdk", "server"]
 
 # What a reader searches for, and a page that has it in a heading or in the first sentence below one.
 WORDS = {
@@ -37,7 +37,7 @@ HEADING = re.compile(r"^#+ (.*)$", re.M)
 
 def pages():
     """Those of the sources, and none of a build directory."""
-    folders = [*PRODUCT, "bench", "docs", "examples", "schemas", "scripts", "tests"]
+    folders = [*PRODUCT, "bench", "docs", "examples", "scripts", "tests"]
     found = [*TOP.glob("*.md"), *(page for folder in folders for page in (TOP / folder).rglob("*.md"))]
     return sorted(page for page in found if page.parent != DOCS / "installed")
 

@@ -11,9 +11,9 @@ rule() {
     failed=1
 }
 
-product=$(find include common core remote plugins server node cli agent sdk -name '*.[ch]' ! -name '*.json.c' ! -name '*.py.c' ! -name '*.sh.c')
+product=$(find include common core operations remote plugins server node cli agent sdk -name '*.[ch]' ! -name '*.json.c' ! -name '*.py.c' ! -name '*.sh.c')
 sources="$product $(find bench tests examples -name '*.[ch]')"
-texts="$sources $(find scripts docs tests bench examples agent cli common core remote plugins schemas sdk server node -type f \( -name '*.sh' -o -name '*.mk' \
+texts="$sources $(find scripts docs tests bench examples agent cli common core operations remote plugins sdk server node -type f \( -name '*.sh' -o -name '*.mk' \
     -o -name '*.md' -o -name '*.py' -o -name '*.[1-8]' \))
     $(find . -maxdepth 1 -name '*.md' -o -maxdepth 1 -name '*.sh') Makefile.am configure.ac"
 unsafe='strcpy|stpcpy|sprintf|vsprintf|gets|strtok|system|popen|tmpnam|mktemp|alloca|rand|srand|asctime|ctime|gmtime|localtime'
@@ -50,14 +50,16 @@ upward_includes() {
     rule "set-id programs must not obey their caller's environment: secure_getenv" \
         "$(grep -nE '\bgetenv\(' $product | grep -vE '"(TERM|NO_COLOR|COLORTERM|CLICOLOR|MEMORIES_CRASH_[A-Z]*|MEMORIES_NODE_NAME)"|^cli/terminal/screen\.c:')"
     rule "a folder uses only those below it in docs/architecture.md" "$(
-        for top in common core remote agent node server/worker; do includes $top | upward_includes $top; done
+        for top in common core operations remote agent node server/worker; do includes $top | upward_includes $top; done
         includes server | grep -v '^server/worker/' | upward_includes server)"
     # The library, the plugins and the command don't link common/service.
     base='common/(base|product)'
     rule "common/ uses only common/" "$(foreign_includes common common)"
     rule "node/ uses only common/" "$(foreign_includes node 'node|common')"
-    rule "the core uses no program and no plugin" "$(foreign_includes core "core|$base|node/memories_server\.py\.c")"
-    rule "remote/ uses only the core" "$(foreign_includes remote "remote|core|$base")"
+    rule "the kernel uses only common/" "$(foreign_includes core "core|$base")"
+    rule "the operations use no program and no plugin" \
+        "$(foreign_includes operations "operations|core|$base|node/memories_server\.py\.c")"
+    rule "remote/ uses only the core" "$(foreign_includes remote "remote|operations|core|$base")"
     rule "plugins use neither the core nor a program" "$(foreign_includes plugins "plugins|sdk/kit|$base" | grep -vE '^plugins/(providers/ssh|topologies/postgres)/')"
     rule "the provider ssh uses only installed headers and its own" "$(foreign_includes plugins/providers/ssh '[a-z_]*\.h')"
     rule "the topology postgres uses only installed headers and its own" "$(foreign_includes plugins/topologies/postgres '[a-z_]*\.h')"
@@ -70,13 +72,13 @@ upward_includes() {
     rule "the server reaches its worker only by requests" "$(includes server | grep -v '^server/worker/' | grep '"server/worker/')"
     rule "of the server the worker uses only notes" "$(foreign_includes server/worker 'server/(worker|notes)|common')"
     rule "what the library has of sdk/ uses only the core" \
-        "$(for tool in sdk/compose sdk/decorators sdk/inspect sdk/logs sdk/loops sdk/recover sdk/run sdk/trial sdk/uses; do foreign_includes $tool "$tool|sdk/inspect|core|$base"; done)"
+        "$(for tool in sdk/compose sdk/decorators sdk/inspect sdk/logs sdk/loops sdk/recover sdk/run sdk/trial sdk/uses; do foreign_includes $tool "$tool|sdk/inspect|operations|core|$base"; done)"
     rule "json-c's strict mode differs by version: json_parse_strict" \
         "$(grep -n 'set_flags.*JSON_TOKENER_STRICT' $product)"
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
     rule "a record's members have accessors: core/store/members.h" \
-        "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|remote|sdk/inspect|sdk/logs|sdk/loops|sdk/recover|sdk/run|sdk/trial|sdk/uses)/' | grep -v '^core/store/')"
+        "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|operations|remote|sdk/inspect|sdk/logs|sdk/loops|sdk/recover|sdk/run|sdk/trial|sdk/uses)/' | grep -v '^core/store/')"
 }
 exit $failed

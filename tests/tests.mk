@@ -58,7 +58,7 @@ for-tests: all
 # Enough to show that each part was built right; no other test programs are built. The targets stand in a variable, or
 # automake would take the line for a replacement of its distcheck.
 quick_tests = $(filter tests/abi/exports.sh tests/cli/dumps.sh tests/kit/dump.sh tests/unit/agent/notices/% \
-	tests/unit/core/config/test_parse tests/unit/core/engine/test_plan tests/unit/core/loader/% tests/unit/server/notes/% \
+	tests/unit/operations/config/test_parse tests/unit/core/engine/test_plan tests/unit/core/loader/% tests/unit/server/notes/% \
 	tests/unit/plugins/topologies/test_plan tests/end_to_end/agent/courier.sh tests/end_to_end/aws/doctor.sh \
 	tests/end_to_end/commands/events.sh tests/end_to_end/server/search.sh tests/end_to_end/worker/models.sh,$(TESTS))
 quick_targets = check-quick distcheck

@@ -7,7 +7,7 @@
 #define SECRET_NAME_BYTES_MAX 63
 
 /* The secret's name in such a text; NULL if the text is not a reference. References with a slash mean the deployment's
- * own certificates and keys (core/pki). */
+ * own certificates and keys (operations/pki). */
 const char *secret_name(const char *text);
 /* Whether the text begins like a reference. */
 bool secret_looks_like_one(const char *text);

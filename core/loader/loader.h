@@ -48,7 +48,7 @@ struct plugin {
         struct memories_topology_ops topology;
     } ops;
     /* the checked answer of describe(). Other threads read it at the same time, so nobody may take references to it or
-     * its parts. Each context has a copy (core/context/plugins.c). */
+     * its parts. Each context has a copy (operations/context/plugins.c). */
     json_object *description;
     struct known_schema **schemas; /* in a context's copy: those of the context (schemas.h); otherwise NULL */
     pthread_mutex_t *lock;    /* held during every call; NULL if the plugin allows several at a time */

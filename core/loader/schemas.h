@@ -1,8 +1,8 @@
 /*
  * schemas.h - the schemas that are used with plugins, each compiled once for a context
  *
- * The plugins must be a context's copies (core/context/plugins.c), which lead to its schemas. A schema is made of JSON
- * objects, so only the thread that makes the public call may use it.
+ * The plugins must be a context's copies (operations/context/plugins.c), which lead to its schemas. A schema is made of
+ * JSON objects, so only the thread that makes the public call may use it.
  */
 #ifndef CORE_LOADER_SCHEMAS_H
 #define CORE_LOADER_SCHEMAS_H

@@ -44,7 +44,7 @@ int64_t store_now_ms(const struct store *store);
  * {"id", "name" or null, "topology", "provider", "status", "goal": "running"|"stopped"|"deleted",
  *  "created_at_ms", "updated_at_ms", "generation", "config", "spec", "choices", "resources" (as lowered), "result",
  *  "notes",
- *  "membership": nodes that came after the others, and those that are being replaced (core/change/membership.h),
+ *  "membership": nodes that came after the others, and those that are being replaced (operations/change/membership.h),
  *  "scaled": {"up_ms", "down_ms"}: when nodes were last added, and last removed,
  *  "secrets": {name: value}: the secrets to which the configuration refers as `secret:NAME`,
  *  "recovered": what is known of a deployment that was found without a record (sdk/recover), or null};
@@ -78,7 +78,7 @@ int store_deployment_delete(struct store *store, const char *id, int64_t fence, 
 int store_fingerprint(struct store *store, const char *deployment, const char *text,
                       char fingerprint[STORE_FINGERPRINT_BYTES], memories_error **error);
 
-/* ---- Releases: configurations with which a deployment has worked (core/change/releases.h) ----
+/* ---- Releases: configurations with which a deployment has worked (operations/change/releases.h) ----
  * {"config", "secrets", "spec", "choices", "origin": {"number", …}}. The origin is not encrypted. */
 
 #define STORE_RELEASES_MAX 10
@@ -99,7 +99,7 @@ json_object *store_release_origins(struct store *store, const char *deployment, 
 typedef int store_config_fn(json_object *config, void *user_data);
 int store_config_each(struct store *store, store_config_fn *visit, void *user_data, memories_error **error);
 
-/* ---- Lineages: which data a deployment has (core/session/lineages.h) ---- */
+/* ---- Lineages: which data a deployment has (operations/session/lineages.h) ---- */
 
 /* {} if nothing is on record. */
 json_object *store_lineages_find(struct store *store, const char *deployment, memories_error **error);

@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	remote/api/forget.c \
 	remote/api/hold.c remote/api/hold.h \
 	remote/api/join.c \

@@ -3,7 +3,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/context/shared.h"
+#include "operations/context/shared.h"
 #include "remote/api/verb.h"
 #include "remote/state/secrets.h"
 

@@ -2,7 +2,7 @@
 #ifndef REMOTE_API_HOLD_H
 #define REMOTE_API_HOLD_H
 
-#include "core/session/lease_keeper.h"
+#include "operations/session/lease_keeper.h"
 #include "remote/state/replica.h"
 
 struct hold {

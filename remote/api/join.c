@@ -7,8 +7,8 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/context/packing.h"
-#include "core/context/shared.h"
+#include "operations/context/packing.h"
+#include "operations/context/shared.h"
 #include "remote/api/verb.h"
 #include "remote/state/secrets.h"
 

@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	remote/backups/calls.c \
 	remote/backups/download.c \
 	remote/backups/object.c remote/backups/object.h \

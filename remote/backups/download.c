@@ -1,10 +1,10 @@
-/* download.c - opens a backup at a URL, see core/backup/offsite.h */
+/* download.c - opens a backup at a URL, see operations/backup/offsite.h */
 #include "common/base/text.h"
-#include "core/archive/source.h"
-#include "core/backup/offsite.h"
-#include "core/backup/restore_record.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "operations/archive/source.h"
+#include "operations/backup/offsite.h"
+#include "operations/backup/restore_record.h"
 #include "remote/backups/object.h"
 #include "remote/backups/passphrase.h"
 

@@ -5,11 +5,11 @@
 
 #include "common/base/path.h"
 #include "common/base/text.h"
-#include "core/archive/source.h"
-#include "core/backup/restore_record.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "operations/archive/source.h"
+#include "operations/backup/restore_record.h"
 
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 #define REQUEST_TIMEOUT_MS 15000

@@ -2,7 +2,7 @@
 #ifndef REMOTE_BACKUPS_OBJECT_H
 #define REMOTE_BACKUPS_OBJECT_H
 
-#include "core/context/context.h"
+#include "operations/context/context.h"
 #include "remote/place/place.h"
 
 struct backup_object {

@@ -6,11 +6,11 @@
 
 #include "common/base/base64.h"
 #include "common/base/text.h"
-#include "core/archive/source.h"
-#include "core/backup/backup_secrets.h"
-#include "core/backup/offsite.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "operations/archive/source.h"
+#include "operations/backup/backup_secrets.h"
+#include "operations/backup/offsite.h"
 #include "remote/log/envelope.h"
 #include "remote/state/state.h"
 

@@ -7,7 +7,7 @@
 #ifndef REMOTE_BACKUPS_PASSPHRASE_H
 #define REMOTE_BACKUPS_PASSPHRASE_H
 
-#include "core/context/context.h"
+#include "operations/context/context.h"
 
 /* The present secret. New string, for text_wipe. */
 char *backup_team_secret(memories_context *context, memories_error **error);

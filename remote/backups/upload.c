@@ -1,4 +1,4 @@
-/* upload.c - takes a new backup to a URL, see core/backup/offsite.h */
+/* upload.c - takes a new backup to a URL, see operations/backup/offsite.h */
 #include <inttypes.h>
 #include <string.h>
 
@@ -7,13 +7,13 @@
 #include "common/base/path.h"
 #include "common/base/text.h"
 #include "common/product/own_files.h"
-#include "core/backup/offsite.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/config/care_keys.h"
-#include "core/context/shared.h"
+#include "operations/backup/offsite.h"
+#include "operations/config/care_keys.h"
+#include "operations/context/shared.h"
 #include "remote/backups/object.h"
 #include "remote/backups/passphrase.h"
 

@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	remote/log/catalog.c \
 	remote/log/catalog.h \
 	remote/log/envelope.c \

@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	remote/place/address.c remote/place/address.h \
 	remote/place/backend.h \
 	remote/place/directory.c \

@@ -2,7 +2,7 @@
 #ifndef REMOTE_PLACE_SCHEME_H
 #define REMOTE_PLACE_SCHEME_H
 
-#include "core/context/context.h"
+#include "operations/context/context.h"
 
 /* The first provider on the plugin path whose description has the scheme of this URL. The context owns it. */
 const struct plugin *scheme_provider(memories_context *context, const char *url, memories_error **error);

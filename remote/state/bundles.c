@@ -5,12 +5,12 @@
 #include <fcntl.h>
 #include <string.h>
 
-#include "core/archive/bundles.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/context/shared.h"
+#include "operations/archive/bundles.h"
+#include "operations/context/shared.h"
 #include "remote/log/files.h"
 
 /* ---- Sets of bundles: objects whose keys are digests ---- */

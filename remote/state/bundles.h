@@ -1,9 +1,9 @@
 /*
  * bundles.h - the bundles of a shared deployment, as files of its log
  *
- * A bundle travels as one file, however many it holds: a backup without data (core/archive/bundles.h). The log has each
- * bundle that a configuration on record names, and the state directory those that were needed here.
- * core/context/shared.h has what the core calls.
+ * A bundle travels as one file, however many it holds: a backup without data (operations/archive/bundles.h). The log
+ * has each bundle that a configuration on record names, and the state directory those that were needed here.
+ * operations/context/shared.h has what the core calls.
  */
 #ifndef REMOTE_STATE_BUNDLES_H
 #define REMOTE_STATE_BUNDLES_H

@@ -10,8 +10,8 @@
 #include "common/base/fs.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
-#include "core/record/unwell.h"
 #include "core/store/replica.h"
+#include "operations/record/unwell.h"
 
 #define MAGIC "memcache1"
 /* A file that the catalog does not explain may be that of a log that another process has just begun. */

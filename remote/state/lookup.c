@@ -1,10 +1,10 @@
-/* lookup.c - finds and lists shared deployments for the core, see core/context/shared.h */
+/* lookup.c - finds and lists shared deployments for the core, see operations/context/shared.h */
 #include <string.h>
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/context/shared.h"
+#include "operations/context/shared.h"
 #include "remote/state/cache.h"
 #include "remote/state/replica.h"
 

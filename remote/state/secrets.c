@@ -15,8 +15,8 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/context/shared.h"
 #include "core/store/files.h"
+#include "operations/context/shared.h"
 #include "remote/place/address.h"
 #include "remote/state/replica.h"
 

@@ -1,14 +1,15 @@
 /*
  * secrets.h - keeps secrets/ID of the state directory in step with the named files of a shared deployment
  *
- * core/pki works on the directory, and its changes are saved before a node gets them. What was not saved does not
+ * operations/pki works on the directory, and its changes are saved before a node gets them. What was not saved does not
  * count: each holder begins by making the directory equal to the rows. A stamp in it names their entry, by which a
- * reader never undoes what a holder on this machine has yet to save. core/context/shared.h has the two directions.
+ * reader never undoes what a holder on this machine has yet to save. operations/context/shared.h has the two
+ * directions.
  */
 #ifndef REMOTE_STATE_SECRETS_H
 #define REMOTE_STATE_SECRETS_H
 
-#include "core/context/context.h"
+#include "operations/context/context.h"
 
 /* After a pull the directory is the original: it loses its stamp. */
 int shared_secrets_keep(const memories_context *context, const char *id, memories_error **error);

@@ -8,7 +8,7 @@
 #define REMOTE_STATE_STATE_H
 
 #include "common/base/text.h"
-#include "core/context/context.h"
+#include "operations/context/context.h"
 #include "remote/log/log.h"
 
 /* What was read so recently is not read again within one call. */

@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	remote/state/bundles.c remote/state/bundles.h \
 	remote/state/cache.c remote/state/cache.h \
 	remote/state/lookup.c \

@@ -9,10 +9,10 @@
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/context/shared.h"
-#include "core/record/warnings.h"
-#include "core/session/sharing.h"
 #include "core/store/files.h"
+#include "operations/context/shared.h"
+#include "operations/record/warnings.h"
+#include "operations/session/sharing.h"
 
 #define KEEPER_FILE "team/keeper"
 /* In lengths of a lease. */

@@ -1,4 +1,4 @@
-/* machine.c - tells this machine from the others of a team, see core/session/sharing.h */
+/* machine.c - tells this machine from the others of a team, see operations/session/sharing.h */
 #include <inttypes.h>
 #include <string.h>
 #include <sys/utsname.h>
@@ -8,8 +8,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/context/shared.h"
-#include "core/session/sharing.h"
+#include "operations/context/shared.h"
+#include "operations/session/sharing.h"
 
 #define HOST_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
 #define MACHINE_ID_BYTES_MAX 64

@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	remote/team/keeper.c \
 	remote/team/machine.c \
 	remote/team/version.c

@@ -1,10 +1,10 @@
-/* version.c - keeps an older memories from taking the nodes' programs back, see core/session/sharing.h */
+/* version.c - keeps an older memories from taking the nodes' programs back, see operations/session/sharing.h */
 #include <string.h>
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/session/sharing.h"
 #include "core/store/files.h"
+#include "operations/session/sharing.h"
 
 #define VERSION_FILE "team/version"
 

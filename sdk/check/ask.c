@@ -8,9 +8,9 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/config.h"
-#include "core/pki/pki.h"
 #include "core/validator/schema.h"
+#include "operations/config/config.h"
+#include "operations/pki/pki.h"
 #include "sdk/check/check.h"
 
 /* ---- Saying ------------------------------------------------------------------------------------------------------ */

@@ -8,11 +8,11 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/bootstrap/bootstrap.h"
 #include "core/engine/engine.h"
 #include "core/engine/graph.h"
 #include "core/engine/reference.h"
-#include "core/pki/pki.h"
+#include "operations/bootstrap/bootstrap.h"
+#include "operations/pki/pki.h"
 
 extern const char schema_choices[];
 extern const char schema_resources[];

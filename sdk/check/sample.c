@@ -6,8 +6,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/config.h"
 #include "core/validator/schema.h"
+#include "operations/config/config.h"
 #include "sdk/check/watch/watch.h"
 
 static bool is_secret(json_object *schema)

@@ -10,8 +10,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/bootstrap/bootstrap.h"
-#include "core/pki/pki.h"
+#include "operations/bootstrap/bootstrap.h"
+#include "operations/pki/pki.h"
 #include "sdk/check/sample.h"
 #include "sdk/check/watch/probe.h"
 

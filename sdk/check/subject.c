@@ -6,10 +6,10 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/blueprint/blueprint.h"
-#include "core/config/config.h"
 #include "core/loader/name.h"
 #include "core/loader/schemas.h"
+#include "operations/blueprint/blueprint.h"
+#include "operations/config/config.h"
 #include "sdk/check/rehearsal.h"
 #include "sdk/tool/child.h"
 

@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	sdk/compose/compose.h \
 	sdk/compose/container.c \
 	sdk/compose/environment.c \

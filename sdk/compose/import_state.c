@@ -1,7 +1,7 @@
 /* import_state.c - the notes, the error and the memory of an import, see compose.h */
 #include <string.h>
 
-#include "core/config/config.h"
+#include "operations/config/config.h"
 #include "sdk/compose/compose.h"
 
 /* Leaves room for a number in a name of 63 characters. */

@@ -6,7 +6,7 @@
 #include "common/base/encoding.h"
 #include "common/base/utf8.h"
 #include "core/base/file.h"
-#include "core/config/config.h"
+#include "operations/config/config.h"
 #include "sdk/compose/compose.h"
 
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789"

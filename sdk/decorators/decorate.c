@@ -2,7 +2,7 @@
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/context/context.h"
+#include "operations/context/context.h"
 #include "sdk/decorators/fault.h"
 #include "sdk/decorators/trace.h"
 

@@ -5,9 +5,9 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/context/context.h"
-#include "core/record/care.h"
-#include "core/status/alerts.h"
+#include "operations/context/context.h"
+#include "operations/record/care.h"
+#include "operations/status/alerts.h"
 #include "sdk/inspect/metrics.h"
 
 /* A node's last point may be this old, since providers publish them late. */

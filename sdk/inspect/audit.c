@@ -7,7 +7,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/context/context.h"
+#include "operations/context/context.h"
 
 /* ---- All of it ---- */
 

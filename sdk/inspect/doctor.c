@@ -5,9 +5,9 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/config.h"
-#include "core/context/context.h"
 #include "core/loader/call.h"
+#include "operations/config/config.h"
+#include "operations/context/context.h"
 
 static int add_check(json_object *checks, const char *name, const char *status, const char *text, const char *hint)
 {

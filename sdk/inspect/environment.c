@@ -10,10 +10,10 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/pki/client_links.h"
-#include "core/pki/tokens.h"
-#include "core/session/static_ips.h"
-#include "core/session/topology_request.h"
+#include "operations/pki/client_links.h"
+#include "operations/pki/tokens.h"
+#include "operations/session/static_ips.h"
+#include "operations/session/topology_request.h"
 
 struct environment {
     struct session *session;

@@ -2,7 +2,7 @@
 #ifndef SDK_INSPECT_ENVIRONMENT_H
 #define SDK_INSPECT_ENVIRONMENT_H
 
-#include "core/session/session.h"
+#include "operations/session/session.h"
 
 struct environment_user {
     const char *authority; /* the path at which its programs find the authority's certificate */

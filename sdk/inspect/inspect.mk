@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	sdk/inspect/alerts.c \
 	sdk/inspect/audit.c \
 	sdk/inspect/doctor.c \

@@ -11,10 +11,10 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "core/api/result.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/api/result.h"
 
 static const struct metric {
     const char *name;

@@ -2,7 +2,7 @@
 #ifndef SDK_INSPECT_METRICS_H
 #define SDK_INSPECT_METRICS_H
 
-#include "core/session/session.h"
+#include "operations/session/session.h"
 
 /* The values of one metric between two times, one for each node and period: [{"node", "points": [{"timestamp_ms",
  * "value"}]}] as in docs/documents.md. New reference. */

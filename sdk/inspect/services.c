@@ -2,13 +2,13 @@
 #include <string.h>
 
 #include "common/base/text.h"
-#include "core/api/result.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/node/units.h"
-#include "core/session/topology_request.h"
-#include "core/status/programs.h"
+#include "operations/api/result.h"
+#include "operations/node/units.h"
+#include "operations/session/topology_request.h"
+#include "operations/status/programs.h"
 
 /* ---- Programs as services ---- */
 

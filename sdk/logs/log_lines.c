@@ -18,11 +18,11 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/logs/log_names.h"
-#include "core/logs/provider_logs.h"
-#include "core/logs/service_logs.h"
-#include "core/node/unit_logs.h"
-#include "core/session/log_request.h"
+#include "operations/logs/log_names.h"
+#include "operations/logs/provider_logs.h"
+#include "operations/logs/service_logs.h"
+#include "operations/node/unit_logs.h"
+#include "operations/session/log_request.h"
 #include "sdk/logs/log_merge.h"
 
 /* A longer line comes in parts: a node can't fill this process's memory. */

@@ -10,10 +10,10 @@
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/logs/provider_logs.h"
-#include "core/logs/service_logs.h"
-#include "core/node/unit_logs.h"
-#include "core/session/log_request.h"
+#include "operations/logs/provider_logs.h"
+#include "operations/logs/service_logs.h"
+#include "operations/node/unit_logs.h"
+#include "operations/session/log_request.h"
 
 /* ---- One reader for both ---- */
 

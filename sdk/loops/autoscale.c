@@ -12,11 +12,11 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "core/api/scale.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/api/scale.h"
 #include "sdk/inspect/metrics.h"
 
 #define INTERVAL_S 15

@@ -1,3 +1,3 @@
-core_sources += \
+operations_sources += \
 	sdk/loops/autoscale.c \
 	sdk/loops/wait.c

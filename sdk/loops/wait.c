@@ -3,12 +3,12 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "core/api/result.h"
-#include "core/api/show.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/api/result.h"
+#include "operations/api/show.h"
 
 /* The pause between two looks. It is longer if each look calls a cloud. */
 #define LOOK_EVERY_MS 500

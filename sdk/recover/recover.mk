@@ -1,1 +1,1 @@
-core_sources += sdk/recover/recover.c
+operations_sources += sdk/recover/recover.c

@@ -5,9 +5,9 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/bootstrap/shipment.h"
-#include "core/node/enter.h"
-#include "core/record/names.h"
+#include "operations/bootstrap/shipment.h"
+#include "operations/node/enter.h"
+#include "operations/record/names.h"
 
 /* For `sh -c`, with the variables of a launcher. Its argument is the runner's request. */
 static const char start_runner[] =

@@ -1,1 +1,1 @@
-core_sources += sdk/run/run.c
+operations_sources += sdk/run/run.c

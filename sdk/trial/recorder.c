@@ -9,10 +9,10 @@
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/context/context.h"
 #include "core/http/observer.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
+#include "operations/context/context.h"
 #include "sdk/trial/anonymous_document.h"
 #include "sdk/trial/exchange.h"
 

@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	sdk/trial/anonymous.c sdk/trial/anonymous.h \
 	sdk/trial/anonymous_document.c sdk/trial/anonymous_document.h \
 	sdk/trial/client.c sdk/trial/client.h \

@@ -7,7 +7,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/config/config.h"
+#include "operations/config/config.h"
 
 #define TOPOLOGY "standalone"
 

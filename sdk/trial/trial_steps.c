@@ -16,8 +16,8 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/config/config.h"
-#include "core/session/discover.h"
+#include "operations/config/config.h"
+#include "operations/session/discover.h"
 #include "sdk/trial/recorder.h"
 #include "sdk/trial/trial_offer.h"
 

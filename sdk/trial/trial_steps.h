@@ -3,7 +3,7 @@
 #define SDK_TRIAL_TRIAL_STEPS_H
 
 #include "common/base/text.h"
-#include "core/context/context.h"
+#include "operations/context/context.h"
 #include "sdk/trial/delays.h"
 
 /* One deployment of a trial, from its creation to its deletion. The short trial has one, and so has each stage. */

@@ -1,13 +1,13 @@
-/* firewall.c - lets a deployment's nodes in to those that it uses, see core/blueprint/uses.h */
+/* firewall.c - lets a deployment's nodes in to those that it uses, see operations/blueprint/uses.h */
 #include <arpa/inet.h>
 
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/blueprint/uses.h"
-#include "core/change/admit.h"
-#include "core/change/care_change.h"
-#include "core/session/sharing.h"
+#include "operations/blueprint/uses.h"
+#include "operations/change/admit.h"
+#include "operations/change/care_change.h"
+#include "operations/session/sharing.h"
 
 /* ---- The user's addresses ---- */
 

@@ -1,4 +1,4 @@
-/* report.c - warns of variables that no longer lead to a used deployment, see core/blueprint/uses.h */
+/* report.c - warns of variables that no longer lead to a used deployment, see operations/blueprint/uses.h */
 #include <ctype.h>
 #include <string.h>
 
@@ -6,9 +6,9 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "core/blueprint/uses.h"
-#include "core/pki/tokens.h"
-#include "core/session/session.h"
+#include "operations/blueprint/uses.h"
+#include "operations/pki/tokens.h"
+#include "operations/session/session.h"
 
 /* ---- What has changed ---- */
 

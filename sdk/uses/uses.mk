@@ -1,4 +1,4 @@
-core_sources += \
+operations_sources += \
 	sdk/uses/firewall.c \
 	sdk/uses/report.c \
 	sdk/uses/variables.c

@@ -1,9 +1,9 @@
-/* variables.c - reads what programs get of the deployments in config.uses, see core/blueprint/uses.h */
+/* variables.c - reads what programs get of the deployments in config.uses, see operations/blueprint/uses.h */
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/blueprint/uses.h"
-#include "core/bootstrap/notes.h"
+#include "operations/blueprint/uses.h"
+#include "operations/bootstrap/notes.h"
 #include "sdk/inspect/environment.h"
 
 #define WHERE "config.uses"

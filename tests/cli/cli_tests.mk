@@ -4,7 +4,7 @@ check_DATA += tests/cli/memories-fake$(EXEEXT)
 CLEANFILES += tests/cli/memories-fake$(EXEEXT)
 tests_cli_memories_fake_SOURCES = tests/cli/fake_core.c tests/cli/fake_core.h tests/cli/fake_swarm.c
 tests_cli_memories_fake_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
-tests_cli_memories_fake_LDADD = cli/libcli.la core/libcore.la $(core_libs) -lm
+tests_cli_memories_fake_LDADD = cli/libcli.la $(library_libs) -lm
 
 sanitized_tests += tests/cli/abbreviations.sh
 sanitized_tests += tests/cli/background.sh

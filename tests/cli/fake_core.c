@@ -17,7 +17,7 @@
  *     lost                     what --no-wait leaves can't be resumed
  *     anything else            a consensus deployment that works
  *
- * Results and errors are the real ones (core/api/result.c, core/base/error.c).
+ * Results and errors are the real ones (operations/api/result.c, core/base/error.c).
  */
 #include <fcntl.h>
 #include <stdio.h>
@@ -33,9 +33,9 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "core/api/result.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "operations/api/result.h"
 #include "tests/cli/fake_core.h"
 
 struct memories_config {

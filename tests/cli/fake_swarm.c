@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "core/api/result.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/api/result.h"
 #include "tests/cli/fake_core.h"
 
 /* A minute: a test that fails leaves nothing that runs for ever. */

@@ -1,5 +1,5 @@
 # Wrong configurations and everything that is said about them: the place, the message, and on the next line what to do.
-# Each is read as the file x.yaml. `expect: []` marks the few that are right. Read by tests/unit/core/config/test_check.c.
+# Each is read as the file x.yaml. `expect: []` marks the few that are right. Read by tests/unit/operations/config/test_check.c.
 cases:
   - name: 'key: a slip'
     topology: standalone

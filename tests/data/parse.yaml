@@ -1,4 +1,4 @@
-# What the parser makes of a text: the tree as JSON, or the error. Read by tests/unit/core/config/test_parse.c.
+# What the parser makes of a text: the tree as JSON, or the error. Read by tests/unit/operations/config/test_parse.c.
 cases:
   - name: 'scalars of YAML 1.2'
     text: |

@@ -1,5 +1,5 @@
 # What the validator says: a schema, a value (its path is v), and the lines expected; no line where the value fits.
-# Read by tests/unit/core/config/test_schema.c.
+# Read by tests/unit/core/validator/test_schema.c.
 messages:
   - name: 'type: number for a string'
     schema: {type: string}

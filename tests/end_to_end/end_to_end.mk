@@ -30,4 +30,4 @@ CLEANFILES += %D%/memories-crash$(EXEEXT)
 %C%_memories_crash_CPPFLAGS = $(crash_cppflags)
 %C%_memories_crash_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS) $(SQLITE_CFLAGS) $(CURL_CFLAGS) $(OPENSSL_CFLAGS)
 %C%_memories_crash_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=main
-%C%_memories_crash_LDADD = cli/libcli.la core/libcore.la $(core_libs)
+%C%_memories_crash_LDADD = cli/libcli.la $(library_libs)

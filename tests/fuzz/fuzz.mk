@@ -3,7 +3,7 @@
 #   tests/fuzz/fuzz_config -max_total_time=300 NEW_INPUTS ../tests/fuzz/corpus-config
 # A new target NAME: fuzz_NAME.c, corpus-NAME/ and the lines below with its name.
 fuzz_cflags = $(AM_CFLAGS) $(JSON_C_CFLAGS)
-fuzz_libs = core/libcore.la $(core_libs)
+fuzz_libs = $(library_libs)
 fuzz_flags = -fsanitize=fuzzer
 EXTRA_DIST += tests/fuzz/corpus-config tests/fuzz/corpus-metadata tests/fuzz/corpus-schema
 

@@ -10,8 +10,8 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/config/config.h"
 #include "core/validator/schema.h"
+#include "operations/config/config.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -9,6 +9,7 @@ include %D%/agent/agent.mk
 include %D%/common/common.mk
 include %D%/core/core.mk
 include %D%/node/node.mk
+include %D%/operations/operations.mk
 include %D%/plugins/common/common.mk
 include %D%/plugins/providers/aws/aws.mk
 include %D%/plugins/providers/azure/azure.mk

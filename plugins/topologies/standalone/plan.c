@@ -333,7 +333,7 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
     code = balancer_is_wanted(&spec) ? balancing_plan(&spec, bootstrap, !wish.workload) : MEMORIES_OK;
     if (code)
         return code;
-    copy(&wish, wish.workload, spec.document, "backup"); /* core/backup/hooks.c runs them */
+    copy(&wish, wish.workload, spec.document, "backup"); /* operations/backup/hooks.c runs them */
     warn_of_level(&spec);
     return spec_finish(&spec);
 }

@@ -9,4 +9,4 @@ EXTRA_PROGRAMS += %D%/send
 check_DATA += %D%/send$(EXEEXT)
 CLEANFILES += %D%/send$(EXEEXT)
 %C%_send_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
-%C%_send_LDADD = core/libcore.la $(core_libs)
+%C%_send_LDADD = $(library_libs)

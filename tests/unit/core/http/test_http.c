@@ -15,7 +15,7 @@
 #include "core/base/true_clock.h"
 #include "core/http/date.h"
 #include "core/http/http.h"
-#include "core/pki/pki.h"
+#include "operations/pki/pki.h"
 #include "tests/unit/core/http/http_server.h"
 
 static char directory[64];

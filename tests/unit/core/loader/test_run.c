@@ -15,7 +15,7 @@
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "core/loader/run.h"
-#include "core/pki/pki.h"
+#include "operations/pki/pki.h"
 
 #define WORDS(...) ((const char *const[]){ __VA_ARGS__, NULL })
 #define SCRIPT(text) .words = WORDS("sh", "-c", text)

@@ -14,8 +14,8 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/config/config.h"
 #include "core/validator/schema.h"
+#include "operations/config/config.h"
 #include "tests/unit/plugins/topologies/topology.h"
 #include "tests/unit/support/fake_host.h"
 

@@ -9,16 +9,16 @@
 
 #include <memories/state.h>
 
-#include "core/backup/backup_secrets.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/context/shared.h"
-#include "core/data/survey.h"
-#include "core/session/lease_keeper.h"
 #include "core/store/database.h"
 #include "core/store/files.h"
+#include "operations/backup/backup_secrets.h"
+#include "operations/context/shared.h"
+#include "operations/data/survey.h"
+#include "operations/session/lease_keeper.h"
 #include "remote/state/replica.h"
 #include "tests/unit/support/api_fixture.h"
 

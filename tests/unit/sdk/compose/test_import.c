@@ -10,7 +10,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/config/config.h"
+#include "operations/config/config.h"
 
 static char directory[] = "/tmp/memories-import.XXXXXX";
 static memories_context *context;

@@ -12,7 +12,7 @@
 #include "core/http/http.h"
 #include "core/loader/call.h"
 #include "core/loader/open.h"
-#include "core/pki/pki.h"
+#include "operations/pki/pki.h"
 #include "sdk/decorators/trace.h"
 
 /* ---- What is secret ---------------------------------------------------------------------------------------------- */

@@ -7,10 +7,10 @@
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/context/context.h"
 #include "core/http/observer.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
+#include "operations/context/context.h"
 #include "sdk/trial/anonymous.h"
 #include "sdk/trial/recorder.h"
 

@@ -17,7 +17,7 @@
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/bootstrap/bootstrap.h"
+#include "operations/bootstrap/bootstrap.h"
 
 #define CONNECT_TIMEOUT_MS 700
 

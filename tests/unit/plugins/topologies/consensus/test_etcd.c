@@ -25,10 +25,10 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/bootstrap/bootstrap.h"
 #include "core/http/http.h"
 #include "core/loader/call.h"
-#include "core/pki/pki.h"
+#include "operations/bootstrap/bootstrap.h"
+#include "operations/pki/pki.h"
 #include "tests/unit/plugins/topologies/topology.h"
 
 #define DEPLOYMENT "consensus-test-20260225-123456"

@@ -1,7 +1,7 @@
 /* test_data.c - what the topology postgres tells of its copies, as the core's rules judge it */
 #include <check.h>
 
-#include "core/record/lineage.h"
+#include "operations/record/lineage.h"
 #include "plugins/topologies/postgres/data.h"
 
 #define RECORD "{'data': {'database': {'lineage': '7', 'revision': 100}}}"

@@ -1,0 +1,79 @@
+/* backup_open.c - opens a backup's file, and makes a configuration of it */
+#include "common/base/path.h"
+#include "common/base/text.h"
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/archive/backup_file.h"
+#include "operations/archive/source.h"
+#include "operations/backup/backup_secrets.h"
+#include "operations/backup/offsite.h"
+#include "operations/backup/restore_record.h"
+#include "operations/config/config.h"
+
+memories_backup_file *memories_backup_file_open(memories_context *context, const char *path, memories_error **error)
+{
+    if (argument_given(path, "path", error) || context_check(context, error))
+        return NULL;
+    if (path_is_url(path))
+        return offsite_open(context, path, error);
+    AUTO_FREE char *directory = restore_directory(context, error);
+    return directory ? backup_source_open(path, directory, error) : NULL;
+}
+
+int memories_backup_file_unseal(memories_context *context, memories_backup_file *file, const char *passphrase,
+                                memories_error **error)
+{
+    if (argument_given(file, "file", error) || argument_given(passphrase, "passphrase", error) ||
+        context_check(context, error))
+        return MEMORIES_INVALID;
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = backup_secrets_unseal(context, file, passphrase, &problem);
+    if (failed != MEMORIES_DENIED || !file->stream)
+        return failed ? error_move(error, STEAL(problem)) : 0;
+    char *secret = offsite_team_secret(passphrase, error);
+    failed = secret ? backup_secrets_unseal(context, file, secret, error) : MEMORIES_FAILED;
+    text_wipe(&secret);
+    return failed;
+}
+
+const char *memories_backup_file_json(const memories_backup_file *file)
+{
+    return file ? file->description : NULL;
+}
+
+/* ---- Its configuration ---- */
+
+static int fill_config(memories_config *config, memories_context *context, const struct backup_file *file,
+                       memories_error **error)
+{
+    const char *name = json_get_string(file->header, "name");
+    json_object *tree = backup_secrets_config(context, file, error);
+    if (!tree)
+        return MEMORIES_DENIED;
+    json_object_put(config->config);
+    config->config = tree;
+    int failed = memories_config_set_topology(config, json_get_string(file->header, "topology"), error);
+    if (!failed)
+        failed = memories_config_set_provider(config, json_get_string(file->header, "provider"), error);
+    return !failed && name ? memories_config_set_name(config, name, error) : failed;
+}
+
+memories_config *memories_config_load_backup_file(memories_context *context, memories_backup_file *file,
+                                                  memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file opened = { .fd = -1 };
+    if (argument_given(file, "file", error) || backup_source_read(file, &opened, error))
+        return NULL;
+    AUTO_CONFIG memories_config *config = memories_config_parse(context, "{}", 2, "", error);
+    if (!config || fill_config(config, context, &opened, error) || memories_config_set_backup_file(config, file, error))
+        return NULL;
+    return STEAL(config);
+}
+
+memories_config *memories_config_load_backup(memories_context *context, const char *path, memories_error **error)
+{
+    AUTO_BACKUP_SOURCE memories_backup_file *file = memories_backup_file_open(context, path, error);
+    return file ? memories_config_load_backup_file(context, file, error) : NULL;
+}

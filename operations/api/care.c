@@ -1,0 +1,152 @@
+/* care.c - the calls for programs that look after deployments: records, wishes, purposes and remarks */
+#include "operations/record/care.h"
+#include "operations/context/shared.h"
+
+#include <string.h>
+
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/store/memo.h"
+#include "operations/api/outcome.h"
+#include "operations/context/context.h"
+#include "operations/record/record.h"
+#include "operations/record/warnings.h"
+
+static json_object *entry_of(json_object *record)
+{
+    AUTO_JSON json_object *entry =
+        outcome_summary(record, record_is_interrupted(record) ? "interrupted" : record_status(record));
+    json_object *last_work = record_last_work(record);
+    if (json_set_string(entry, "goal", record_goal(record)) ||
+        json_set_int(entry, "revision", record_revision(record)) ||
+        (last_work && json_set(entry, "last_work", json_ref(last_work))))
+        return NULL;
+    return STEAL(entry);
+}
+
+/* A lease may end without a change of the store, so the text is kept only while there is none. */
+static char *list_records(memories_context *context, memories_error **error)
+{
+    AUTO_JSON json_object *records = context_list_records(context, error);
+    if (!records)
+        return NULL;
+    AUTO_JSON json_object *entries = json_object_new_array();
+    bool has_lease = false;
+    for (size_t i = 0; i < json_count(records); i++) {
+        json_object *entry = entry_of(json_object_array_get_idx(records, i));
+        if (!entry || json_add(entries, entry))
+            return error_null(error);
+        has_lease = has_lease || record_is_leased(json_at(records, i));
+    }
+    char *text = entries ? json_result(entries, error) : error_null(error);
+    if (text && !has_lease && !context->shared)
+        store_memo_put(context->store, text);
+    return text;
+}
+
+char *memories_records(memories_context *context, memories_error **error)
+{
+    context_begin(context);
+    struct store *store = context_store(context, error);
+    const char *known = store && !shared_is_configured(context) ? store_memo_get(store) : NULL;
+    char *copy = known ? strdup(known) : NULL;
+    return copy || !store ? copy : list_records(context, error);
+}
+
+char *memories_care(memories_context *context, const char *id, memories_error **error)
+{
+    context_begin(context);
+    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    json_object *config = record_config(record);
+    const struct plugin *topology = record ? context_topology(context, record_topology(record), config, error) : NULL;
+    const struct plugin *provider = topology ? context_provider(context, record_provider(record), config, error) : NULL;
+    if (!provider)
+        return NULL;
+    AUTO_JSON json_object *care = care_of(record, topology->description, provider->description);
+    return care ? json_result(care, error) : error_null(error);
+}
+
+static int check_text(const char *text, const char *name, size_t bytes_max, memories_error **error)
+{
+    if (argument_given(text, name, error))
+        return MEMORIES_INVALID;
+    if (*text && strnlen(text, bytes_max + 1) <= bytes_max)
+        return 0;
+    return error_set(error, MEMORIES_INVALID, "%s has to have 1 to %zu bytes", name, bytes_max);
+}
+
+/* The detail of a remark. name: of the argument `text`. New reference. */
+static json_object *remark_new(const char *program, const char *text, const char *name, memories_error **error)
+{
+    if (check_text(program, "program", MEMORIES_PROGRAM_BYTES_MAX, error) ||
+        check_text(text, name, MEMORIES_REMARK_BYTES_MAX, error))
+        return NULL;
+    AUTO_JSON json_object *remark = json_object_new_object();
+    if (json_set_string(remark, "program", program) || json_set_string(remark, "text", text))
+        return error_null(error);
+    return STEAL(remark);
+}
+
+int memories_context_set_purpose(memories_context *context, const struct memories_purpose *given,
+                                 memories_error **error)
+{
+    struct memories_purpose purpose = MEMORIES_PURPOSE_INIT;
+    if (context_check(context, error) ||
+        argument_options(&purpose, sizeof purpose, ARGUMENT_BYTES(struct memories_purpose, revision), given,
+                         "memories_purpose", error) ||
+        argument_flags(purpose.flags, 0, error))
+        return MEMORIES_INVALID;
+    json_object *remark = given ? remark_new(purpose.program, purpose.reason, "reason", error) : NULL;
+    if (given && !remark)
+        return MEMORIES_INVALID;
+    json_object_put(context->purpose.remark);
+    context->purpose = (struct lease_purpose){ .remark = remark, .revision = (int64_t)purpose.revision };
+    return 0;
+}
+
+int memories_remark(memories_context *context, const char *id, const char *program, const char *text,
+                    memories_error **error)
+{
+    context_begin(context);
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *remark = remark_new(program, text, "text", &problem);
+    AUTO_JSON json_object *record = remark ? context_find_record(context, id, &problem) : NULL;
+    if (!record)
+        return error_move(error, STEAL(problem));
+    return store_audit_add(context_store_of(context, record_id(record)), record_id(record), "remark", remark, error);
+}
+
+/* *warnings: a new array; it stays NULL if there are none. */
+static int list_warnings(const char *const *texts, json_object **warnings, memories_error **error)
+{
+    for (size_t i = 0; texts && texts[i]; i++) {
+        if (i == MEMORIES_WARNINGS_MAX)
+            return error_set(error, MEMORIES_INVALID, "there may be %d warnings at most", MEMORIES_WARNINGS_MAX);
+        if (check_text(texts[i], "a warning", MEMORIES_REMARK_BYTES_MAX, error))
+            return MEMORIES_INVALID;
+        if (json_add_string(*warnings ? *warnings : (*warnings = json_object_new_array()), texts[i]))
+            return error_no_memory(error);
+    }
+    return 0;
+}
+
+int memories_care_warn(memories_context *context, const char *id, const char *const *texts, memories_error **error)
+{
+    context_begin(context);
+    if (context_check(context, error) || argument_given(id, "id", error))
+        return MEMORIES_INVALID;
+    AUTO_JSON json_object *warnings = NULL;
+    int failed = list_warnings(texts, &warnings, error);
+    AUTO_JSON json_object *former = failed || strchr(id, '/') ? NULL : warnings_read(context->state_dir, id);
+    if (failed || json_object_equal(warnings, former))
+        return failed;
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *record = context_find_record(context, id, &problem);
+    if (!record)
+        return error_move(error, STEAL(problem));
+    if (strcmp(record_id(record), id) != 0)
+        return error_set(error, MEMORIES_INVALID, "\"%s\" is not the whole id of a deployment", id);
+    return warnings_write(context->state_dir, id, warnings, error);
+}

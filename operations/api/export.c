@@ -1,0 +1,248 @@
+/* export.c - recorded configurations for people to read, and references to their secrets, see export.h */
+#include "operations/api/export.h"
+
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_node.h"
+#include "operations/blueprint/blueprint.h"
+#include "operations/context/packing.h"
+#include "operations/context/sources.h"
+#include "operations/record/pending.h"
+
+#define PREFIX "secret:"
+
+/* ---- Out of the record ---- */
+
+static int hide(struct store *store, const char *id, json_object *text, memories_error **error)
+{
+    char fingerprint[STORE_FINGERPRINT_BYTES];
+    const char *value = json_object_get_string(text);
+    if (secret_name(value))
+        return 0;
+    int failed = store_fingerprint(store, id, value, fingerprint, error);
+    AUTO_FREE char *reference = failed ? NULL : text_format(PREFIX "%s/%s", id, fingerprint);
+    return failed ? failed : reference && json_object_set_string(text, reference) ? 0 : error_no_memory(error);
+}
+
+/* The configuration with a reference in place of each value that the schemas of both plugins mark as secret, unless
+ * the caller wants to see them. New reference. */
+static json_object *hide_secrets(memories_context *context, json_object *record, memories_error **error)
+{
+    const char *id = record_id(record);
+    json_object *recorded = record_config(record);
+    if (context->reveals && recorded)
+        return json_ref(recorded);
+    const struct plugin *topology = context_topology(context, record_topology(record), recorded, error);
+    const struct plugin *provider =
+        topology ? context_provider(context, record_provider(record), recorded, error) : NULL;
+    const struct schema *schema = provider ? config_schema(topology, provider, error) : NULL;
+    if (!schema)
+        return NULL;
+    AUTO_JSON json_object *config = recorded ? json_copy(recorded) : json_object_new_object();
+    AUTO_JSON json_object *texts = config ? schema_secrets(schema, config) : NULL;
+    int failed = texts ? 0 : error_no_memory(error);
+    for (size_t i = 0; !failed && i < json_count(texts);
+         i++) /* these texts are parts of `config`, and are replaced there */
+        failed = hide(context_store_of(context, id), id, json_object_array_get_idx(texts, i), error);
+    return failed ? NULL : STEAL(config);
+}
+
+memories_config *memories_export(memories_context *context, const char *id, memories_error **error)
+{
+    context_begin(context);
+    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    json_object *config = record ? hide_secrets(context, record, error) : NULL;
+    if (!config)
+        return NULL;
+    memories_config exported = { .file = (char *)"",
+                                 .topology = (char *)record_topology(record),
+                                 .provider = (char *)record_provider(record),
+                                 .name = (char *)record_name(record),
+                                 .config = config };
+    memories_config *copy = config_copy(&exported, error);
+    json_object_put(config);
+    return copy;
+}
+
+/* ---- Back into a configuration ---- */
+
+struct filling {
+    memories_context *context;
+    json_object *known; /* {id: {fingerprint: value}} of the deployments that references name; {}: the deployment is not
+                           on record */
+    struct buffer path; /* the path of the present value */
+    memories_error *wrong;
+    memories_error **error;
+};
+
+/* "ID" of "secret:ID/FINGERPRINT", or NULL. *fingerprint points into `text`. */
+static char *referred(const char *text, const char **fingerprint)
+{
+    const char *slash = secret_looks_like_one(text) ? strrchr(text, '/') : NULL;
+    const char *id = text + strlen(PREFIX);
+    bool is_one = slash && slash > id && strlen(slash + 1) == STORE_FINGERPRINT_BYTES - 1 &&
+                  !slash[1 + strspn(slash + 1, "0123456789abcdef")] &&
+                  strspn(id, "abcdefghijklmnopqrstuvwxyz0123456789_-") == (size_t)(slash - id);
+    *fingerprint = is_one ? slash + 1 : NULL;
+    return is_one ? strndup(id, (size_t)(slash - id)) : NULL;
+}
+
+/* Adds the fingerprints of all texts of a configuration. Some are no secrets, which does no harm: no reference names
+ * them. */
+static int add_texts(struct store *store, const char *id, json_object *value, json_object *index,
+                     memories_error **error)
+{
+    int failed = 0;
+    if (json_object_is_type(value, json_type_string)) {
+        char fingerprint[STORE_FINGERPRINT_BYTES];
+        failed = store_fingerprint(store, id, json_object_get_string(value), fingerprint, error);
+        if (!failed && json_set(index, fingerprint, json_ref(value)))
+            failed = error_no_memory(error);
+    } else if (json_object_is_type(value, json_type_array)) {
+        for (size_t i = 0; !failed && i < json_count(value); i++)
+            failed = add_texts(store, id, json_object_array_get_idx(value, i), index, error);
+    } else if (json_object_is_type(value, json_type_object)) {
+        json_each_member(value, name, member) {
+            failed = failed ? failed : add_texts(store, id, member, index, error);
+        }
+    }
+    return failed;
+}
+
+static int add_record(struct store *store, json_object *record, json_object *index, memories_error **error)
+{
+    int failed = add_texts(store, record_id(record), record_config(record), index, error);
+    json_each_member(pending_get(record, PENDING_REFERENCES), former, present) {
+        json_object *value = json_get(index, json_object_get_string(present));
+        if (!failed && value && json_set(index, former, json_ref(value)))
+            failed = error_no_memory(error);
+    }
+    return failed;
+}
+
+int export_keep_references(struct store *from, struct store *to, json_object *record, memories_error **error)
+{
+    AUTO_JSON json_object *index = json_object_new_object(), *references = json_object_new_object();
+    int failed = index && references ? add_record(from, record, index, error) : error_no_memory(error);
+    json_each_member(index, former, value) {
+        char fingerprint[STORE_FINGERPRINT_BYTES];
+        if (!failed)
+            failed = store_fingerprint(to, record_id(record), json_object_get_string(value), fingerprint, error);
+        if (!failed && json_set_string(references, former, fingerprint))
+            failed = error_no_memory(error);
+    }
+    return !failed && pending_put(record, record, PENDING_REFERENCES, STEAL(references)) ? error_no_memory(error)
+                                                                                         : failed;
+}
+
+/* {fingerprint: value} of a deployment. Borrowed; NULL with an error. */
+static json_object *values_of(struct filling *filling, const char *id)
+{
+    json_object *known = json_get(filling->known, id);
+    if (known || !context_store(filling->context, filling->error))
+        return known;
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *record = context_find_record(filling->context, id, &problem);
+    AUTO_JSON json_object *index = json_object_new_object();
+    bool is_gone =
+        record ? strcmp(record_id(record), id) != 0
+               : memories_error_code(problem) == MEMORIES_NOT_FOUND || memories_error_code(problem) == MEMORIES_INVALID;
+    if (!index || (!record && !is_gone)) {
+        error_move(filling->error, STEAL(problem));
+        return NULL;
+    }
+    if (!is_gone && add_record(context_store_of(filling->context, id), record, index, filling->error))
+        return NULL;
+    if (json_set(filling->known, id, json_ref(index)))
+        return error_null(filling->error);
+    return json_get(filling->known, id);
+}
+
+static void refuse(struct filling *filling, const char *id, bool is_gone)
+{
+    memories_error *one = NULL;
+    error_set(&one, MEMORIES_INVALID,
+              is_gone ? "this stands for a value of %s, which is not on record here"
+                      : "this stands for a value that %s no longer has",
+              id);
+    error_where(&one, "%s", filling->path.data ? filling->path.data : "config");
+    error_hint(&one, "write the value in its place, or secret:NAME, and give that with --secret NAME=FILE");
+    error_chain(&filling->wrong, one);
+}
+
+static int fill_text(struct filling *filling, json_object *text)
+{
+    const char *fingerprint;
+    AUTO_FREE char *id = referred(json_object_get_string(text), &fingerprint);
+    if (!fingerprint)
+        return 0;
+    json_object *values = id ? values_of(filling, id) : NULL;
+    if (!values)
+        return id ? MEMORIES_FAILED : error_no_memory(filling->error);
+    const char *value = json_get_string(values, fingerprint);
+    if (!value)
+        refuse(filling, id, !json_object_object_length(values));
+    return !value || json_object_set_string(text, value) ? 0 : error_no_memory(filling->error);
+}
+
+static int fill(struct filling *filling, json_object *value)
+{
+    size_t length = filling->path.length;
+    int failed = 0;
+    if (json_object_is_type(value, json_type_string)) {
+        failed = fill_text(filling, value);
+    } else if (json_object_is_type(value, json_type_array)) {
+        for (size_t i = 0; !failed && i < json_count(value); i++) {
+            buffer_printf(&filling->path, "[%zu]", i);
+            failed = fill(filling, json_object_array_get_idx(value, i));
+            buffer_truncate(&filling->path, length);
+        }
+    } else if (json_object_is_type(value, json_type_object)) {
+        json_each_member(value, name, member) {
+            buffer_printf(&filling->path, ".%s", name);
+            failed = failed ? failed : fill(filling, member);
+            buffer_truncate(&filling->path, length);
+        }
+    }
+    return failed;
+}
+
+int export_fill(memories_context *context, memories_config *config, memories_error **error)
+{
+    AUTO_JSON json_object *known = json_object_new_object();
+    struct filling filling = { .context = context, .known = known, .error = error };
+    if (!known)
+        return error_no_memory(error);
+    buffer_add(&filling.path, "config");
+    int failed = fill(&filling, config->config);
+    buffer_clear(&filling.path);
+    if (failed || !filling.wrong) {
+        memories_error_free(filling.wrong);
+        return failed;
+    }
+    config_locate(config, filling.wrong);
+    return error_move(error, filling.wrong);
+}
+
+json_object *export_settle(memories_context *context, const memories_config *config, json_object *record,
+                           memories_error **error)
+{
+    AUTO_JSON json_object *recorded = json_copy(record_config(record));
+    if ((!recorded && record_config(record)) || sources_put_changed(pending_get(record, PENDING_SOURCES), recorded))
+        return error_null(error);
+    AUTO_CONFIG memories_config *settled = config_on_top(config, recorded, error);
+    const char *topology = record_topology(record), *provider = record_provider(record);
+    if (!settled || context_settle_typed(context, settled, topology, provider, error) ||
+        export_fill(context, settled, error) || packing_replace_paths(context, settled, topology, provider, error))
+        return NULL;
+    json_object *wanted = settled->config ? json_ref(settled->config) : json_object_new_object();
+    if (!wanted)
+        error_no_memory(error);
+    return wanted;
+}

@@ -1,0 +1,113 @@
+/* outcome.c - what callers see of a deployment's record, see outcome.h */
+#include "operations/api/outcome.h"
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/api/result.h"
+#include "operations/record/names.h"
+#include "operations/record/pending.h"
+#include "operations/record/record.h"
+
+/* Results call the id "deployment_id", lists call it "id". Each has the other name too, so that one query can read
+ * both. For the same reason "type" is there as "topology" too, as plans and configurations call it. */
+static int put_summary(json_object *target, const char *id_name, const char *other_name, json_object *record,
+                       const char *status)
+{
+    char created_at[CLOCK_TEXT_BYTES];
+    clock_format(record_created_at_ms(record), false, created_at);
+    const char *name = record_name(record);
+    if (json_set_string(target, id_name, record_id(record)) || json_set_string(target, other_name, record_id(record)) ||
+        (name && json_set_string(target, "name", name)) || json_set_string(target, "type", record_topology(record)) ||
+        json_set_string(target, "topology", record_topology(record)) ||
+        json_set_string(target, "provider", record_provider(record)) || json_set_string(target, "status", status) ||
+        json_set_string(target, "created_at", created_at))
+        return MEMORIES_NO_MEMORY;
+    return 0;
+}
+
+/* {"worker_count": 8}: how many nodes of each kind are wanted. */
+static int put_counts(json_object *target, json_object *record)
+{
+    json_object *scaling = json_get_object(record_spec(record), "scaling");
+    json_object *groups = json_get_object(scaling, "groups");
+    json_each_member(groups, name, group) {
+        AUTO_FREE char *key = text_format("%s_count", name);
+        if (!key || json_set_int(target, key, json_get_int(group, "count", 0)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+/* The topology's fields are added to those of the core. If both have the same name, the core's is used. */
+static int put_result(json_object *target, json_object *record)
+{
+    if (put_counts(target, record))
+        return MEMORIES_NO_MEMORY;
+    json_object *result = record_result(record);
+    json_each_member(result, key, value) {
+        if (!json_object_object_get_ex(target, key, NULL) && json_set(target, key, json_ref(value)))
+            return MEMORIES_NO_MEMORY;
+    }
+    json_object *notes = record_notes(record), *client = record_client(record);
+    json_object *forgotten = pending_get(record, PENDING_FORGOTTEN);
+    if ((client && json_set(target, "client", json_ref(client))) ||
+        (record_action_result(record) && json_set(target, "action_result", json_ref(record_action_result(record)))) ||
+        (forgotten && json_set(target, "forgotten", json_ref(forgotten))))
+        return MEMORIES_NO_MEMORY;
+    return json_set(target, "notes", notes ? json_ref(notes) : json_object_new_array());
+}
+
+memories_deployment *outcome_of(json_object *record, memories_error **error)
+{
+    AUTO_JSON json_object *json = json_object_new_object();
+    if (put_summary(json, "deployment_id", "id", record, record_status(record)) || put_result(json, record))
+        return error_null(error);
+    return deployment_new(STEAL(json), error);
+}
+
+int outcome_put_work(json_object *target, json_object *record)
+{
+    json_object *holder = record_holder(record);
+    if (pending_action_name(record) && json_set_string(target, "pending_action", pending_action_name(record)))
+        return MEMORIES_NO_MEMORY;
+    return holder ? json_set(target, "holder", json_ref(holder)) : 0;
+}
+
+json_object *outcome_summary(json_object *record, const char *status)
+{
+    AUTO_JSON json_object *json = json_object_new_object();
+    return put_summary(json, "id", "deployment_id", record, status) || outcome_put_work(json, record) ? NULL
+                                                                                                      : STEAL(json);
+}
+
+static json_object *public_resource(json_object *resource)
+{
+    static const char *const members[] = { "key", "type", "node", "state", "outputs", NULL };
+    AUTO_JSON json_object *json = json_object_new_object();
+    if (json_take_members(json, resource, members) ||
+        (json_get_bool(resource, "unseen", false) && json_set_string(json, "state", "unknown")))
+        return NULL;
+    return STEAL(json);
+}
+
+memories_deployment *outcome_details(json_object *record, const char *status, json_object *resources,
+                                     memories_error **error)
+{
+    AUTO_JSON json_object *json = json_object_new_object();
+    AUTO_JSON json_object *list = json_object_new_array();
+    int failed = !list || put_summary(json, "id", "deployment_id", record, status) || outcome_put_work(json, record);
+    json_object *failure = pending_get(record, PENDING_ROLLED_BACK);
+    if (!failed && failure)
+        failed = json_set(json, "rolled_back", json_ref(failure));
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = public_resource(json_object_array_get_idx(resources, i));
+        failed = !resource || json_add(list, resource);
+    }
+    if (failed || json_set(json, "resources", STEAL(list)) ||
+        json_set(json, "service_names", names_of_services(record_spec(record))) || put_result(json, record))
+        return error_null(error);
+    return deployment_new(STEAL(json), error);
+}

@@ -1,0 +1,108 @@
+/* update.c - memories_update and its plan */
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/api/export.h"
+#include "operations/api/outcome.h"
+#include "operations/backup/offsite.h"
+#include "operations/change/change.h"
+#include "operations/change/redesign.h"
+#include "operations/change/rollback.h"
+#include "operations/change/update.h"
+#include "operations/config/environments.h"
+#include "operations/context/packing.h"
+#include "operations/preview/service_changes.h"
+#include "operations/session/sharing.h"
+
+static int check_fixed(json_object *record, const memories_config *config, memories_error **error)
+{
+    const char *id = record_id(record), *provider = record_provider(record);
+    static const char move[] = "to move a deployment to another one: memories update ID --set " ENVIRONMENT_KEY "=NAME";
+    if (!config->assignments && environment_require_same(config, record_config(record), id, move, error))
+        return MEMORIES_INVALID;
+    /* the deployment may be on another provider than its configuration names, see config_provider_for_all */
+    const char *for_all = config_provider_for_all();
+    bool is_redirected = for_all && !strcmp(for_all, provider);
+    const struct {
+        const char *what, *wanted, *present;
+    } fixed[] = { { "topology", config->topology, record_topology(record) },
+                  { "provider", is_redirected ? provider : config->provider, provider } };
+    for (size_t i = 0; i < ARRAY_COUNT(fixed); i++) {
+        if (!fixed[i].wanted || !strcmp(fixed[i].wanted, fixed[i].present))
+            continue;
+        error_set(error, MEMORIES_INVALID, "the %s of %s is %s and can't become %s", fixed[i].what, id,
+                  fixed[i].present, fixed[i].wanted);
+        config_name_file(config, error);
+        error_hint(error, "deploy the configuration as a new deployment");
+        return MEMORIES_INVALID;
+    }
+    return 0;
+}
+
+/* A session with the whole configuration that `config` means for the deployment, which is *wanted, a new reference. */
+static struct session *open_update(memories_context *context, const char *id, const memories_config *config,
+                                   json_object **wanted, memories_error **error)
+{
+    AUTO_JSON json_object *record = config ? context_find_record(context, id, error) : NULL;
+    *wanted = record && !check_fixed(record, config, error) ? export_settle(context, config, record, error) : NULL;
+    return *wanted ? session_for_config(context, record, *wanted, error) : NULL;
+}
+
+/* opened: the configuration that the session began with. If `config` consists of changes to the recorded one, they are
+ * applied to what is on record now. */
+static memories_deployment *update_locked(struct session *session, const memories_config *config, json_object *opened,
+                                          uint32_t flags, memories_error **error)
+{
+    AUTO_JSON json_object *wanted =
+        config->assignments ? export_settle(session->context, config, session->record, error) : json_ref(opened);
+    if (!wanted || (!json_equal(wanted, opened) && session_use_config(session, wanted, error)) ||
+        offsite_check_config(session->context, session->topology, session->provider, wanted, error))
+        return NULL;
+    const struct update update = { .reason = FOR_UPDATE,
+                                   .config = wanted,
+                                   .secrets = config->secrets,
+                                   .file = config->file,
+                                   .roll_back = flags & (MEMORIES_ROLL_BACK | MEMORIES_ROLL_BACK_UNHEALTHY) };
+    int64_t generation = record_generation(session->record);
+    AUTO_JSON json_object *former_result = json_ref(record_result(session->record));
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = change_carry_out(session, &update, flags, &problem);
+    bool was_refused = record_generation(session->record) == generation;
+    if (!was_refused)
+        rollback_if_due(session, false, &problem);
+    service_changes_say_addresses(session, former_result);
+    error_move(error, STEAL(problem));
+    return failed ? NULL : outcome_of(session->record, error);
+}
+
+memories_deployment *memories_update(memories_context *context, const char *id, const memories_config *given,
+                                     uint32_t flags, memories_error **error)
+{
+    PACKING(context, PACK_TO_KEEP);
+    AUTO_CONFIG memories_config *config =
+        context_begin_change(context, flags, error) ? NULL : config_copy(given, error);
+    AUTO_JSON json_object *wanted = NULL;
+    AUTO_SESSION struct session *session = open_update(context, id, config, &wanted, error);
+    if (!session || session_lock(session, error) || sharing_check_version(session, error) ||
+        session_refuse_deleted(session, error))
+        return NULL;
+    return update_locked(session, config, wanted, flags, error);
+}
+
+char *memories_plan_update(memories_context *context, const char *id, const memories_config *given,
+                           memories_error **error)
+{
+    context_begin(context);
+    PACKING(context, PACK_TO_LOOK);
+    AUTO_CONFIG memories_config *config = config_copy(given, error);
+    AUTO_JSON json_object *wanted = NULL;
+    AUTO_SESSION struct session *session = open_update(context, id, config, &wanted, error);
+    if (!session)
+        return NULL;
+    const struct update update = {
+        .reason = FOR_UPDATE, .config = wanted, .secrets = config->secrets, .file = config->file
+    };
+    return redesign_plan_text(session, &update, error);
+}

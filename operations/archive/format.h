@@ -1,0 +1,81 @@
+/*
+ * format.h - what the writer and the readers of a backup's file agree on
+ *
+ * A file has three parts: a line with the format; a line of JSON, the header, that says what it is a backup of; and the
+ * data, as the topology gave them. Bundles, if there are any, come before the data (bundles.h). In a sealed file all
+ * but the first line is encrypted (sealing.h). docs/formats.md has more.
+ */
+#ifndef OPERATIONS_ARCHIVE_FORMAT_H
+#define OPERATIONS_ARCHIVE_FORMAT_H
+
+#include <inttypes.h>
+#include <openssl/evp.h>
+#include <stdio.h>
+
+#include "common/base/hex.h"
+#include "common/base/json.h"
+#include "common/product/own_files.h"
+#include "core/base/error.h"
+
+#define BACKUP_FORMAT_PLAIN 1
+#define BACKUP_FORMAT_SEALED 2
+/* Formats of their own, so that versions which would take the bundles for data refuse the file. */
+#define BACKUP_FORMAT_PLAIN_BUNDLES 3
+#define BACKUP_FORMAT_SEALED_BUNDLES 4
+#define BACKUP_FORMAT_LATEST BACKUP_FORMAT_SEALED_BUNDLES
+#define BACKUP_HEADER_BYTES_MAX (16u << 20)
+
+/* "memories-backup FORMAT LENGTH DIGEST": the length of what follows the header in 20 digits, and the SHA-256 of
+ * everything after this line in 64. */
+#define BACKUP_PLAIN_LINE BACKUP_MAGIC "%c %020" PRIu64 " %s\n"
+#define BACKUP_PLAIN_LINE_BYTES (sizeof BACKUP_MAGIC - 1 + 2 + 21 + 65)
+#define BACKUP_DIGEST_TEXT_BYTES 65
+
+/* The digit in the first line of a file with this header. */
+static inline char backup_format(json_object *header, bool is_sealed)
+{
+    if (json_get(header, "bundles"))
+        return '0' + (is_sealed ? BACKUP_FORMAT_SEALED_BUNDLES : BACKUP_FORMAT_PLAIN_BUNDLES);
+    return '0' + (is_sealed ? BACKUP_FORMAT_SEALED : BACKUP_FORMAT_PLAIN);
+}
+
+/* How many bytes lie between this header and the data. UINT64_MAX, which no file has, if the header is wrong. */
+static inline uint64_t backup_bundle_bytes(json_object *header)
+{
+    json_object *bundles = json_get(header, "bundles");
+    int64_t sum = 0;
+    for (size_t i = 0; i < json_count(bundles); i++) {
+        int64_t bytes = json_get_int(json_object_array_get_idx(bundles, i), "bytes", -1);
+        if (bytes < 0 || __builtin_add_overflow(sum, bytes, &sum))
+            return UINT64_MAX;
+    }
+    return (uint64_t)sum;
+}
+
+/* Refuses a file. what: "is damaged", "is not a backup", … */
+static inline int backup_refuse(const char *name, const char *what, memories_error **error)
+{
+    error_set(error, MEMORIES_INVALID, "%s %s", name, what);
+    error_hint(error, "use a file that `memories backup` has written, as it was");
+    return MEMORIES_INVALID;
+}
+
+static inline EVP_MD_CTX *backup_digest_new(void)
+{
+    EVP_MD_CTX *digest = EVP_MD_CTX_new();
+    if (digest && EVP_DigestInit_ex(digest, EVP_sha256(), NULL) == 1)
+        return digest;
+    EVP_MD_CTX_free(digest);
+    return NULL;
+}
+
+static inline int backup_digest_end(EVP_MD_CTX *digest, char text[BACKUP_DIGEST_TEXT_BYTES])
+{
+    unsigned char bytes[EVP_MAX_MD_SIZE];
+    if (EVP_DigestFinal_ex(digest, bytes, NULL) != 1)
+        return MEMORIES_NO_MEMORY;
+    hex_write(bytes, BACKUP_DIGEST_TEXT_BYTES / 2, text);
+    return 0;
+}
+
+#endif

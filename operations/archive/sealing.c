@@ -1,0 +1,168 @@
+/* sealing.c - encrypts a backup with a passphrase, see sealing.h */
+#include "operations/archive/sealing.h"
+
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
+#include <openssl/rand.h>
+#include <openssl/sha.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/hex.h"
+#include "operations/archive/format.h"
+
+#define COST_MAX 20 /* 1 GiB */
+#define SCRYPT_R 8
+#define SCRYPT_P 1
+#define SCRYPT_BYTES_MAX (UINT64_C(2048) << COST_MAX)
+
+#define KEY_BYTES 32
+#define NONCE_BYTES 12
+#define SALT_BYTES 16
+#define CHECK_BYTES 16
+#define SUM_BYTES 4
+
+#define LINE_BEGIN BACKUP_MAGIC "%c scrypt "
+
+struct sealing {
+    EVP_CIPHER_CTX *cipher;
+    uint64_t chunks; /* how many are done */
+};
+
+/* ---- The first line: "memories-backup FORMAT scrypt COST SALT CHECK SUM" ---- */
+
+/* The check tells whether a passphrase is right. The sum of the line tells a damaged line from a wrong passphrase. */
+struct parameters {
+    char format;
+    unsigned cost;
+    char salt[2 * SALT_BYTES + 1];
+    char check[2 * CHECK_BYTES + 1];
+};
+
+static void print_line(const struct parameters *parameters, char line[SEALING_LINE_BYTES])
+{
+    unsigned char digest[SHA256_DIGEST_LENGTH] = { 0 };
+    char sum[2 * SUM_BYTES + 1];
+    snprintf(line, SEALING_LINE_BYTES, LINE_BEGIN "%u %s %s", parameters->format, parameters->cost, parameters->salt,
+             parameters->check);
+    size_t length = strlen(line);
+    SHA256((const unsigned char *)line, length, digest);
+    hex_write(digest, SUM_BYTES, sum);
+    snprintf(line + length, SEALING_LINE_BYTES - length, " %s\n", sum);
+}
+
+static int parse_line(const char *line, struct parameters *parameters, const char *name, memories_error **error)
+{
+    char again[SEALING_LINE_BYTES] = "";
+    *parameters = (struct parameters){ 0 };
+    if (sscanf(line, LINE_BEGIN "%2u %32[0-9a-f] %32[0-9a-f]", &parameters->format, &parameters->cost, parameters->salt,
+               parameters->check) == 4)
+        print_line(parameters, again);
+    if (strcmp(line, again) != 0 || !parameters->cost)
+        return backup_refuse(name, "is damaged at its beginning", error);
+    return parameters->cost > COST_MAX ? backup_refuse(name, "asks for more than 1 GiB to make its key", error) : 0;
+}
+
+int sealing_check_line(const char *line, const char *name, memories_error **error)
+{
+    struct parameters parameters;
+    return parse_line(line, &parameters, name, error);
+}
+
+/* ---- The key ---- */
+
+/* Makes the key of the passphrase, and sets the check that belongs to it. */
+static struct sealing *derive(const char *passphrase, struct parameters *parameters, memories_error **error)
+{
+    unsigned char derived[KEY_BYTES + CHECK_BYTES] = { 0 };
+    struct sealing *sealing = calloc(1, sizeof *sealing);
+    if (sealing)
+        sealing->cipher = EVP_CIPHER_CTX_new();
+    bool is_made = sealing && sealing->cipher &&
+                   EVP_PBE_scrypt(passphrase, strlen(passphrase), (const unsigned char *)parameters->salt,
+                                  strlen(parameters->salt), UINT64_C(1) << parameters->cost, SCRYPT_R, SCRYPT_P,
+                                  SCRYPT_BYTES_MAX, derived, sizeof derived) == 1 &&
+                   EVP_CipherInit_ex2(sealing->cipher, EVP_aes_256_gcm(), derived, NULL, 1, NULL) == 1;
+    hex_write(derived + KEY_BYTES, CHECK_BYTES, parameters->check);
+    OPENSSL_cleanse(derived, sizeof derived);
+    if (is_made)
+        return sealing;
+    sealing_free(sealing);
+    error_set(error, MEMORIES_FAILED, "can't make a key of the passphrase");
+    error_cause(error, "that needs OpenSSL's scrypt, and %u MiB of memory", (1u << parameters->cost) / 1024);
+    return NULL;
+}
+
+struct sealing *sealing_new(const char *passphrase, unsigned cost, char format, char line[SEALING_LINE_BYTES],
+                            memories_error **error)
+{
+    struct parameters parameters = { .format = format, .cost = cost };
+    unsigned char salt[SALT_BYTES];
+    if (RAND_bytes(salt, sizeof salt) != 1) {
+        error_set(error, MEMORIES_FAILED, "can't make a key of the passphrase: there are no random numbers");
+        return NULL;
+    }
+    hex_write(salt, sizeof salt, parameters.salt);
+    struct sealing *sealing = derive(passphrase, &parameters, error);
+    print_line(&parameters, line);
+    return sealing;
+}
+
+int sealing_open(struct sealing **sealing, const char *line, const char *passphrase, const char *name,
+                 memories_error **error)
+{
+    struct parameters written;
+    int failed = parse_line(line, &written, name, error);
+    if (failed)
+        return failed;
+    struct parameters found = written;
+    struct sealing *derived = derive(passphrase, &found, error);
+    if (!derived)
+        return MEMORIES_FAILED;
+    if (!strcmp(found.check, written.check)) {
+        *sealing = derived;
+        return 0;
+    }
+    sealing_free(derived);
+    error_set(error, MEMORIES_DENIED, "the passphrase of %s is wrong", name);
+    error_hint(error, "give the one that it was encrypted with; nothing else opens it");
+    return MEMORIES_DENIED;
+}
+
+void sealing_free(struct sealing *sealing)
+{
+    if (sealing)
+        EVP_CIPHER_CTX_free(sealing->cipher);
+    free(sealing);
+}
+
+/* ---- Chunks ---- */
+
+static bool apply(struct sealing *sealing, bool encrypts, unsigned char *chunk, size_t count)
+{
+    unsigned char nonce[NONCE_BYTES] = { 0 }, *tag = chunk + count;
+    int done = 0;
+    for (size_t i = 0; i < sizeof sealing->chunks; i++)
+        nonce[NONCE_BYTES - 1 - i] = (unsigned char)(sealing->chunks >> 8 * i);
+    sealing->chunks++;
+    return EVP_CipherInit_ex2(sealing->cipher, NULL, NULL, nonce, encrypts, NULL) == 1 &&
+           (!count || EVP_CipherUpdate(sealing->cipher, chunk, &done, chunk, (int)count) == 1) &&
+           (encrypts || EVP_CIPHER_CTX_ctrl(sealing->cipher, EVP_CTRL_AEAD_SET_TAG, SEALING_TAG_BYTES, tag) == 1) &&
+           EVP_CipherFinal_ex(sealing->cipher, chunk + done, &done) == 1 &&
+           (!encrypts || EVP_CIPHER_CTX_ctrl(sealing->cipher, EVP_CTRL_AEAD_GET_TAG, SEALING_TAG_BYTES, tag) == 1);
+}
+
+bool sealing_encrypt(struct sealing *sealing, unsigned char *chunk, size_t count)
+{
+    return apply(sealing, true, chunk, count);
+}
+
+bool sealing_decrypt(struct sealing *sealing, unsigned char *chunk, size_t count)
+{
+    return apply(sealing, false, chunk, count);
+}
+
+void sealing_skip(struct sealing *sealing, uint64_t chunks)
+{
+    sealing->chunks += chunks;
+}

@@ -1,0 +1,14 @@
+operations_sources += \
+	%D%/backup_data.c %D%/backup_data.h \
+	%D%/backup_lineage.c %D%/backup_lineage.h \
+	%D%/backup_output.c %D%/backup_output.h \
+	%D%/backup_secrets.c %D%/backup_secrets.h \
+	%D%/exchange.c %D%/exchange.h \
+	%D%/hooks.c %D%/hooks.h \
+	%D%/offsite.h \
+	%D%/restoration.c %D%/restoration.h \
+	%D%/restore_live.c \
+	%D%/restore_local.c %D%/restore_local.h \
+	%D%/restore_method.h \
+	%D%/restore_record.c %D%/restore_record.h \
+	%D%/restore_remote.c

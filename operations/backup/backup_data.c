@@ -1,0 +1,222 @@
+/* backup_data.c - reads the data of a deployment's nodes into a backup, see backup_data.h */
+#include "operations/backup/backup_data.h"
+
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "common/base/child.h"
+#include "common/product/notes.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/archive/archive.h"
+#include "operations/backup/hooks.h"
+#include "operations/backup/restoration.h"
+#include "operations/backup/restore_local.h"
+#include "operations/backup/restore_record.h"
+#include "operations/node/enter.h"
+#include "operations/node/node_command.h"
+#include "operations/session/topology_request.h"
+
+/* How many of the files that have changed while they were read are named. */
+#define CHANGES_TOLD 10
+#define PROBE_MS 30000
+
+/* ---- Data that the topology sends ---- */
+
+static int on_archive(const char *bytes, size_t count, void *user_data)
+{
+    return backup_writer_add(user_data, bytes, count);
+}
+
+static int on_data(const char *node, const char *bytes, size_t count, void *user_data)
+{
+    (void)node;
+    return backup_writer_add(user_data, bytes, count);
+}
+
+/* Adds why the file could not be written. The plugin only hears that its data are not wanted any more. */
+static int explain(struct session *session, struct backup_writer *writer, memories_error *problem,
+                   memories_error **error)
+{
+    int failed = backup_writer_check(writer, error);
+    if (!failed && atomic_load(&session->context->cancel))
+        failed = error_set(error, MEMORIES_CANCELLED, "stopped on request; no backup of %s was written", session->id);
+    if (!failed)
+        return error_move(error, problem);
+    memories_error_free(problem);
+    return failed;
+}
+
+/* A topology that gets no data from its programs may name a script that prints them on a node. */
+static int read_from_node(struct session *session, struct backup_output *output, memories_error **error)
+{
+    AUTO_JSON json_object *read = json_ref(json_get_object(output->told, "read"));
+    const char *script = json_get_string(read, "script");
+    if (!script)
+        return 0;
+    json_object_object_del(output->told, "read");
+    const struct node_command command = { .node = json_get_string(read, "node"),
+                                          .words = (const char *const[]){ "sh", "-c", script, NULL },
+                                          .doing = "read its data",
+                                          .on_output = on_archive,
+                                          .user_data = output->writer };
+    return node_command_run(session, &command, error);
+}
+
+/* {node: what its script has printed}, without those on which it fails. NULL without memory. */
+static json_object *run_probes(struct session *session, json_object *probes)
+{
+    AUTO_JSON json_object *probed = json_object_new_object();
+    json_each_member(probes, node, script) {
+        struct buffer output = { 0 };
+        const char *const words[] = { "sh", "-c", json_object_get_string(script), NULL };
+        const struct node_command command = {
+            .node = node, .words = words, .doing = "tell of its data", .output = &output, .timeout_ms = PROBE_MS
+        };
+        int failed = node_command_run(session, &command, NULL);
+        AUTO_FREE char *text = buffer_take(&output);
+        if (!failed && json_set_string(probed, node, text))
+            return NULL;
+    }
+    return STEAL(probed);
+}
+
+static int write_data(struct session *session, struct backup_output *output, memories_error **error)
+{
+    document_slot *slot = session->topology->ops.topology.backup;
+    struct backup_writer *writer = output->writer;
+    memories_error *problem = NULL;
+    AUTO_JSON json_object *request = session_refreshed_request(session, "backup", error);
+    if (!request)
+        return MEMORIES_FAILED;
+    struct call_environment environment = session->environment;
+    environment.on_log = NULL;
+    environment.on_stream = on_data;
+    environment.user_data = writer;
+    session_say(session, MEMORIES_EVENT_PHASE, "backup", "reading the data");
+    int failed = call_document(session->topology, &environment, "backup", slot, request, &output->told, &problem);
+    json_object *probes = json_get_object(json_get(output->told, "read"), "probes");
+    if (!failed && probes) {
+        if (json_set_new(request, "probed", run_probes(session, probes)))
+            return error_no_memory(error);
+        json_object_put(STEAL(output->told));
+        failed = call_document(session->topology, &environment, "backup", slot, request, &output->told, &problem);
+    }
+    if (!failed)
+        failed = read_from_node(session, output, &problem);
+    json_object *warnings = json_get_array(output->told, "warnings");
+    for (size_t i = 0; i < json_count(warnings); i++)
+        backup_output_warn(output, "%s", json_string_at(warnings, i));
+    return failed ? explain(session, writer, problem, error) : backup_writer_check(writer, error);
+}
+
+/* ---- Files ---- */
+
+/* Runs the archiver on the node itself. There, programs start in the directory with the data. */
+static int archive_there(struct session *session, const char *exclusion, json_object *changes,
+                         struct backup_writer *writer, memories_error **error)
+{
+    const struct archive_command command = archive_command("-", ".", exclusion);
+    AUTO_LOGIN struct login login = { 0 };
+    if (login_open(&login, session, &(struct node_command){ .words = command.words }, error))
+        return MEMORIES_FAILED;
+    const struct child tar = { login.arguments, .on_output = on_archive, .user_data = writer,
+                               .cancel = &session->context->cancel };
+    return archive_make(&tar, login.exit_code, changes, error);
+}
+
+static int archive_here(struct session *session, const char *exclusion, json_object *changes,
+                        struct backup_writer *writer, memories_error **error)
+{
+    AUTO_JSON json_object *places = restore_places(session, error);
+    if (!places)
+        return MEMORIES_FAILED;
+    if (json_count(places) != 1)
+        return error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are in %zu places, not in one", session->id,
+                         json_count(places));
+    const struct archive_command command =
+        archive_command("-", json_get_string(json_object_array_get_idx(places, 0), "path"), exclusion);
+    const struct child tar = { command.words, .on_output = on_archive, .user_data = writer,
+                               .cancel = &session->context->cancel, .has_own_environment = true };
+    return archive_make(&tar, 0, changes, error);
+}
+
+static void warn_of_changes(struct backup_output *output, json_object *changes)
+{
+    struct buffer text = { 0 };
+    for (size_t i = 0; i < json_count(changes) && i < CHANGES_TOLD; i++)
+        buffer_printf(&text, "%s%s", i ? "; " : "", json_string_at(changes, i));
+    AUTO_FREE char *files = buffer_take(&text);
+    if (json_count(changes))
+        backup_output_warn(output,
+                           "workload.backup.before did not hold all files still, so their copies may be useless: %s%s",
+                           files ? files : "?", json_count(changes) > CHANGES_TOLD ? "; and more" : "");
+}
+
+/* is_used: the workload is running and uses its data. */
+static int archive(struct session *session, bool is_used, struct backup_output *output, memories_error **error)
+{
+    memories_error *problem = NULL;
+    AUTO_JSON json_object *changes = is_used ? json_object_new_array() : NULL;
+    bool has_server = json_get(record_spec(session->record), "memories_server");
+    const char *left_out = is_used ? hooks_left_out(session) : has_server ? SERVER_INDEX_PATH : NULL;
+    AUTO_FREE char *exclusion = left_out ? text_format("--exclude=./%s", left_out) : NULL;
+    if (left_out && !exclusion)
+        return error_no_memory(error);
+    session_say(session, MEMORIES_EVENT_PHASE, "backup", "reading the data");
+    int failed = restore_is_here(session->provider)
+                     ? archive_here(session, exclusion, changes, output->writer, &problem)
+                     : archive_there(session, exclusion, changes, output->writer, &problem);
+    if (failed)
+        return explain(session, output->writer, problem, error);
+    warn_of_changes(output, changes);
+    return 0;
+}
+
+/* ---- All of it ---- */
+
+int backup_data_read(struct session *session, struct backup_output *output, memories_error **error)
+{
+    bool are_files = restore_has_files(session->topology) && !restore_is_live(session->topology);
+    int failed = are_files ? archive(session, false, output, error) : write_data(session, output, error);
+    return failed ? failed : backup_output_complete(output, error);
+}
+
+/* A node that was never set up to its end may lack the workload's commands. */
+static int begin_holding(struct session *session, const char *status, memories_error **error)
+{
+    memories_error *problem = NULL;
+    int failed = hooks_begin(session, &problem);
+    if (failed == MEMORIES_FAILED && !strcmp(status, "deploying")) {
+        error_set(error, failed, "%s may not be ready for a backup: its deploy was interrupted", session->id);
+        error_hint(error, "finish that with: memories resume %s", session->id);
+    }
+    if (failed)
+        error_chain(error, problem);
+    return failed;
+}
+
+int backup_data_read_held(struct session *session, struct backup_output *output, memories_error **error)
+{
+    AUTO_FREE char *status = strdup(record_status(session->record));
+    int failed = status ? session_set_goal(session, NULL, "updating", error) : error_no_memory(error);
+    if (failed)
+        return failed;
+    failed = begin_holding(session, status, error);
+    if (!failed)
+        failed = archive(session, true, output, error);
+    /* the workload must go on, even if the caller has cancelled the backup */
+    if (!atomic_load(&session->lease_lost))
+        context_hold_cancel(session->context);
+    memories_error *problem = NULL;
+    int unended = hooks_end(session, &problem);
+    if (!unended)
+        unended = session_settle(session, status, &problem);
+    context_release_cancel(session->context);
+    if (!failed)
+        failed = backup_output_complete(output, error);
+    if (unended)
+        error_chain(error, problem);
+    return failed ? failed : unended;
+}

@@ -1,0 +1,108 @@
+/* backup_lineage.c - which data a backup has, see backup_lineage.h */
+#include "operations/backup/backup_lineage.h"
+
+#include <stdlib.h>
+
+#include "common/base/clock.h"
+#include "common/base/path.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/data/survey.h"
+#include "operations/record/lineage.h"
+#include "operations/session/lineages.h"
+#include "operations/status/inspect.h"
+
+/* The copy that the backup will have: of lost data the best one, or else what has taken their place. */
+static json_object *find_source(json_object *set)
+{
+    json_object *copies = json_get_array(set, "copies"), *best = lineage_best(set, copies);
+    for (size_t i = 0; !best && i < json_count(copies); i++)
+        if (json_get_bool(json_at(copies, i), "current", false))
+            return json_at(copies, i);
+    return best;
+}
+
+/* Whether a backup of this copy has all that the last one of the set had. */
+static bool carries_on(json_object *set, json_object *source)
+{
+    return source && source == lineage_best(set, json_get_array(set, "copies")) &&
+           json_get_int(source, "revision", 0) >= json_get_int(json_get(set, "backup"), "revision", 0);
+}
+
+/* A copy may be behind the last backup although nothing counts as lost: it has lagged, and the others are away. */
+static int weigh_source(struct backup_lineage *lineage, const char *name, json_object *set)
+{
+    json_object *source = find_source(set);
+    bool is_lost = lineage_is_lost(set);
+    lineage->is_unconfirmed |= json_get(set, "revision") && !json_get_bool(source, "current", false);
+    bool lacks = (is_lost || json_get(source, "revision")) && json_get(set, "lineage") && !carries_on(set, source);
+    lineage->losses += lacks ? lineage_losses(set) : 0;
+    if (lacks && !lineage->loss) {
+        lineage->loss = is_lost ? text_format("%s", json_get_string(set, "message"))
+                                : text_format("the copy on %s is behind the last backup (%s)",
+                                              json_get_string(source, "node"), name);
+        if (!lineage->loss)
+            return MEMORIES_NO_MEMORY;
+    }
+    static const char *const seen[] = { "lineage", "revision", NULL }, *const presumed[] = { "lineage", NULL };
+    json_object *known = source || is_lost ? source : set;
+    if (!json_get_string(known, "lineage"))
+        return 0;
+    return json_take_members(json_set_new_object(lineage->data, name), known, source ? seen : presumed);
+}
+
+int backup_lineage_find(struct backup_lineage *lineage, struct session *session, memories_error **error)
+{
+    *lineage = (struct backup_lineage){ 0 };
+    if (!survey_is_possible(session))
+        return 0;
+    AUTO_JSON json_object *resources = session_refresh(session, error);
+    AUTO_JSON json_object *status =
+        resources ? inspect_status_with(session, resources, INSPECT_VERIFY | INSPECT_FOR_BACKUP, error) : NULL;
+    if (!status)
+        return MEMORIES_FAILED;
+    lineage->data = json_object_new_object();
+    lineage->losses = json_get_int(session->lineages, "losses", 0);
+    int failed = !lineage->data;
+    json_each_member(json_get_object(status, "data"), name, set)
+        failed |= weigh_source(lineage, name, set);
+    return failed ? error_no_memory(error) : 0;
+}
+
+void backup_lineage_clear(struct backup_lineage *lineage)
+{
+    json_object_put(STEAL(lineage->data));
+    free(STEAL(lineage->loss));
+}
+
+int backup_lineage_put(const struct backup_lineage *lineage, json_object *document)
+{
+    return (json_first_entry(lineage->data) ? json_set(document, "data", json_ref(lineage->data)) : 0) |
+           (lineage->losses ? json_set_int(document, "losses", lineage->losses) : 0);
+}
+
+static int note_in(json_object *set, json_object *saved, const char *path)
+{
+    static const char *const members[] = { "revision", NULL };
+    char now[CLOCK_TEXT_BYTES];
+    clock_format(clock_now_ms(), false, now);
+    json_object *backup = json_set_new_object(set, "backup");
+    return json_set_string(backup, "file", path) | json_set_string(backup, "at", now) |
+           json_take_members(backup, saved, members);
+}
+
+/* A failure is ignored: without the note a loss is only told with an earlier backup. */
+void backup_lineage_note(const struct backup_lineage *lineage, struct session *session, const char *path)
+{
+    AUTO_JSON json_object *changed = json_first_entry(lineage->data) ? lineages_edit(session, NULL) : NULL;
+    AUTO_FREE char *whole_path = !path ? NULL : path_is_url(path) ? text_format("%s", path) : realpath(path, NULL);
+    json_each_member(json_get(changed, "sets"), name, set) {
+        json_object *saved = json_get(lineage->data, name);
+        bool has_them = json_says(saved, "lineage", json_get_string(set, "lineage")) &&
+                        json_get_int(saved, "revision", 0) >= json_get_int(json_get(set, "backup"), "revision", 0);
+        if (has_them && !(lineage->loss && lineage_is_lost(set)) && note_in(set, saved, whole_path))
+            return;
+    }
+    if (changed)
+        lineages_keep(session, changed, NULL);
+}

@@ -1,0 +1,307 @@
+/* backup_output.c - the file of a backup while it is made, see backup_output.h */
+#include "operations/backup/backup_output.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
+#include "common/base/path.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/archive/bundles.h"
+#include "operations/archive/glance.h"
+#include "operations/backup/backup_secrets.h"
+#include "operations/bootstrap/shipment.h"
+#include "operations/context/shared.h"
+
+static json_object *make_header(const struct backup_output *output, bool is_sealed, memories_error **error)
+{
+    struct session *session = output->session;
+    AUTO_JSON json_object *header = json_object_new_object();
+    char now[CLOCK_TEXT_BYTES];
+    clock_format(clock_now_ms(), false, now);
+    if (json_set_string(header, "memories", PACKAGE_VERSION) || json_set_string(header, "created_at", now) ||
+        json_set_string(header, "deployment_id", session->id) ||
+        json_set_string(header, "name", record_name(session->record)) ||
+        json_set_string(header, "topology", session->topology->name) ||
+        json_set_string(header, "provider", session->provider->name) || backup_lineage_put(&output->lineage, header))
+        return error_null(error);
+    const char *host = json_get_string(json_get(record_spec(session->record), "health"), "host");
+    if (host && json_set_string(header, "health_host", host))
+        return error_null(error);
+    if (backup_secrets_put(session, header, error) || (!is_sealed && backup_secrets_seal(session, header, error)))
+        return NULL;
+    return STEAL(header);
+}
+
+/* Data are worth saving even if the state directory has lost files. */
+static int list_bundles(struct backup_output *output, json_object *header, memories_error **error)
+{
+    AUTO_JSON json_object *digests = json_object_new_object();
+    if (!digests || bundle_collect(record_config(output->session->record), digests))
+        return error_no_memory(error);
+    if (shared_fetch_bundles(output->session->context, record_config(output->session->record), error))
+        return MEMORIES_FAILED;
+    json_each_member(digests, digest, unused) {
+        AUTO_ERROR memories_error *problem = NULL;
+        int failed = backup_bundles_list(header, output->session->context->state_dir, digest, &problem);
+        if (failed == MEMORIES_NO_MEMORY)
+            return error_no_memory(error);
+        if (failed)
+            backup_output_warn(output, "the backup lacks files that the configuration names, so keep them too: %s",
+                               memories_error_message(problem));
+    }
+    return 0;
+}
+
+/* They are on disk before anything stops for the data. */
+static int write_bundles(struct backup_output *output, json_object *header, memories_error **error)
+{
+    memories_context *context = output->session->context;
+    bool is_damaged;
+    if (!json_get(header, "bundles"))
+        return 0;
+    session_say(output->session, MEMORIES_EVENT_PHASE, "backup", "copying the files that the configuration names");
+    int failed = backup_bundles_write(output->writer, header, context->state_dir, &context->cancel, &is_damaged, error);
+    if (!failed && output->target.path && fdatasync(output->target.fd))
+        failed = error_set_errno(error, errno, "can't write %s", output->target.name);
+    if (is_damaged)
+        backup_output_warn(output,
+                           "the copy of a file that the configuration names is damaged in %s, so keep these files too",
+                           context->state_dir);
+    return failed;
+}
+
+static int open_target(struct backup_output *output, memories_error **error)
+{
+    memories_context *context = output->session->context;
+    output->passphrase = output->options->passphrase;
+    if (!path_is_url(output->file))
+        return backup_target_open(&output->target, output->file, context->state_dir, error);
+    output->offsite = offsite_begin(context, output->file, output->options, error);
+    if (!output->offsite)
+        return MEMORIES_FAILED;
+    output->passphrase = output->offsite->passphrase;
+    return backup_target_open_as(&output->target, output->offsite->path, output->file, error);
+}
+
+int backup_output_open(struct backup_output *output, struct session *session, const char *file,
+                       const struct memories_backup_options *options, memories_error **error)
+{
+    *output =
+        (struct backup_output){ .session = session, .options = options, .file = file, .target = BACKUP_TARGET_INIT };
+    int failed = open_target(output, error);
+    if (failed)
+        return failed;
+    output->warnings = json_object_new_array();
+    if (!output->warnings)
+        return error_no_memory(error);
+    failed = backup_lineage_find(&output->lineage, session, error);
+    if (failed)
+        return failed;
+    AUTO_JSON json_object *header = make_header(output, output->passphrase != NULL, error);
+    output->needs_key = json_get(header, "sealed") && !json_get(header, "team_sealed");
+    if (header && !list_bundles(output, header, error))
+        output->writer = backup_writer_new(output->target.fd, output->target.name, header, output->passphrase,
+                                           output->offsite ? SEALING_COST_OFFSITE : SEALING_COST, error);
+    return output->writer ? write_bundles(output, header, error) : MEMORIES_FAILED;
+}
+
+void backup_output_close(struct backup_output *output)
+{
+    backup_writer_free(output->writer);
+    backup_target_close(&output->target);
+    offsite_free(output->offsite);
+    backup_lineage_clear(&output->lineage);
+    json_object_put(output->told);
+    json_object_put(output->warnings);
+}
+
+void backup_output_warn(struct backup_output *output, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    AUTO_FREE char *text = text_vformat(format, arguments);
+    va_end(arguments);
+    if (text && !json_add_string(output->warnings, text))
+        session_say(output->session, MEMORIES_EVENT_WARNING, "backup", text);
+}
+
+/* ---- What it replaces ---- */
+
+/* The files that the configuration puts into the data directory, by their names in an archive of it. A node that has
+ * lost its data has them again. NULL without memory. */
+static json_object *list_configured(const struct session *session)
+{
+    static const char directory[] = "%d/";
+    json_object *nodes = record_nodes(session->record);
+    AUTO_JSON json_object *names = json_object_new_object();
+    if (json_set_bool(names, "./.memories-released", true)) /* of node/updater/release.py */
+        return NULL;
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i), *shipment = shipment_of(node);
+        json_object *files = json_get_array(shipment ? shipment : json_get_object(node, "bootstrap"), "files");
+        for (size_t k = 0; k < json_count(files); k++) {
+            const char *path = json_get_string(json_object_array_get_idx(files, k), "path");
+            if (!path || strncmp(path, directory, strlen(directory)) != 0)
+                continue;
+            AUTO_FREE char *name = text_format("./%s", path + strlen(directory));
+            if (!name || json_set_bool(names, name, true))
+                return NULL;
+        }
+    }
+    return STEAL(names);
+}
+
+/* Whether the former backup may have data that the new, empty one lacks. */
+static bool has_more(const struct glance *former, const struct glance *own)
+{
+    return !former->has_no_files && !(*own->digest && !strcmp(own->digest, former->digest));
+}
+
+static int refuse_empty(const struct backup_output *output, memories_error **error)
+{
+    const char *id = output->session->id;
+    error_set(error, MEMORIES_CONFLICT, "%s has no data, so its backup does not replace the one in %s", id,
+              output->file);
+    error_hint(
+        error,
+        "if its data are lost, bring them back with: memories restore %s %s; otherwise name another file, or add "
+        "--allow-data-loss",
+        id, output->file);
+    return MEMORIES_CONFLICT;
+}
+
+/* Whether the former backup may have data that were lost since, unlike another one that was made after that loss. */
+static bool precedes_loss(const struct backup_output *output, const struct glance *former)
+{
+    return output->lineage.loss && !former->has_no_files &&
+           json_get_int(former->header, "losses", 0) < output->lineage.losses;
+}
+
+static int refuse_after_loss(const struct backup_output *output, memories_error **error)
+{
+    error_set(error, MEMORIES_CONFLICT, "%s has lost data, so its backup does not replace the one in %s",
+              output->session->id, output->file);
+    error_cause(error, "%s", output->lineage.loss);
+    error_hint(error, "name another file, or add --allow-data-loss");
+    return MEMORIES_CONFLICT;
+}
+
+static int judge_former(struct backup_output *output, const struct glance *own, json_object *configured,
+                        memories_error **error)
+{
+    AUTO_GLANCE struct glance former;
+    glance_take(&former, output->target.former, output->passphrase, configured);
+    if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && output->is_empty && has_more(&former, own))
+        return refuse_empty(output, error);
+    if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && precedes_loss(output, &former))
+        return refuse_after_loss(output, error);
+    const char *id = json_get_string(former.header, "deployment_id");
+    if (id && strcmp(id, output->session->id) != 0)
+        backup_output_warn(output, "%s was a backup of another deployment: %s", output->file, id);
+    if (former.is_locked)
+        backup_output_warn(output, "%s was encrypted %s", output->file,
+                           output->passphrase ? "with another passphrase" : "before, and is in clear now");
+    return 0;
+}
+
+static int judge(struct backup_output *output, memories_error **error)
+{
+    AUTO_JSON json_object *configured = list_configured(output->session);
+    if (!configured)
+        return error_no_memory(error);
+    AUTO_GLANCE struct glance own = { 0 };
+    const struct buffer *data = backup_writer_short_data(output->writer);
+    if (data)
+        glance_at_data(&own, data->data, data->length, configured);
+    output->is_empty = own.has_no_files || json_get_bool(output->told, "empty", false);
+    return output->target.former < 0 ? 0 : judge_former(output, &own, configured, error);
+}
+
+int backup_output_complete(struct backup_output *output, memories_error **error)
+{
+    uint64_t data_bytes;
+    int failed = backup_writer_finish(output->writer, &data_bytes, error);
+    if (!failed)
+        failed = judge(output, error);
+    if (!failed && output->target.path)
+        failed = backup_target_commit(&output->target, error);
+    output->is_complete = !failed;
+    if (!failed && output->lineage.loss)
+        backup_output_warn(output, "this backup may lack data that %s has had: %s", output->session->id,
+                           output->lineage.loss);
+    if (!failed && !output->is_empty && !output->offsite)
+        backup_lineage_note(&output->lineage, output->session, output->target.path);
+    return failed;
+}
+
+/* ---- The result ---- */
+
+/* The files that a restoration needs beside the backup. */
+static json_object *list_kept(const struct backup_output *output)
+{
+    json_object *told = json_get_array(output->told, "keep");
+    AUTO_JSON json_object *kept = told ? json_copy(told) : json_object_new_array();
+    if (!output->needs_key)
+        return STEAL(kept);
+    AUTO_FREE char *path = text_format("%s/memories.key", output->session->context->state_dir);
+    json_object *key = json_object_new_object();
+    int failed =
+        json_add(kept, key) || !path || json_set_string(key, "path", path) ||
+        json_set_string(key, "why", "it opens the backup's secrets; a backup with a passphrase does not need it");
+    return failed ? NULL : STEAL(kept);
+}
+
+/* What the core knows, and then what the topology says about the data. */
+static json_object *describe(const struct backup_output *output, int64_t bytes)
+{
+    AUTO_JSON json_object *result = json_object_new_object();
+    int failed =
+        json_set_string(result, "deployment_id", output->session->id) ||
+        json_set_string(result, "file", output->file) || json_set_int(result, "bytes", bytes) ||
+        json_set_bool(result, "sealed", output->passphrase != NULL) ||
+        json_set_new(result, "keep", list_kept(output)) || json_set(result, "warnings", json_ref(output->warnings)) ||
+        (output->is_empty && json_set_bool(result, "empty", true)) ||
+        (output->lineage.is_unconfirmed && json_set_bool(result, "unconfirmed", true)) ||
+        (output->lineage.loss && json_set_bool(result, "lost", true)) || backup_lineage_put(&output->lineage, result);
+    if (output->told) {
+        json_each_member(output->told, name, value) {
+            failed =
+                failed || (!json_object_object_get_ex(result, name, NULL) && json_set(result, name, json_ref(value)));
+        }
+    }
+    return failed ? NULL : STEAL(result);
+}
+
+static int upload(struct backup_output *output, memories_error **error)
+{
+    session_printf(output->session, MEMORIES_EVENT_PHASE, "backup", "uploading %s", output->file);
+    int failed = offsite_upload(output->offsite, output->is_empty, output->lineage.losses, error);
+    output->file = output->target.name = output->offsite->url;
+    if (!failed && !output->is_empty)
+        backup_lineage_note(&output->lineage, output->session, output->file);
+    return failed;
+}
+
+char *backup_output_deliver(struct backup_output *output, memories_error **error)
+{
+    struct stat info;
+    if (fstat(output->target.fd, &info)) {
+        error_set_errno(error, errno, "can't write %s", output->target.name);
+        return NULL;
+    }
+    if (!output->target.path && backup_target_send(&output->target, &output->session->context->cancel, error))
+        return NULL;
+    if (output->offsite && upload(output, error))
+        return NULL;
+    json_object *result = describe(output, info.st_size);
+    char *text = result ? json_text(result) : NULL;
+    if (!text)
+        error_no_memory(error);
+    session_audit(output->session, "backup", result);
+    return text;
+}

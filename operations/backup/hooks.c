@@ -1,0 +1,161 @@
+/* hooks.c - the commands of a workload around a backup, see hooks.h */
+#include "operations/backup/hooks.h"
+
+#include <string.h>
+
+#include "common/base/child.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/node/enter.h"
+
+#define TIMEOUT_S 300
+/* How many seconds `after` may wait for `before` to end, see run_alone. */
+#define ALONE_S 20
+
+static json_object *hooks_of(const struct session *session)
+{
+    return json_get_object(record_spec(session->record), "backup");
+}
+
+bool hooks_are_given(const struct session *session)
+{
+    return hooks_of(session) && (session->provider->ops.provider.enter || !hooks_left_out(session));
+}
+
+const char *hooks_left_out(const struct session *session)
+{
+    return json_get_string(hooks_of(session), "left_out");
+}
+
+/* ---- On the node ---- */
+
+/* A lost connection does not stop the commands that were started through it. So `before` gets a mark, by which `after`
+ * finds it: an argument of the shell that waits for its end, and an environment variable of everything that it starts.
+ */
+#define MARK "memories_hold="
+static const char run_marked[] = "export \"$0\"; \"$@\"; exit $?";
+
+/* `before`, with all its processes, has to end before `after` begins: this waits as long as the shell with the mark
+ * exists. Processes that `before` leaves running after its own end are left to `after`. */
+static const char run_alone[] =
+    "marked() { printf %s \"" MARK "$0\" | grep -lszxF -f - \"$@\" | cut -d / -f 3 | sort -u; }\n"
+    "tries=0\n"
+    "while [ $tries != 0 ] || [ \"$(marked /proc/[0-9]*/cmdline)\" ]; do\n"
+    "    left=$(marked /proc/[0-9]*/cmdline /proc/[0-9]*/environ)\n"
+    "    [ \"$left\" ] || break\n"
+    "    case $tries in\n"
+    "    0) kill $left 2>/dev/null ;;\n"
+    "    50) kill -KILL $left 2>/dev/null ;;\n"
+    "    100) echo \"the command before the backup does not end: processes\" $left >&2; exit 1 ;;\n"
+    "    esac\n"
+    "    tries=$((tries + 1))\n"
+    "    sleep 0.1\n"
+    "done\n"
+    "exec \"$@\"\n";
+
+/* The command line for the node. Without a command, `after` only waits for the end of `before`. NULL without memory. */
+static json_object *prepare(const struct session *session, bool is_before, json_object *command)
+{
+    AUTO_JSON json_object *words = json_object_new_array();
+    AUTO_FREE char *mark = text_format("%s%s", is_before ? MARK : "", session->id);
+    int failed = !words || !mark || json_add_string(words, "sh") || json_add_string(words, "-c") ||
+                 json_add_string(words, is_before ? run_marked : run_alone) || json_add_string(words, mark) ||
+                 (json_count(command) ? json_add_all(words, command) : json_add_string(words, "true"));
+    return failed ? NULL : STEAL(words);
+}
+
+/* ---- Running them ---- */
+
+static int explain_connection(const struct session *session, const char *which, const struct child_result *result,
+                              memories_error **error)
+{
+    error_set(error, MEMORIES_TRANSIENT, "memories can't log in to %s for the workload's command %s a backup",
+              session->id, which);
+    error_output(error, "%s", result->words);
+    error_hint(error, "when `memories exec %s -- true` works, let the workload go on with: memories resume %s",
+               session->id, session->id);
+    return MEMORIES_TRANSIENT;
+}
+
+static int explain(const struct session *session, const char *which, int64_t timeout_s, struct child_result *result,
+                   memories_error **error)
+{
+    if (result->end == CHILD_WELL)
+        return 0;
+    if (result->end == CHILD_STOPPED)
+        return error_set(error, MEMORIES_CANCELLED, "stopped on request");
+    bool is_late = result->end == CHILD_LATE;
+    if (is_late)
+        error_set(error, MEMORIES_TIMEOUT, "the workload's command %s a backup did not end within %lld s", which,
+                  (long long)timeout_s);
+    else
+        error_set(error, MEMORIES_FAILED, "the workload's command %s a backup failed: %s", which, result->how);
+    error_where(error, "config.workload.backup.%s", which);
+    error_output(error, "%s", result->words);
+    error_hint(error, "try it with: memories exec %s -- COMMAND", session->id);
+    return is_late ? MEMORIES_TIMEOUT : MEMORIES_FAILED;
+}
+
+/* has_ended: whether the command has run to its end on the node, successfully or not. */
+static int run(struct session *session, const char *which, bool *has_ended, memories_error **error)
+{
+    json_object *hooks = hooks_of(session), *command = json_get_array(hooks, which);
+    int64_t timeout_s = json_get_int(hooks, "timeout_s", TIMEOUT_S);
+    bool is_before = !strcmp(which, "before");
+    *has_ended = false;
+    if (is_before && !command)
+        return 0;
+    AUTO_JSON json_object *prepared = prepare(session, is_before, command);
+    AUTO_FREE const char **words = prepared ? exec_argv(prepared) : NULL;
+    AUTO_LOGIN struct login login = { 0 };
+    const struct node_command asked = { .words = words, .service = json_get_string(hooks, "service") };
+    if (!words || login_open(&login, session, &asked, error))
+        return words ? MEMORIES_FAILED : error_no_memory(error);
+    const struct child child = { .arguments = login.arguments,
+                                 .cancel = &session->context->cancel,
+                                 .timeout_ms = (timeout_s + (is_before ? 0 : ALONE_S)) * 1000 };
+    struct child_result result;
+    session_say(session, MEMORIES_EVENT_PHASE, "backup",
+                is_before ? "the workload prepares its data for the backup" : "the workload goes on");
+    int failed = child_run(&child, &result);
+    if (failed)
+        return error_set_errno(error, failed, "can't run %s", child.arguments[0]);
+    if (result.end != CHILD_STOPPED && login_has_failed(&login, &result))
+        return explain_connection(session, which, &result, error);
+    *has_ended = result.end == CHILD_WELL || result.end == CHILD_FAILED;
+    return explain(session, which, timeout_s, &result, error);
+}
+
+int hooks_begin(struct session *session, memories_error **error)
+{
+    bool has_ended;
+    json_object *yes = json_object_new_boolean(true);
+    int failed = yes ? session_set_pending(session, PENDING_HELD, yes, error) : error_no_memory(error);
+    return failed ? failed : run(session, "before", &has_ended, error);
+}
+
+int hooks_end(struct session *session, memories_error **error)
+{
+    if (!pending_get(session->record, PENDING_HELD))
+        return 0;
+    bool has_ended;
+    int failed = run(session, "after", &has_ended, error);
+    memories_error *problem = NULL;
+    /* If this can't be recorded, `after` is run once more later. */
+    int unnoted = has_ended ? session_set_pending(session, PENDING_HELD, NULL, &problem) : 0;
+    if (!problem)
+        return failed;
+    error_chain(error, problem);
+    return failed ? failed : unnoted;
+}
+
+int hooks_catch_up(struct session *session, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    (void)error;
+    if (hooks_end(session, &problem))
+        session_say(session, MEMORIES_EVENT_PHASE, "backup", memories_error_message(problem));
+    return 0;
+}

@@ -1,0 +1,180 @@
+/* restoration.c - restores a backup's data into a deployment's nodes, see restoration.h */
+#include "operations/backup/restoration.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/archive/source.h"
+#include "operations/backup/restore_local.h"
+#include "operations/backup/restore_record.h"
+#include "operations/node/node_data.h"
+#include "operations/session/lineages.h"
+#include "operations/session/sharing.h"
+
+bool restore_is_live(const struct plugin *topology)
+{
+    return json_get_bool(topology->description, "live_data", false) && topology->ops.topology.backup &&
+           topology->ops.topology.restore;
+}
+
+const struct restore_method *restore_method_of(const struct session *session)
+{
+    if (restore_is_live(session->topology))
+        return &restore_live;
+    return !restore_is_here(session->provider) && node_data_can(session->provider) ? &restore_remote : &restore_local;
+}
+
+int restore_check_nodes(struct session *session, json_object *spec, const memories_backup_file *source,
+                        memories_error **error)
+{
+    const struct restore_method *method = restore_method_of(session);
+    return method->check ? method->check(session, spec, source, error) : 0;
+}
+
+bool restore_lacks_files(const struct session *session)
+{
+    json_object *record = session->record, *state = pending_get(record, PENDING_RESTORING);
+    bool is_wanted = pending_is_restoring(record, "wanted");
+    bool is_staged = restore_is_live(session->topology) &&
+                     (pending_is_restoring(record, "save") || pending_is_restoring(record, "fill") ||
+                      pending_is_restoring(record, "undo"));
+    if (!store_is_shared(session->store) || !(is_wanted || is_staged))
+        return false;
+    AUTO_FREE char *own = sharing_machine_name(session->context), *staged = restore_staged_path(session);
+    const char *path = is_wanted ? json_get_string(state, "file") : staged;
+    return !path || access(path, F_OK) != 0 || (own && json_get(state, "machine") && !json_says(state, "machine", own));
+}
+
+static int refuse_without_files(const struct session *session, memories_error **error)
+{
+    json_object *state = pending_get(session->record, PENDING_RESTORING);
+    const char *machine = json_get_string(state, "machine"), *file = json_get_string(json_get(state, "origin"), "file");
+    error_set(error, MEMORIES_CONFLICT, "the backup that is being restored into %s is not in this state directory",
+              session->id);
+    error_hint(error, "resume on %s, or give it again: memories restore %s %s",
+               machine ? machine : "the machine that began", session->id, file ? file : "BACKUP");
+    return MEMORIES_CONFLICT;
+}
+
+/* ---- The steps ---- */
+
+int restore_begin(struct session *session, memories_error **error)
+{
+    if (restore_lacks_files(session))
+        return refuse_without_files(session, error);
+    session_step *begin = restore_method_of(session)->begin;
+    int failed = begin ? begin(session, error) : 0;
+    json_object *state = pending_get(session->record, PENDING_RESTORING);
+    /* The topology is told the same when another command goes on with the restoration. */
+    if (state && !json_get_string(state, "file") && !pending_is_restoring(session->record, "read"))
+        session->reason = FOR_RESTORE;
+    return failed;
+}
+
+int restore_fill(struct session *session, memories_error **error)
+{
+    session_step *fill = restore_method_of(session)->fill;
+    return fill ? fill(session, error) : 0;
+}
+
+int restore_end(struct session *session, memories_error **error)
+{
+    session_step *end = restore_method_of(session)->end;
+    if (!pending_get(session->record, PENDING_RESTORING))
+        return 0;
+    int failed = end ? restore_enter(session, "end", error) : 0; /* from here on the old data can't come back */
+    if (!failed && end)
+        failed = end(session, error);
+    if (!failed && lineages_are_suspended(session))
+        failed =
+            lineages_forget(session, true, json_get(pending_get(session->record, PENDING_RESTORING), "origin"), error);
+    return failed ? failed : restore_finish(session, error);
+}
+
+/* Whether the old data are to come back. If the work was stopped or ran out of time, the next command goes on with it.
+ * A new deployment has no old data. */
+static bool may_undo(const struct session *session, int failed)
+{
+    bool is_put = pending_is_restoring(session->record, "put") || pending_is_restoring(session->record, "save") ||
+                  pending_is_restoring(session->record, "fill") || pending_is_restoring(session->record, "check");
+    bool goes_on = failed == MEMORIES_CANCELLED || failed == MEMORIES_BUSY || failed == MEMORIES_NO_MEMORY ||
+                   (failed == MEMORIES_TIMEOUT && session->timeout_ms);
+    return is_put && !goes_on && !restore_lacks_files(session) &&
+           !json_get_string(pending_get(session->record, PENDING_RESTORING), "file");
+}
+
+memories_error *restore_blame(const struct session *session, bool was_tried, memories_error *problem)
+{
+    memories_error *error = NULL;
+    const char *cause = memories_error_cause(problem), *output = memories_error_output(problem);
+    error_set(&error, memories_error_code(problem), "the %s; %s runs with the data that it had before",
+              was_tried ? "restored data do not work" : "backup can't be restored", session->id);
+    error_cause(&error, "%s%s%s", memories_error_message(problem), cause ? ": " : "", cause ? cause : "");
+    if (output)
+        error_output(&error, "%s", output);
+    if (was_tried)
+        error_hint(&error, "look whether the backup is of the same version of the programs");
+    else
+        error_hint(&error, "%s", memories_error_hint(problem) ? memories_error_hint(problem) : "run the command again");
+    memories_error_free(problem);
+    return error;
+}
+
+bool restore_undo(struct session *session, int failed, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    if (!may_undo(session, failed))
+        return false;
+    session_say(session, MEMORIES_EVENT_PHASE, "undo", "the restored data do not work: putting back what was there");
+    if (!restore_method_of(session)->undo(session, &problem))
+        return true;
+    error_chain(error, STEAL(problem));
+    return false;
+}
+
+/* ---- Whether it can be ---- */
+
+int restore_check_provider(const struct plugin *provider, memories_error **error)
+{
+    if (restore_is_here(provider) || node_data_can(provider))
+        return 0;
+    error_set(error, MEMORIES_UNSUPPORTED, "the data of nodes of provider %s can't be reached from here",
+              provider->name);
+    error_hint(error, "use the tools of the programs on them; backup.md of the documentation says what that needs");
+    return MEMORIES_UNSUPPORTED;
+}
+
+static int refuse_unable(const struct plugin *topology, const struct plugin *provider, memories_error **error)
+{
+    if (restore_is_live(topology))
+        return 0;
+    if (topology->ops.topology.restore || restore_has_files(topology))
+        return restore_check_provider(provider, error);
+    error_set(error, MEMORIES_UNSUPPORTED, "topology %s can't restore backups", topology->name);
+    error_hint(error, "restore what its programs store with their own tools");
+    return MEMORIES_UNSUPPORTED;
+}
+
+int restore_open(const struct plugin *topology, const struct plugin *provider, const memories_backup_file *source,
+                 struct backup_file *file, memories_error **error)
+{
+    int failed = refuse_unable(topology, provider, error);
+    if (!failed)
+        failed = backup_source_read(source, file, error);
+    const char *made_of = json_get_string(file->header, "topology");
+    if (failed || (made_of && !strcmp(made_of, topology->name)))
+        return failed;
+    return error_set(error, MEMORIES_INVALID, "%s is a backup of topology %s, not %s", file->name,
+                     made_of ? made_of : "unknown", topology->name);
+}
+
+int restore_check(const struct plugin *topology, const struct plugin *provider, const memories_backup_file *source,
+                  memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    int failed = restore_open(topology, provider, source, &file, error);
+    return failed ? failed : backup_file_extract(&file, NULL, error);
+}

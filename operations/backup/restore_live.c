@@ -1,0 +1,197 @@
+/*
+ * restore_live.c - restores a backup's data into nodes that run, over the network
+ *
+ * For a topology with "live_data" in its description. `converge` first makes its programs release the data
+ * ("release_data"); then its slots `backup` and `restore` work on the running nodes. The recorded phases
+ * (restoration.h) are:
+ *
+ *     {"phase": "wanted", "file", "token"}   a new deployment: its nodes are created, and get the data before its
+ *                                            programs start
+ *     {"phase": "save", "token"}             the old data are copied to this machine
+ *     {"phase": "fill", "token"}             the new data replace them
+ *     {"phase": "check"}                     the programs start, and have to work
+ *     {"phase": "undo"}                      they do not: the old data are put back
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "common/base/io.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+#include "operations/archive/backup_file.h"
+#include "operations/archive/source.h"
+#include "operations/backup/restore_local.h"
+#include "operations/backup/restore_method.h"
+#include "operations/backup/restore_record.h"
+#include "operations/converge/run.h"
+#include "operations/session/lineages.h"
+#include "operations/session/topology_request.h"
+
+/* The request for a deployment that has no nodes yet. */
+static json_object *first_request(struct session *session, json_object *spec, memories_error **error)
+{
+    AUTO_JSON json_object *request = json_object_new_object();
+    if (!json_set_int(request, "version", 1) && !json_set_string(request, "deployment", session->id) &&
+        !json_set_string(request, "reason", "restore") && !json_set(request, "spec", json_ref(spec)) &&
+        !json_set(request, "nodes", json_object_new_array()))
+        return STEAL(request);
+    return error_null(error);
+}
+
+/* Asks the topology whether the data of this backup fit. */
+static int check(struct session *session, json_object *spec, const memories_backup_file *source, memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file backup = { .fd = -1 };
+    AUTO_JSON json_object *answer = NULL;
+    int failed = backup_source_read(source, &backup, error);
+    if (failed)
+        return failed;
+    AUTO_JSON json_object *request =
+        spec ? first_request(session, spec, error) : session_topology_request(session, "restore", NULL, error);
+    if (!request)
+        return MEMORIES_FAILED;
+    if (json_set_string(request, "file", source->path) || json_set_int(request, "offset", (int64_t)backup.data_at) ||
+        json_set_bool(request, "check", true))
+        return error_no_memory(error);
+    return call_document(session->topology, &session->environment, "restore", session->topology->ops.topology.restore,
+                         request, &answer, error);
+}
+
+/* ---- What was there before ---- */
+
+struct copy {
+    int file;
+    int number; /* errno of the write that failed */
+};
+
+static int on_data(const char *node, const char *bytes, size_t count, void *user_data)
+{
+    struct copy *copy = user_data;
+    (void)node;
+    if (!copy->number && write_all(copy->file, bytes, count))
+        copy->number = errno;
+    return copy->number;
+}
+
+static int save_former(struct session *session, memories_error **error)
+{
+    AUTO_FREE char *path = restore_former_path(session);
+    AUTO_JSON json_object *request = path ? session_refreshed_request(session, "backup", error) : NULL;
+    AUTO_JSON json_object *answer = NULL;
+    if (!request)
+        return path ? MEMORIES_FAILED : error_no_memory(error);
+    AUTO_FD int file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
+    if (file < 0)
+        return error_set_errno(error, errno, "can't write %s", path);
+    struct copy copy = { .file = file };
+    struct call_environment environment = session->environment;
+    environment.on_log = NULL;
+    environment.on_stream = on_data;
+    environment.user_data = &copy;
+    session_say(session, MEMORIES_EVENT_PHASE, "restore",
+                "copying the present data, in case the restored data do not work");
+    memories_error *problem = NULL;
+    int failed = call_document(session->topology, &environment, "backup", session->topology->ops.topology.backup,
+                               request, &answer, &problem);
+    /* With the staged file beside it, this is the only copy of either data while the nodes are filled. */
+    if (!copy.number)
+        return failed ? error_move(error, problem) : file_sync_disk(path, error);
+    memories_error_free(problem);
+    return error_set_errno(error, copy.number, "can't write %s", path);
+}
+
+/* ---- Putting data into the nodes ---- */
+
+/* undone: a file with new data that did not work and have to leave the nodes; NULL: there is none. */
+static int fill(struct session *session, const char *path, const char *undone, memories_error **error)
+{
+    AUTO_JSON json_object *request = session_topology_request(session, "restore", NULL, error);
+    AUTO_JSON json_object *answer = NULL;
+    if (!request)
+        return MEMORIES_FAILED;
+    if (json_set_string(request, "file", path) || (undone && json_set_string(request, "undone", undone)) ||
+        json_set_string(request, "token", json_get_string(pending_get(session->record, PENDING_RESTORING), "token")))
+        return error_no_memory(error);
+    session_say(session, MEMORIES_EVENT_PHASE, "restore", "putting the data into the nodes");
+    int failed = call_document(session->topology, &session->environment, "restore",
+                               session->topology->ops.topology.restore, request, &answer, error);
+    return failed || !restore_is_here(session->provider) ? failed : restore_local_sync(session, error);
+}
+
+static int prepare(struct session *session, const struct backup_file *file, const char *token, memories_error **error)
+{
+    AUTO_FREE char *staged = restore_staged_path(session);
+    (void)token;
+    return staged ? restore_stage(session, file, staged, error) : error_no_memory(error);
+}
+
+static int stage_wanted(struct session *session, memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    int failed = restore_open_wanted(session, &file, error);
+    return failed ? failed : prepare(session, &file, NULL, error);
+}
+
+static int put_back(struct session *session, const char *staged, memories_error **error)
+{
+    AUTO_FREE char *former = restore_former_path(session);
+    int failed = former ? fill(session, former, staged, error) : error_no_memory(error);
+    if (!failed)
+        failed = lineages_forget(session, false, NULL, error);
+    return failed ? failed : restore_finish(session, error);
+}
+
+static int take_phases(struct session *session, memories_error **error)
+{
+    if (!pending_get(session->record, PENDING_RESTORING) || pending_is_restoring(session->record, "check"))
+        return 0;
+    AUTO_FREE char *staged = restore_staged_path(session);
+    if (!staged)
+        return error_no_memory(error);
+    int failed = pending_is_restoring(session->record, "wanted") ? stage_wanted(session, error) : 0;
+    if (!failed)
+        failed = session_quiesce(session, error);
+    if (failed || pending_is_restoring(session->record, "undo"))
+        return failed ? failed : put_back(session, staged, error);
+    if (pending_is_restoring(session->record, "save")) {
+        failed = save_former(session, error);
+        if (!failed)
+            failed = restore_enter(session, "fill", error);
+    }
+    if (!failed)
+        failed = fill(session, staged, NULL, error);
+    return failed ? failed : restore_enter(session, "check", error);
+}
+
+/* Removes the files of a process that ended before the restoration was on record. */
+static int sweep(struct session *session, memories_error **error)
+{
+    (void)error;
+    if (!pending_get(session->record, PENDING_RESTORING))
+        restore_forget(session);
+    return 0;
+}
+
+/* In the phase "save" the nodes still have their old data, and the programs only need to start again. */
+static int undo(struct session *session, memories_error **error)
+{
+    return pending_is_restoring(session->record, "save") ? restore_finish(session, error)
+                                                         : restore_enter(session, "undo", error);
+}
+
+static int halt(struct session *session, memories_error **error)
+{
+    session_say(session, MEMORIES_EVENT_PHASE, "stop", "stopping what uses the data, so that they stay as they are");
+    return session_quiesce(session, error);
+}
+
+const struct restore_method restore_live = { .first_phase = "save",
+                                             .check = check,
+                                             .prepare = prepare,
+                                             .begin = sweep,
+                                             .fill = take_phases,
+                                             .undo = undo,
+                                             .halt = halt };

@@ -1,0 +1,190 @@
+/* restore_record.c - what all methods of restoring share, see restore_record.h */
+#include "operations/backup/restore_record.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <openssl/rand.h>
+
+#include "common/base/hex.h"
+#include "common/base/path.h"
+#include "common/base/text.h"
+#include "common/base/utf8.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+#include "operations/archive/source.h"
+#include "operations/context/shared.h"
+#include "operations/session/sharing.h"
+#include "operations/session/topology_request.h"
+
+int restore_refuse_pending(const struct session *session, memories_error **error)
+{
+    if (!pending_get(session->record, PENDING_RESTORING) || pending_is_restoring(session->record, "read"))
+        return 0;
+    error_set(error, MEMORIES_CONFLICT, "a backup is being restored into %s", session->id);
+    error_hint(error, "finish that first: memories resume %s", session->id);
+    return MEMORIES_CONFLICT;
+}
+
+/* By the name that the user knows, also if a plain copy is read. What comes from a pipe can't be named again. */
+static int note_origin(json_object *state, const memories_backup_file *source)
+{
+    struct stat info;
+    AUTO_JSON json_object *description = json_parse(source->description, "the backup's description", NULL);
+    bool is_url = path_is_url(source->name);
+    AUTO_FREE char *path = is_url ? strdup(source->name) : realpath(source->name, NULL);
+    const char *at = json_get_string(description, "created_at");
+    if (!at || !path || (!is_url && (stat(path, &info) || !S_ISREG(info.st_mode))) ||
+        !utf8_is_valid(path, strlen(path)))
+        return 0;
+    json_object *origin = json_set_new_object(state, "origin");
+    return json_set_string(origin, "file", path) | json_set_string(origin, "at", at);
+}
+
+/* They tell a node which version the data have worked with. A file that can't be read is reported when it is used. */
+static int note_bundles(json_object *state, const memories_backup_file *source)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    json_object *bundles = backup_source_read(source, &file, NULL) ? NULL : json_get_array(file.header, "bundles");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(bundles); i++)
+        failed = json_add(json_ensure_array(state, "bundles"), json_ref(json_get(json_at(bundles, i), "digest")));
+    return failed;
+}
+
+/* The files of a restoration stay on this machine. */
+static int note_machine(json_object *state, const memories_context *context)
+{
+    AUTO_FREE char *name = sharing_machine_name(context);
+    return !name || json_set_string(state, "machine", name);
+}
+
+json_object *restore_new_state(const struct session *session, const char *phase, const char *file,
+                               const memories_backup_file *source)
+{
+    unsigned char random[8];
+    char token[2 * sizeof random + 1];
+    AUTO_JSON json_object *state = json_object_new_object();
+    if (RAND_bytes(random, sizeof random) != 1)
+        return NULL;
+    hex_write(random, sizeof random, token);
+    int failed = json_set_string(state, "phase", phase) || json_set_string(state, "token", token) ||
+                 (file && json_set_string(state, "file", file)) ||
+                 (shared_is_configured(session->context) && note_machine(state, session->context)) ||
+                 (source && (note_origin(state, source) || note_bundles(state, source)));
+    return failed ? NULL : STEAL(state);
+}
+
+int restore_enter(struct session *session, const char *phase, memories_error **error)
+{
+    AUTO_JSON json_object *state = json_copy(pending_get(session->record, PENDING_RESTORING));
+    return json_set_string(state, "phase", phase)
+               ? error_no_memory(error)
+               : session_set_pending(session, PENDING_RESTORING, STEAL(state), error);
+}
+
+int restore_put_wanted(struct session *session, json_object *record, const memories_backup_file *source,
+                       memories_error **error)
+{
+    AUTO_FREE char *directory = restore_kept_path(session);
+    AUTO_FREE char *path = directory ? backup_source_keep(source, directory, error) : NULL;
+    if (!path)
+        return directory ? MEMORIES_FAILED : error_no_memory(error);
+    json_object *state = restore_new_state(session, "wanted", path, source);
+    return !state || pending_put(record, record, PENDING_RESTORING, state) ? error_no_memory(error) : 0;
+}
+
+void restore_drop_wanted(struct session *session, json_object *record, const memories_backup_file *source)
+{
+    const char *path = json_get_string(pending_get(record, PENDING_RESTORING), "file");
+    AUTO_FREE char *directory = restore_kept_path(session);
+    if (path && directory && source->directory && !unlink(path))
+        rmdir(directory); /* unless the process that has got the id uses it */
+}
+
+int restore_open_wanted(const struct session *session, struct backup_file *file, memories_error **error)
+{
+    const char *path = json_get_string(pending_get(session->record, PENDING_RESTORING), "file");
+    return backup_file_open(file, path, path, error);
+}
+
+/* ---- The backup's data ---- */
+
+char *restore_staged_path(const struct session *session)
+{
+    return text_format("%s/restores/%s", session->context->state_dir, session->id);
+}
+
+char *restore_former_path(const struct session *session)
+{
+    return text_format("%s/restores/%s.former", session->context->state_dir, session->id);
+}
+
+char *restore_nodes_path(const struct session *session)
+{
+    return text_format("%s/restores/%s.nodes", session->context->state_dir, session->id);
+}
+
+char *restore_kept_path(const struct session *session)
+{
+    return text_format("%s/restores/%s.from", session->context->state_dir, session->id);
+}
+
+char *restore_directory(const memories_context *context, memories_error **error)
+{
+    AUTO_FREE char *directory = text_format("%s/restores", context->state_dir);
+    int failed = directory ? directory_make(directory, 0700, error) : error_no_memory(error);
+    return failed ? NULL : STEAL(directory);
+}
+
+int restore_stage(struct session *session, const struct backup_file *file, const char *staged, memories_error **error)
+{
+    AUTO_FREE char *directory = restore_directory(session->context, error);
+    return directory ? backup_file_extract(file, staged, error) : MEMORIES_FAILED;
+}
+
+int restore_make_data(struct session *session, const char *staged, const char *token, json_object *targets,
+                      memories_error **error)
+{
+    AUTO_JSON json_object *answer = NULL;
+    AUTO_JSON json_object *request = session_topology_request(session, "restore", NULL, error);
+    if (!request)
+        return MEMORIES_FAILED;
+    if (json_set(request, "targets", json_ref(targets)) || json_set_string(request, "file", staged) ||
+        json_set_string(request, "token", token))
+        return error_no_memory(error);
+    return call_document(session->topology, &session->environment, "restore", session->topology->ops.topology.restore,
+                         request, &answer, error);
+}
+
+void restore_forget(struct session *session)
+{
+    AUTO_FREE char *staged = restore_staged_path(session), *former = restore_former_path(session);
+    AUTO_FREE char *nodes = restore_nodes_path(session), *kept = restore_kept_path(session);
+    bool is_wanted = pending_is_restoring(session->record, "wanted") && !record_has_goal(session->record, "deleted");
+    if (kept && !is_wanted)
+        directory_remove(kept, NULL);
+    if (nodes)
+        directory_remove(nodes, NULL);
+    if (former)
+        unlink(former);
+    if (staged)
+        unlink(staged);
+}
+
+bool restore_has_files(const struct plugin *topology)
+{
+    return json_get_bool(topology->description, "data_are_files", false);
+}
+
+int restore_finish(struct session *session, memories_error **error)
+{
+    int failed = session_set_pending(session, PENDING_RESTORING, NULL, error);
+    if (!failed)
+        restore_forget(session);
+    return failed;
+}

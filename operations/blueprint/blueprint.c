@@ -1,0 +1,554 @@
+/* blueprint.c - from a configuration to resources */
+#include "operations/blueprint/blueprint.h"
+
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "common/product/specifiers.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "core/engine/graph.h"
+#include "core/loader/document.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_node.h"
+#include "operations/blueprint/care_check.h"
+#include "operations/blueprint/certificates.h"
+#include "operations/blueprint/given_secrets.h"
+#include "operations/blueprint/joins.h"
+#include "operations/blueprint/secret_values.h"
+#include "operations/blueprint/text_check.h"
+#include "operations/blueprint/uses.h"
+#include "operations/blueprint/warnings.h"
+#include "operations/bootstrap/architecture.h"
+#include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/gateway.h"
+#include "operations/bootstrap/notes.h"
+#include "operations/bootstrap/server.h"
+#include "operations/bootstrap/shipment.h"
+#include "operations/config/config.h"
+#include "operations/config/resolve.h"
+#include "operations/context/model_files.h"
+#include "operations/context/packing.h"
+#include "operations/pki/pki.h"
+#include "operations/pki/sites.h"
+#include "operations/record/record.h"
+
+/* Moved ports stay below those that Linux gives to outgoing connections. */
+#define PORT_OFFSET_MAX 20000
+
+extern const char schema_spec[];
+extern const char schema_resources[];
+
+void blueprint_clear(struct blueprint *blueprint)
+{
+    json_object_put(blueprint->secrets);
+    json_object_put(blueprint->earlier);
+    json_object_put(blueprint->proven);
+    json_object_put(blueprint->config);
+    json_object_put(blueprint->request);
+    json_object_put(blueprint->spec);
+    json_object_put(blueprint->choices);
+    json_object_put(blueprint->notes);
+    json_object_put(blueprint->resources);
+    json_object_put(blueprint->check);
+    json_object_put(blueprint->machine);
+    *blueprint = (struct blueprint){ 0 };
+}
+
+/* Adds what a topology may need to know about earlier nodes. */
+static int add_membership(json_object *request, json_object *membership)
+{
+    static const char *const members[] = { "founders", "joined" };
+    for (size_t i = 0; i < ARRAY_COUNT(members); i++) {
+        json_object *value = json_get(membership, members[i]);
+        if (value && json_set(request, members[i], json_ref(value)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+/* Adds what a topology has to know of the provider's machines. */
+static int add_traits(json_object *request, json_object *description)
+{
+    bool is_here = json_get_bool(json_get(description, "architecture"), "of_this_machine", false);
+    bool is_shared = json_get_bool(description, "shares_hosts", false);
+    return (is_here && json_set_bool(request, "on_this_machine", true)) ||
+           (is_shared && json_set_int(request, "port_offset", json_get_int(request, "port_offset", 0))) ||
+           (json_get_bool(description, "routes_sites", false) && json_set_bool(request, "routes_sites", true)) ||
+           (json_get_bool(description, "direct_gateways", false) && json_set_bool(request, "direct_gateways", true));
+}
+
+/* A note would not do: the application would be served without TLS. */
+static int require_sites(const struct plugin *topology, const struct blueprint *blueprint, memories_error **error)
+{
+    json_object *network = json_get(blueprint->config, "network");
+    const char *key = json_get(network, "domain") ? "domain" : json_count(json_get(network, "sites")) ? "sites" : NULL;
+    if (!key || sites_in(blueprint->spec))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "the topology %s serves no sites", topology->name);
+    error_where(error, "config.network.%s", key);
+    error_hint(error, "leave it out; a topology that has gateways gets sites when it is built with today's kit");
+    return MEMORIES_INVALID;
+}
+
+static int ask_topology(const struct plugin *topology, const struct plugin *provider,
+                        const struct call_environment *environment, struct blueprint *blueprint, memories_error **error)
+{
+    if (add_traits(blueprint->request, provider->description))
+        return error_no_memory(error);
+    int failed = call_document(topology, environment, "plan", topology->ops.topology.plan, blueprint->request,
+                               &blueprint->spec, error);
+    if (!failed)
+        failed = document_check(schema_spec, blueprint->spec, topology, "spec", error);
+    if (!failed)
+        failed = require_sites(topology, blueprint, error);
+    if (!failed && uses_note(blueprint))
+        failed = error_no_memory(error);
+    if (!failed)
+        failed = shipments_split(blueprint->spec, error);
+    return failed ? failed : bootstrap_bring_programs(blueprint->spec, provider->description, error);
+}
+
+/* Whether a configuration may refer to secrets. Most don't, and then they need not be searched by their schema. */
+static bool may_refer(json_object *value)
+{
+    bool refers = false;
+    if (json_object_is_type(value, json_type_string)) {
+        const char *text = json_object_get_string(value);
+        refers = secret_looks_like_one(text) || specifiers_find_secret(text);
+    } else if (json_object_is_type(value, json_type_array)) {
+        for (size_t i = 0; !refers && i < json_count(value); i++)
+            refers = may_refer(json_object_array_get_idx(value, i));
+    } else if (json_object_is_type(value, json_type_object)) {
+        json_object_object_foreach(value, name, member) {
+            (void)name;
+            refers = refers || may_refer(member);
+        }
+    }
+    return refers;
+}
+
+/* Adds a note about a reference with a typing error, which would otherwise become a password without anybody noticing.
+ */
+static int note_plain_texts(struct blueprint *blueprint, json_object *texts)
+{
+    for (size_t i = 0; i < json_count(texts); i++) {
+        const char *text = json_object_get_string(json_object_array_get_idx(texts, i));
+        if (secret_looks_like_one(text) && !secret_name(text))
+            return notes_add(blueprint->notes, "config",
+                             "a value that begins with `secret:` is used as it is: no name of a secret follows");
+    }
+    return 0;
+}
+
+static int settle_secrets(const struct schema *schema, const memories_config *config, struct blueprint *blueprint,
+                          memories_error **error)
+{
+    if (!config->secrets && !may_refer(config->config))
+        return 0;
+    AUTO_JSON json_object *texts = schema_secrets(schema, config->config);
+    if (!texts || note_plain_texts(blueprint, texts))
+        return error_no_memory(error);
+    if (given_secrets_warn(blueprint, config->secrets))
+        return error_no_memory(error);
+    json_object *settled = secret_values_settle(texts, config->secrets, blueprint->secrets, error);
+    json_object_put(blueprint->secrets);
+    blueprint->secrets = settled;
+    return settled ? 0 : MEMORIES_INVALID;
+}
+
+/* What heals or brings back a deployment is not held up by what it has already. */
+static int settle_secrets_and_care(const struct plugin *topology, const struct plugin *provider,
+                                   const struct schema *schema, const memories_config *config,
+                                   struct blueprint *blueprint, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = json_ref(blueprint->secrets);
+    int failed = settle_secrets(schema, config, blueprint, error);
+    bool is_new = blueprint->is_new_config || !blueprint->earlier;
+    if (!failed && is_new)
+        failed = text_check(config, blueprint, error);
+    return failed || !is_new ? failed : care_check(topology, provider, config, recorded, blueprint, error);
+}
+
+/* A later version of a topology may set its nodes up in another way. That restarts them, which nobody expects of a
+ * command that adds or replaces other nodes. */
+static int keep_revision(json_object *request, json_object *spec)
+{
+    return spec ? json_set_int(request, "revision", json_get_int(spec, "revision", 0)) : 0;
+}
+
+/* A deployment that exists keeps the defaults of its spec, so that a new default does not change it, and its ports. */
+static int add_defaults(json_object *request, json_object *earlier)
+{
+    json_object *defaults = json_get_object(earlier, "defaults");
+    if (json_get(earlier, "port_offset") &&
+        json_set_int(request, "port_offset", json_get_int(earlier, "port_offset", 0)))
+        return MEMORIES_NO_MEMORY;
+    return earlier ? json_set_new(request, "defaults", defaults ? json_ref(defaults) : json_object_new_object()) : 0;
+}
+
+static json_object *topology_request(const char *deployment, json_object *config, json_object *membership,
+                                     json_object *earlier, bool revokes)
+{
+    AUTO_JSON json_object *request = json_object_new_object();
+    AUTO_JSON json_object *resolved = config ? config_resolve(config) : json_object_new_object();
+    return !resolved || json_set_int(request, "version", 1) || json_set_string(request, "deployment", deployment) ||
+                   json_set(request, "config", json_ref(resolved)) || add_membership(request, membership) ||
+                   add_defaults(request, earlier) || uses_recall(request, earlier) ||
+                   (revokes && json_set_bool(request, "revokes", true))
+               ? NULL
+               : STEAL(request);
+}
+
+static int add_packages(json_object *nodes, json_object *packages)
+{
+    int failed = 0;
+    for (size_t i = 0; !failed && json_count(packages) && i < json_count(nodes); i++) {
+        json_object *bootstrap = json_ensure_object(json_object_array_get_idx(nodes, i), "bootstrap");
+        failed = json_add_all(json_ensure_array(bootstrap, "packages"), packages);
+    }
+    return failed;
+}
+
+/* `plan` may read no file. So what files say gets into the spec by a call of its own. notes: may be NULL. */
+static int pin(const memories_context *context, const struct plugin *topology, const struct plugin *provider,
+               const struct call_environment *environment, struct blueprint *blueprint, json_object *notes,
+               memories_error **error)
+{
+    static const char *const members[] = { "pinned", "executables" };
+    if (!topology->ops.topology.converge || !json_get_bool(topology->description, "pins", false))
+        return 0;
+    AUTO_JSON json_object *request = json_object_new_object();
+    AUTO_JSON json_object *answer = NULL;
+    json_object *kept = blueprint->is_new_config ? NULL : json_get_object(blueprint->earlier, "pinned");
+    if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", environment->deployment) ||
+        json_set_bool(request, "pin", true) || json_set(request, "spec", json_ref(blueprint->spec)) ||
+        json_set_string(request, "architecture", architecture_expected(blueprint->spec, provider->description)) ||
+        json_set(request, "pinned", json_ref(kept)) || (context && packing_tell_files(context, request)))
+        return error_no_memory(error);
+    int failed =
+        call_document(topology, environment, "converge", topology->ops.topology.converge, request, &answer, error);
+    for (size_t i = 0; !failed && i < ARRAY_COUNT(members); i++)
+        if (json_get(answer, members[i]) &&
+            json_set(blueprint->spec, members[i], json_ref(json_get(answer, members[i]))))
+            failed = error_no_memory(error);
+    if (!failed && (add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")) ||
+                    (notes && json_add_all(notes, json_get_array(answer, "notes")))))
+        failed = error_no_memory(error);
+    return failed ? failed : document_check(schema_spec, blueprint->spec, topology, "spec", error);
+}
+
+int blueprint_plan(const memories_context *context, const struct plugin *topology, const struct plugin *provider,
+                   const struct call_environment *environment, const memories_config *config, json_object *membership,
+                   struct blueprint *blueprint, memories_error **error)
+{
+    const struct schema *schema = config_schema(topology, provider, error);
+    if (!schema)
+        return MEMORIES_INTERNAL;
+    int failed = config_check(config, schema, error);
+    if (!failed)
+        failed = joins_check(provider, config, error);
+    if (failed)
+        return failed;
+    blueprint->context = context;
+    blueprint->topology = topology;
+    blueprint->config = json_ref(config->config);
+    blueprint->notes = json_object_new_array();
+    bool revokes = blueprint->revokes || (environment->secrets && secrets_revocations_number(environment->secrets));
+    blueprint->request =
+        topology_request(environment->deployment, config->config, membership, blueprint->earlier, revokes);
+    if (!blueprint->notes || !blueprint->request || (context && model_files_tell(context, blueprint->request)) ||
+        keep_revision(blueprint->request, blueprint->is_new_config ? NULL : blueprint->earlier))
+        return error_no_memory(error);
+    failed = settle_secrets_and_care(topology, provider, schema, config, blueprint, error);
+    if (failed)
+        return failed;
+    failed = blueprint->others ? uses_read(blueprint, provider, error) : 0;
+    if (!failed)
+        failed = ask_topology(topology, provider, environment, blueprint, error);
+    if (failed) {
+        config_locate(config, error ? *error : NULL);
+        return failed;
+    }
+    failed = pin(context, topology, provider, environment, blueprint, blueprint->notes, error);
+    if (failed)
+        return failed;
+    if (secret_values_check(blueprint->spec, blueprint->secrets, error) ||
+        (config->secrets && given_secrets_check(blueprint, config->secrets, error)))
+        return MEMORIES_INVALID;
+    return warnings_of_spec(provider, blueprint) ? error_no_memory(error) : 0;
+}
+
+/* A provider would make a balancer for gateways that need none, unless it knows such. New reference. */
+static json_object *spec_for(const struct plugin *provider, json_object *spec)
+{
+    AUTO_JSON json_object *opened = uses_with_rule(spec), *stripped = shipments_strip(opened);
+    if (!json_get_bool(json_get(stripped, "load_balancer"), "direct", false) ||
+        json_get_bool(provider->description, "direct_gateways", false))
+        return STEAL(stripped);
+    json_object *copy = json_copy(stripped);
+    if (copy)
+        json_object_object_del(copy, "load_balancer");
+    return copy;
+}
+
+int blueprint_prepare(const struct plugin *provider, void *instance, const struct call_environment *environment,
+                      json_object *earlier_choices, struct blueprint *blueprint, memories_error **error)
+{
+    if (!provider->ops.provider.prepare) {
+        blueprint->choices = earlier_choices ? json_ref(earlier_choices) : json_object_new_object();
+        return blueprint->choices ? 0 : error_no_memory(error);
+    }
+    AUTO_JSON json_object *request = json_object_new_object();
+    AUTO_JSON json_object *answer = NULL;
+    if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", environment->deployment) ||
+        json_set_new(request, "spec", spec_for(provider, blueprint->spec)) ||
+        json_set(request, "choices", json_ref(earlier_choices)) ||
+        (blueprint->proven && json_set(request, "proven_choices", json_ref(blueprint->proven))) ||
+        (blueprint->machine && json_set(request, "machine", json_ref(blueprint->machine))) ||
+        (blueprint->replaced && json_set(request, "replaced", json_ref(blueprint->replaced))) ||
+        (blueprint->given_up && json_set(request, "given_up", json_ref(blueprint->given_up))) ||
+        (blueprint->reason && json_set_string(request, "reason", blueprint->reason)))
+        return error_no_memory(error);
+    int failed = call_instance_question(provider, environment, "prepare", provider->ops.provider.prepare, instance,
+                                        request, &answer, error);
+    if (failed)
+        return failed;
+    blueprint->choices = json_ref(json_get_object(answer, "choices"));
+    if (!blueprint->choices) {
+        error_set(error, MEMORIES_INTERNAL, "provider %s: prepare gave no choices", provider->name);
+        return MEMORIES_INTERNAL;
+    }
+    return json_add_all(blueprint->notes, json_get_array(answer, "notes")) ? error_no_memory(error) : 0;
+}
+
+/* Plans again if the provider has chosen other ports than the spec has. */
+static int move_ports(const struct plugin *provider, const struct call_environment *environment,
+                      struct blueprint *blueprint, memories_error **error)
+{
+    int64_t planned = json_get_int(blueprint->spec, "port_offset", -1);
+    int64_t chosen = json_get_int(blueprint->choices, "port_offset", planned);
+    if (planned < 0 || chosen == planned)
+        return 0;
+    if (chosen < 0 || chosen > PORT_OFFSET_MAX)
+        return error_set(error, MEMORIES_INTERNAL, "provider %s: expected a port_offset of 0 to %d, found %lld",
+                         provider->name, PORT_OFFSET_MAX, (long long)chosen);
+    if (json_set_int(blueprint->request, "port_offset", chosen))
+        return error_no_memory(error);
+    json_object_put(STEAL(blueprint->spec));
+    int failed = ask_topology(blueprint->topology, provider, environment, blueprint, error);
+    return failed ? failed
+                  : pin(blueprint->context, blueprint->topology, provider, environment, blueprint, NULL, error);
+}
+
+int blueprint_lower_again(const struct plugin *provider, void *instance, const struct call_environment *environment,
+                          struct blueprint *blueprint, memories_error **error)
+{
+    bool renewed;
+    AUTO_JSON json_object *request = json_object_new_object();
+    AUTO_JSON json_object *answer = NULL;
+    AUTO_JSON json_object *spec = spec_for(provider, blueprint->spec);
+    json_object *whole = spec ? secret_values_put(spec, blueprint->secrets) : NULL;
+    if (!whole || json_set(request, "spec", whole) || json_set_int(request, "version", 1) ||
+        json_set_string(request, "deployment", environment->deployment) ||
+        json_set(request, "choices", json_ref(blueprint->choices)))
+        return error_no_memory(error);
+    int failed = call_instance_document(provider, environment, "lower", provider->ops.provider.lower, instance, request,
+                                        &answer, error);
+    if (!failed)
+        failed = document_check(schema_resources, answer, provider, "resources", error);
+    if (!failed) {
+        json_object_put(blueprint->resources);
+        blueprint->resources = json_ref(json_get_array(answer, "resources"));
+    }
+    if (!failed && environment->secrets)
+        failed = certificates_date(provider, environment->secrets, blueprint->resources, &renewed, error);
+    return failed;
+}
+
+/* From spec and choices to resources. settled: a spec that already says under which accounts the services run, to copy
+ * that from; NULL: it is decided here. */
+static int lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
+                 struct blueprint *blueprint, json_object *settled, memories_error **error)
+{
+    if (server_place(blueprint->spec, blueprint->choices) || gateways_place(blueprint->spec, blueprint->choices) ||
+        shipments_settle_addresses(blueprint->spec, blueprint->choices))
+        return error_no_memory(error);
+    json_object *resolved = bootstrap_resolve(blueprint->spec, blueprint->choices, error);
+    if (!resolved)
+        return MEMORIES_INTERNAL;
+    json_object_put(blueprint->spec);
+    blueprint->spec = resolved;
+    if (settled ? bootstrap_copy_users(blueprint->spec, settled)
+                : bootstrap_settle_users(blueprint->spec, blueprint->choices, blueprint->earlier, blueprint->notes))
+        return error_no_memory(error);
+    /* An earlier version has ignored these users. Only a new configuration may bring them into effect. */
+    if (!settled && !blueprint->is_new_config && json_get_bool(blueprint->choices, "named_accounts", false) &&
+        bootstrap_keep_root(blueprint->spec, blueprint->earlier))
+        return error_no_memory(error);
+    if (shipments_name_users(blueprint->spec))
+        return error_no_memory(error);
+    return blueprint_lower_again(provider, instance, environment, blueprint, error);
+}
+
+int blueprint_lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
+                    json_object *earlier_choices, struct blueprint *blueprint, memories_error **error)
+{
+    /* What heals or brings back a deployment is not held up by what it has already. */
+    bool is_new_design = blueprint->is_new_config || (!blueprint->earlier && !blueprint->reason);
+    int failed = is_new_design ? given_secrets_check(blueprint, NULL, error) : 0;
+    if (!failed)
+        failed = care_require_secrets(blueprint, error);
+    if (!failed)
+        failed = blueprint_prepare(provider, instance, environment, earlier_choices, blueprint, error);
+    if (!failed)
+        failed = move_ports(provider, environment, blueprint, error);
+    if (!failed && warnings_of_choices(blueprint))
+        failed = error_no_memory(error);
+    if (!failed && is_new_design)
+        failed = architecture_check(blueprint->spec, provider->description, blueprint->choices, !blueprint->earlier,
+                                    blueprint->notes, error);
+    if (!failed)
+        failed = lower(provider, instance, environment, blueprint, NULL, error);
+    return failed ? failed
+                  : graph_check(blueprint->resources, json_get(provider->description, "resource_types"), error);
+}
+
+bool blueprint_is_on_this_machine(const struct plugin *provider)
+{
+    return json_get_bool(json_get(provider->description, "architecture"), "of_this_machine", false);
+}
+
+int blueprint_require_programs(const struct plugin *provider, void *instance,
+                               const struct call_environment *environment, json_object *record, memories_error **error)
+{
+    if (!blueprint_is_on_this_machine(provider))
+        return 0;
+    struct blueprint blueprint = { .spec = json_ref(record_spec(record)),
+                                   .notes = json_object_new_array(),
+                                   .reason = "restart" };
+    int failed = blueprint.notes
+                     ? blueprint_prepare(provider, instance, environment, record_choices(record), &blueprint, error)
+                     : error_no_memory(error);
+    blueprint_clear(&blueprint);
+    return failed;
+}
+
+int blueprint_recorded(json_object *record, struct blueprint *blueprint, memories_error **error)
+{
+    blueprint->request = topology_request(record_id(record), record_config(record), record_membership(record),
+                                          record_spec(record), secrets_revocations_are_read(record_spec(record)));
+    blueprint->config = json_ref(record_config(record));
+    blueprint->secrets = json_ref(record_secrets(record));
+    blueprint->spec = json_ref(record_spec(record));
+    blueprint->choices = json_ref(record_choices(record));
+    blueprint->resources = json_ref(record_resources(record));
+    return !blueprint->request || keep_revision(blueprint->request, blueprint->spec) ? error_no_memory(error) : 0;
+}
+
+int blueprint_with_care(const struct plugin *topology, const struct plugin *provider, json_object *record,
+                        const memories_config *config, struct blueprint *blueprint, memories_error **error)
+{
+    const struct schema *schema = config_schema(topology, provider, error);
+    int failed = schema ? config_check(config, schema, error) : MEMORIES_INTERNAL;
+    if (!failed)
+        failed = blueprint_recorded(record, blueprint, error);
+    if (failed)
+        return failed;
+    json_object_put(blueprint->config);
+    blueprint->config = json_ref(config->config);
+    blueprint->notes = json_object_new_array();
+    if (!blueprint->notes)
+        return error_no_memory(error);
+    failed = settle_secrets_and_care(topology, provider, schema, config, blueprint, error);
+    return failed ? failed : care_require_secrets(blueprint, error);
+}
+
+int blueprint_put(const struct blueprint *blueprint, json_object *record)
+{
+    return record_set_spec(record, json_ref(blueprint->spec)) ||
+           record_set_choices(record, json_ref(blueprint->choices)) ||
+           record_set_resources(record, json_ref(blueprint->resources)) ||
+           record_set_secrets(record, json_ref(blueprint->secrets)) ||
+           record_set_notes(record, json_ref(blueprint->notes));
+}
+
+json_object *blueprint_new_record(const struct blueprint *blueprint, const char *id, const memories_config *config,
+                                  const char *status)
+{
+    AUTO_JSON json_object *record = json_object_new_object();
+    int64_t now = clock_now_ms();
+    if (record_set_id(record, id) || record_set_name(record, config->name) ||
+        record_set_topology(record, config->topology) || record_set_provider(record, config->provider) ||
+        record_set_status(record, status) || record_set_goal(record, "running") ||
+        record_set_created_at_ms(record, now) || record_set_updated_at_ms(record, now) ||
+        record_set_generation(record, 1) || record_set_config(record, json_ref(config->config)) ||
+        blueprint_put(blueprint, record))
+        return NULL;
+    return STEAL(record);
+}
+
+json_object *blueprint_design(const struct blueprint *blueprint)
+{
+    return design_new(blueprint->config, blueprint->secrets, blueprint->spec);
+}
+
+/* ---- For people to see ---- */
+
+json_object *blueprint_redact(const struct plugin *topology, const struct plugin *provider, json_object *config,
+                              memories_error **error)
+{
+    const struct schema *schema = config_schema(topology, provider, error);
+    json_object *redacted = schema ? schema_redact(schema, config) : NULL;
+    if (schema && !redacted)
+        error_no_memory(error);
+    return redacted;
+}
+
+/* The request of `plan` without the secrets of its configuration. */
+static json_object *redact_request(const struct plugin *topology, const struct plugin *provider, json_object *request,
+                                   memories_error **error)
+{
+    AUTO_JSON json_object *redacted = json_object_new_object();
+    json_object *config = blueprint_redact(topology, provider, json_get_object(request, "config"), error);
+    if (!config)
+        return NULL;
+    json_object_object_foreach(request, name, value) {
+        if (json_set(redacted, name, strcmp(name, "config") ? json_ref(value) : json_ref(config))) {
+            json_object_put(config);
+            error_no_memory(error);
+            return NULL;
+        }
+    }
+    json_object_put(config);
+    return STEAL(redacted);
+}
+
+int blueprint_show(const struct plugin *topology, const struct plugin *provider, void *instance,
+                   const struct call_environment *environment, const struct blueprint *blueprint, bool reveals,
+                   struct blueprint *shown, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    shown->request =
+        reveals ? json_ref(blueprint->request) : redact_request(topology, provider, blueprint->request, error);
+    if (!shown->request)
+        return MEMORIES_FAILED;
+    if ((!blueprint->secrets || !json_object_object_length(blueprint->secrets)) &&
+        json_equal(shown->request, blueprint->request)) {
+        shown->spec = json_ref(blueprint->spec);
+        shown->resources = json_ref(blueprint->resources);
+        return 0;
+    }
+    shown->choices = json_ref(blueprint->choices);
+    shown->present = blueprint->spec;
+    if (!ask_topology(topology, provider, environment, shown, &problem) &&
+        !lower(provider, instance, environment, shown, blueprint->spec, &problem))
+        return 0;
+    json_object_put(shown->spec);
+    json_object_put(shown->resources);
+    shown->spec = shown->resources = NULL;
+    return memories_error_code(problem) == MEMORIES_NO_MEMORY ? error_move(error, STEAL(problem)) : 0;
+}

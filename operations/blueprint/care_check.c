@@ -1,0 +1,169 @@
+/* care_check.c - what the schema can't check of the keys healing, backup and notify, see care_check.h */
+#include "operations/blueprint/care_check.h"
+
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "operations/bootstrap/notes.h"
+#include "operations/config/care_keys.h"
+
+/* The longest passphrase that memories(1) reads. */
+#define PASSPHRASE_BYTES_MAX 1024
+
+/* ---- Secrets that have to be given ---- */
+
+static int add_reference(json_object *references, json_object *value, const char *where)
+{
+    const char *name = secret_name(json_object_get_string(value));
+    return name ? json_set_string(references, name, where) : 0;
+}
+
+/* {name of a secret: the key that refers to it}. New reference; NULL without memory. */
+static json_object *references_of(json_object *care)
+{
+    AUTO_JSON json_object *references = json_object_new_object();
+    json_object *backup = json_get(care, "backup"), *copy = json_get_array(backup, "copy");
+    int failed = add_reference(references, json_get(json_get(care, "notify"), "webhook"), "config.notify.webhook") ||
+                 add_reference(references, json_get(backup, "passphrase"), "config.backup.passphrase");
+    for (size_t i = 1; !failed && i < json_count(copy); i++)
+        failed = add_reference(references, json_object_array_get_idx(copy, i), "config.backup.copy");
+    return failed ? NULL : STEAL(references);
+}
+
+static int refuse_secret(const char *name, const char *where, const char *fault, memories_error **error)
+{
+    error_set(error, MEMORIES_INVALID, "the secret %s %s", name, fault);
+    error_where(error, "%s", where);
+    error_hint(error, "give its value with --secret %s=FILE", name);
+    return MEMORIES_INVALID;
+}
+
+static int warn_missing(struct blueprint *blueprint, const char *name, const char *where)
+{
+    AUTO_FREE char *text = text_format("the secret %s is not given; give it with --secret %s=FILE", name, name);
+    return notes_warn(blueprint->notes, where, text);
+}
+
+static int take_back_random(json_object *care, const memories_config *config, json_object *recorded,
+                            struct blueprint *blueprint, memories_error **error)
+{
+    AUTO_JSON json_object *references = references_of(care);
+    if (!references)
+        return error_no_memory(error);
+    json_each_member(references, name, key) {
+        const char *where = json_object_get_string(key);
+        if (json_get(config->secrets, name))
+            continue;
+        if (json_object_object_get_ex(config->secrets, name, NULL))
+            return refuse_secret(name, where, "can't be a random one, which nobody else would know", error);
+        if (json_get(recorded, name))
+            continue;
+        if (json_set(blueprint->secrets, name, NULL) || (!config->backup && warn_missing(blueprint, name, where)))
+            return error_no_memory(error);
+    }
+    return 0;
+}
+
+int care_require_secrets(const struct blueprint *blueprint, memories_error **error)
+{
+    AUTO_JSON json_object *references = references_of(blueprint->config);
+    if (!references)
+        return error_no_memory(error);
+    json_each_member(references, name, key) {
+        json_object *value;
+        if (json_object_object_get_ex(blueprint->secrets, name, &value) && !value)
+            return refuse_secret(name, json_object_get_string(key), "is not given", error);
+    }
+    return 0;
+}
+
+/* ---- Values ---- */
+
+/* The text of a key, or of the secret that it refers to. NULL: there is none. */
+static const char *value_of(json_object *object, const char *key, json_object *secrets)
+{
+    const char *text = json_get_string(object, key);
+    return secret_name(text) ? json_get_string(secrets, secret_name(text)) : text;
+}
+
+static bool is_url(const char *text)
+{
+    const char *host = !strncmp(text, "http://", 7) ? text + 7 : !strncmp(text, "https://", 8) ? text + 8 : "";
+    for (const char *at = host; *at; at++)
+        if (*at <= ' ' || *at > '~')
+            return false;
+    return strcspn(host, "/?#:") > 0;
+}
+
+static int check_webhook(const char *url, memories_error **error)
+{
+    if (!url || is_url(url))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "the webhook is not a URL");
+    error_where(error, "config.notify.webhook");
+    error_hint(error, "it is one line without spaces, such as https://chat.example.com/hooks/KEY");
+    return MEMORIES_INVALID;
+}
+
+static int check_passphrase(const char *passphrase, memories_error **error)
+{
+    if (!passphrase || (strlen(passphrase) <= PASSPHRASE_BYTES_MAX && !strpbrk(passphrase, "\r\n")))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "this passphrase could not be entered to restore a backup");
+    error_where(error, "config.backup.passphrase");
+    error_hint(error, "a passphrase is one line of at most %d bytes", PASSPHRASE_BYTES_MAX);
+    return MEMORIES_INVALID;
+}
+
+static int check_topology(const struct plugin *topology, json_object *backup, memories_error **error)
+{
+    if (!backup || topology->ops.topology.backup || json_get_bool(topology->description, "data_are_files", false))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "topology %s can't make backups", topology->name);
+    error_where(error, "config.backup");
+    error_hint(error, "leave `backup` out, and back up what its programs store with their own tools");
+    return MEMORIES_INVALID;
+}
+
+static bool names_file(const char *word)
+{
+    for (const char *at = word; (at = strchr(at, '%')); at += at[1] == '%' ? 2 : 1)
+        if (at[1] == 'f')
+            return true;
+    return false;
+}
+
+/* It is no fault: the command may copy the whole directory. */
+static int note_copy_without_file(json_object *copy, struct blueprint *blueprint, memories_error **error)
+{
+    if (!json_count(copy))
+        return 0;
+    for (size_t i = 1; i < json_count(copy); i++)
+        if (names_file(json_string_at(copy, i)))
+            return 0;
+    int failed = notes_add(blueprint->notes, "config.backup.copy",
+                           "no argument has %f, so the command is not told which file to copy; a backup counts "
+                           "as copied whenever it exits with 0");
+    return failed ? error_no_memory(error) : 0;
+}
+
+int care_check(const struct plugin *topology, const struct plugin *provider, const memories_config *config,
+               json_object *recorded, struct blueprint *blueprint, memories_error **error)
+{
+    AUTO_JSON json_object *care = care_keys_of(config->config, topology->description, provider->description);
+    if (!care)
+        return error_no_memory(error);
+    json_object *backup = json_get(care, "backup");
+    memories_error *problem = NULL;
+    if (!check_topology(topology, backup, &problem) && !take_back_random(care, config, recorded, blueprint, &problem) &&
+        !check_webhook(value_of(json_get(care, "notify"), "webhook", blueprint->secrets), &problem) &&
+        !check_passphrase(value_of(backup, "passphrase", blueprint->secrets), &problem) &&
+        !note_copy_without_file(json_get_array(backup, "copy"), blueprint, &problem))
+        return 0;
+    config_locate(config, problem);
+    return error_move(error, problem);
+}

@@ -1,0 +1,88 @@
+/* text_check.c - secrets and per cent signs inside the texts of a configuration, see text_check.h */
+#include "operations/blueprint/text_check.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "core/base/error.h"
+#include "core/base/secret.h"
+#include "operations/bootstrap/notes.h"
+#include "operations/config/config.h"
+
+/* The ARN of a secret at AWS has the same look. */
+static bool has_bare_reference(const char *text)
+{
+    for (const char *at = text; *at && (at = strstr(at + 1, "secret:"));)
+        if (strchr(":=/@ \"'", at[-1]) && isalnum((unsigned char)at[strlen("secret:")]))
+            return !strstr(text, ":secretsmanager:");
+    return false;
+}
+
+static bool has_encoded_byte(const char *text)
+{
+    for (const char *at = strchr(text, '%'); at && at[1]; at = strchr(at + 2, '%'))
+        if (strchr("acd", at[1]) && isxdigit((unsigned char)at[2]))
+            return true;
+    return false;
+}
+
+static int check_text(struct blueprint *blueprint, const char *text, const char *path, bool takes_secrets,
+                      memories_error **error)
+{
+    for (struct secret_insert insert = { .end = text }; secret_next_insert(&insert);) {
+        if (takes_secrets && json_get(blueprint->secrets, insert.name))
+            continue;
+        error_set(error, MEMORIES_INVALID, "%s",
+                  *insert.name ? "a secret can stand inside a text only in a variable or in a file's content"
+                               : "expected %{secret:NAME} or %{secret:NAME:url}");
+        error_where(error, "%s", path);
+        error_hint(error, *insert.name ? "give it to a program in a variable: every user of a node can read arguments"
+                                       : "a name has at most 63 letters, digits, hyphens, underscores and dots");
+        return MEMORIES_INVALID;
+    }
+    int failed = has_bare_reference(text) &&
+                 notes_warn(blueprint->notes, path,
+                            "`secret:` inside a text stays as it is; for the secret's value, write %{secret:NAME} in a "
+                            "variable or a file, and %{secret:NAME:url} in a URL");
+    if (text_begins_with(path, "config.workload.") && has_encoded_byte(text))
+        failed |= notes_warn(blueprint->notes, path,
+                             "what looks like percent-encoding is read as %a, %c or %d, and becomes an address or a "
+                             "path; write %% for each per cent sign that is to stay");
+    return failed ? error_no_memory(error) : 0;
+}
+
+static int check_value(struct blueprint *blueprint, json_object *value, struct buffer *path, bool takes_secrets,
+                       memories_error **error)
+{
+    if (path->failed)
+        return error_no_memory(error);
+    if (json_object_is_type(value, json_type_string))
+        return check_text(blueprint, json_object_get_string(value), path->data, takes_secrets, error);
+    size_t length = path->length;
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(value); i++) {
+        buffer_printf(path, "[%zu]", i);
+        failed = check_value(blueprint, json_at(value, i), path, takes_secrets, error);
+        buffer_truncate(path, length);
+    }
+    static const char *const keys[] = { "environment", "env", "content", NULL };
+    const char *last = strrchr(path->data, '.');
+    bool has_users_keys = text_equals(last, ".services") || text_equals(last, ".jobs");
+    json_each_member(json_object_is_type(value, json_type_object) ? value : NULL, key, member) {
+        bool takes = takes_secrets || (!has_users_keys && text_is_listed(key, keys));
+        buffer_printf(path, ".%s", key);
+        failed = failed ? failed : check_value(blueprint, member, path, takes, error);
+        buffer_truncate(path, length);
+    }
+    return failed;
+}
+
+int text_check(const memories_config *config, struct blueprint *blueprint, memories_error **error)
+{
+    AUTO_BUFFER struct buffer path = { 0 };
+    buffer_add(&path, "config");
+    int failed = check_value(blueprint, config->config, &path, false, error);
+    config_locate(config, failed && error ? *error : NULL);
+    return failed;
+}

@@ -1,0 +1,95 @@
+/* warnings.c - notes on what a deployment will not do as its configuration suggests, see warnings.h */
+#include "operations/blueprint/warnings.h"
+
+#include "common/base/text.h"
+#include "common/product/gateway.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/bootstrap/notes.h"
+#include "operations/pki/sites.h"
+
+static int add_warnings(struct blueprint *blueprint)
+{
+    json_object *warnings = json_get_array(blueprint->spec, "warnings");
+    for (size_t i = 0; i < json_count(warnings); i++)
+        if (notes_add(blueprint->notes, NULL, json_object_get_string(json_object_array_get_idx(warnings, i))))
+            return MEMORIES_NO_MEMORY;
+    return 0;
+}
+
+/* A provider that does not know static addresses would ignore the wish without a word. */
+static int note_static_ips(const struct plugin *provider, struct blueprint *blueprint)
+{
+    json_object *nodes = json_get_array(blueprint->spec, "nodes");
+    if (json_get_bool(provider->description, "static_ips", false))
+        return 0;
+    for (size_t i = 0; i < json_count(nodes); i++)
+        if (json_get_bool(json_object_array_get_idx(nodes, i), "static_ip", false))
+            return notes_add(blueprint->notes, "config.network.static_ips",
+                             "it is recorded, not honoured: the provider's description lacks `static_ips` (since 1.2)");
+    return 0;
+}
+
+/* So would a topology or a provider that does not know load balancers. */
+static int note_balancer(const struct plugin *provider, struct blueprint *blueprint)
+{
+    static const char where[] = "config.network.load_balancer";
+    json_object *asked = json_get(json_get(blueprint->config, "network"), "load_balancer");
+    bool is_asked_for = json_object_is_type(asked, json_type_object) || json_object_get_boolean(asked);
+    if (!json_get(blueprint->spec, "load_balancer"))
+        return is_asked_for
+                   ? notes_add(blueprint->notes, where, "it is recorded, not honoured: the topology has no gateways")
+                   : 0;
+    if (json_get_bool(provider->description, "load_balancer", false) || sites_in(blueprint->spec))
+        return 0;
+    if (json_get_bool(json_get(blueprint->spec, "load_balancer"), "direct", false))
+        return notes_add(blueprint->notes, where,
+                         "clients connect to the gateways themselves: give your name a DNS record for each gateway's "
+                         "address, and change the records when nodes come or go");
+    return notes_add(blueprint->notes, where,
+                     "this provider has no load balancer: the nodes get their gateways, and the endpoints are those of "
+                     "one node; a balancer of your own can check them at port " MEMORIES_STRINGIFY(
+                         GATEWAY_CHECK_PORT) ", path " GATEWAY_CHECK_PATH);
+}
+
+int warnings_of_spec(const struct plugin *provider, struct blueprint *blueprint)
+{
+    return add_warnings(blueprint) || note_static_ips(provider, blueprint) || note_balancer(provider, blueprint);
+}
+
+/* Adds {key: value} of what an earlier spec has said of a node's machine, the present one does not say, and the
+ * provider has kept. */
+static int add_kept(json_object *kept, json_object *earlier_machine, json_object *machine, json_object *choice)
+{
+    if (!earlier_machine)
+        return 0;
+    json_object_object_foreach(earlier_machine, key, value) {
+        if (!json_get(machine, key) && json_equal(value, json_get(choice, key)) && json_set(kept, key, json_ref(value)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+/* A node does not change its size or place when the key is removed from the configuration. */
+int warnings_of_choices(struct blueprint *blueprint)
+{
+    AUTO_JSON json_object *earlier = json_index(json_get_array(blueprint->earlier, "nodes"), "name");
+    AUTO_JSON json_object *kept = json_object_new_object();
+    json_object *nodes = json_get_array(blueprint->spec, "nodes");
+    int failed = !earlier || !kept;
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        const char *name = json_get_string(node, "name");
+        failed = add_kept(kept, json_get_object(json_get(earlier, name), "machine"), json_get_object(node, "machine"),
+                          json_get(json_get_object(blueprint->choices, "nodes"), name));
+    }
+    if (failed)
+        return MEMORIES_NO_MEMORY;
+    json_object_object_foreach(kept, key, value) {
+        AUTO_FREE char *text = text_format("%s is not given any more: nodes keep %s until another one is named", key,
+                                           json_object_get_string(value));
+        if (notes_add(blueprint->notes, NULL, text))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}

@@ -1,0 +1,239 @@
+/* architecture.c - whether the nodes' processors can run what a spec brings to them, see architecture.h */
+#include "operations/bootstrap/architecture.h"
+
+#include <fnmatch.h>
+#include <string.h>
+#include <sys/utsname.h>
+
+#include "common/base/text.h"
+#include "common/product/architecture.h"
+#include "common/product/installation.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/bootstrap/gateway.h"
+#include "operations/bootstrap/notes.h"
+#include "operations/bootstrap/server.h"
+
+struct knowledge {
+    json_object *rules;  /* "architecture" of the provider's description */
+    json_object *chosen; /* choices.nodes; NULL: the provider has not been asked */
+    const char *own;     /* of this machine, if the nodes run on it; else NULL */
+    bool needs_programs; /* the nodes are new, and have only what is shipped to them */
+};
+
+/* NULL: one for which the kernel and images may have different names, such as armv7l and arm. */
+static const char *own_architecture(void)
+{
+    struct utsname system;
+    if (uname(&system))
+        return NULL;
+    return !strcmp(system.machine, "x86_64") ? "x86_64" : !strcmp(system.machine, "aarch64") ? "arm64" : NULL;
+}
+
+static const char *by_machine_type(json_object *rules, const char *type)
+{
+    json_object *patterns = json_get_array(rules, "arm64_types");
+    for (size_t i = 0; i < json_count(patterns); i++)
+        if (!fnmatch(json_string_at(patterns, i), type, FNM_CASEFOLD))
+            return "arm64";
+    return NULL;
+}
+
+/* NULL: it is not known. */
+static const char *architecture_of(const struct knowledge *known, json_object *node)
+{
+    if (known->own)
+        return known->own;
+    const char *chosen = json_get_string(json_get(known->chosen, json_get_string(node, "name")), "architecture");
+    if (chosen || !known->rules)
+        return chosen;
+    const char *key = json_get_string(known->rules, "type_key");
+    const char *type = key ? json_get_string(json_get(node, "machine"), key) : NULL;
+    const char *asked = json_get_string(json_get(json_get(node, "hardware"), "cpu"), "architecture");
+    return asked ? asked : type ? by_machine_type(known->rules, type) : json_get_string(known->rules, "default");
+}
+
+static struct knowledge gather_knowledge(json_object *description, json_object *choices)
+{
+    json_object *rules = json_get_object(description, "architecture");
+    return (struct knowledge){ .rules = rules,
+                               .chosen = json_get_object(choices, "nodes"),
+                               .own = json_get_bool(rules, "of_this_machine", false) ? own_architecture() : NULL };
+}
+
+const char *architecture_expected(json_object *spec, json_object *description)
+{
+    const struct knowledge known = gather_knowledge(description, NULL);
+    json_object *nodes = json_get_array(spec, "nodes");
+    const char *shared = NULL;
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        const char *architecture = architecture_of(&known, json_object_array_get_idx(nodes, i));
+        if (!architecture)
+            architecture = json_get_string(known.rules, "default");
+        if (!architecture || (shared && strcmp(architecture, shared)))
+            return NULL;
+        shared = architecture;
+    }
+    return shared;
+}
+
+/* ---- What the topology brings ---- */
+
+static bool is_unset_or_same(json_object *executable, const char *key, json_object *value)
+{
+    return !json_get(executable, key) || json_equal(json_get(executable, key), value);
+}
+
+/* A node that is meant to run it, and can't; NULL: all is well. */
+static json_object *find_misfit(const struct knowledge *known, json_object *nodes, json_object *executable)
+{
+    json_object *misfit = NULL;
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        if (!is_unset_or_same(executable, "role", json_get(node, "role")) ||
+            !is_unset_or_same(executable, "node", json_get(node, "name")))
+            continue;
+        const char *architecture = architecture_of(known, node);
+        if (architecture && strcmp(architecture, json_get_string(executable, "architecture")))
+            misfit = misfit ? misfit : node;
+        else if (json_get_bool(executable, "one_is_enough", false))
+            return NULL;
+    }
+    return misfit;
+}
+
+static int refuse(const struct knowledge *known, json_object *node, json_object *executable, memories_error **error)
+{
+    const char *has = architecture_of(known, node), *needs = json_get_string(executable, "architecture");
+    error_set(error, MEMORIES_INVALID, "%s is for %s CPUs, and %s is %s", json_get_string(executable, "what"), needs,
+              known->own ? "this machine" : json_get_string(node, "name"), has);
+    error_where(error, "%s", json_get_string(executable, "where"));
+    const char *hint = json_get_string(executable, "hint");
+    if (known->own)
+        error_hint(error, "use one that was built for %s", has);
+    else if (hint)
+        error_hint(error, "%s, or choose a machine type or hardware.cpu.architecture with %s", hint, needs);
+    else
+        error_hint(error,
+                   "use one that was built for %s, or choose a machine type or hardware.cpu.architecture with %s", has,
+                   needs);
+    return MEMORIES_INVALID;
+}
+
+static int check_executables(const struct knowledge *known, json_object *spec, memories_error **error)
+{
+    json_object *executables = json_get_array(spec, "executables");
+    for (size_t i = 0; i < json_count(executables); i++) {
+        json_object *executable = json_object_array_get_idx(executables, i);
+        json_object *misfit = find_misfit(known, json_get_array(spec, "nodes"), executable);
+        if (misfit)
+            return refuse(known, misfit, executable, error);
+    }
+    return 0;
+}
+
+/* ---- What the core ships ---- */
+
+static json_object *server_of(json_object *node)
+{
+    return json_get_object(json_get(node, "bootstrap"), "memories_server");
+}
+
+static bool wants_server(json_object *node)
+{
+    return server_of(node);
+}
+
+static bool wants_worker(json_object *node)
+{
+    return json_get(server_of(node), "worker");
+}
+
+static const struct shipped {
+    const char *what, *where, *package, *program;
+    bool (*is_wanted)(json_object *node);
+    const char *stand_in; /* what the node does without it; NULL: it is needed */
+} shipped_programs[] = {
+    { "gateway", "config.network.load_balancer", SERVER_NAME, SERVER_NAME, gateway_is_wanted, NULL },
+    { "worker", "config.server", WORKER_NAME, WORKER_NAME "/" WORKER_NAME, wants_worker, NULL },
+    { "server", "config.server", SERVER_NAME, SERVER_NAME, wants_server, "answers only /healthz and /v1/info" },
+};
+
+/* The first node that wants the program, and for whose processor the installation has none; NULL: all is well. */
+static json_object *find_unserved(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
+                                  const char *built_for)
+{
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        const char *has = shipped->is_wanted(node) ? architecture_of(known, node) : NULL;
+        if (has && strcmp(has, built_for) && !architecture_has(has, shipped->program))
+            return node;
+    }
+    return NULL;
+}
+
+/* A note where something stands in for the program, and else a refusal. problem, hint: NULL without memory. */
+static int tell_lack(const struct shipped *shipped, int code, const char *problem, const char *hint, json_object *notes,
+                     memories_error **error)
+{
+    if (!problem || !hint)
+        return error_no_memory(error);
+    if (shipped->stand_in) {
+        AUTO_FREE char *text = text_format("%s, so it %s; %s", problem, shipped->stand_in, hint);
+        return notes_add(notes, shipped->where, text) ? error_no_memory(error) : 0;
+    }
+    error_set(error, code, "%s", problem);
+    error_where(error, "%s", shipped->where);
+    error_hint(error, "%s", hint);
+    return code;
+}
+
+static int check_installed(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
+                           json_object *notes, memories_error **error)
+{
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        if (!shipped->is_wanted(node) || architecture_has(architecture_of(known, node), shipped->program))
+            continue;
+        AUTO_FREE char *problem =
+            text_format(MISSING_PACKAGE "%s needs", shipped->package, json_get_string(node, "name"));
+        AUTO_FREE char *hint = text_format(MISSING_PACKAGE_HINT, shipped->package);
+        return tell_lack(shipped, MEMORIES_UNSUPPORTED, problem, hint, notes, error);
+    }
+    return 0;
+}
+
+static int check_shipped(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
+                         json_object *notes, memories_error **error)
+{
+    AUTO_FREE char *path = architecture_path(NULL, shipped->program);
+    if (!path)
+        return error_no_memory(error);
+    const char *built_for = architecture_of_program(path);
+    if (!built_for)
+        built_for = own_architecture();
+    json_object *node = built_for ? find_unserved(known, nodes, shipped, built_for) : NULL;
+    if (!node)
+        return known->needs_programs && access(path, F_OK) ? check_installed(known, nodes, shipped, notes, error) : 0;
+    const char *has = architecture_of(known, node);
+    AUTO_FREE char *problem = text_format("the %s of this installation is for %s CPUs, and %s is %s", shipped->what,
+                                          built_for, json_get_string(node, "name"), has);
+    AUTO_FREE char *hint = text_format("install the one for %s as docs/install.md tells, or choose a machine type or "
+                                       "hardware.cpu.architecture with %s",
+                                       has, built_for);
+    return tell_lack(shipped, MEMORIES_INVALID, problem, hint, notes, error);
+}
+
+int architecture_check(json_object *spec, json_object *description, json_object *choices, bool is_first,
+                       json_object *notes, memories_error **error)
+{
+    struct knowledge known = gather_knowledge(description, choices);
+    known.needs_programs = is_first && !json_get_bool(choices, "own_programs", false);
+    if (json_get_bool(known.rules, "of_this_machine", false))
+        return known.own ? check_executables(&known, spec, error) : 0;
+    int failed = check_executables(&known, spec, error);
+    for (size_t i = 0; !failed && i < ARRAY_COUNT(shipped_programs); i++)
+        failed = check_shipped(&known, json_get_array(spec, "nodes"), &shipped_programs[i], notes, error);
+    return failed;
+}

@@ -1,0 +1,21 @@
+/* architecture.h - whether the nodes' processors can run a spec's `executables`, and what the core ships */
+#ifndef OPERATIONS_BOOTSTRAP_ARCHITECTURE_H
+#define OPERATIONS_BOOTSTRAP_ARCHITECTURE_H
+
+#include <json-c/json.h>
+#include <stdbool.h>
+
+#include <memories/memories.h>
+
+/* Fails with MEMORIES_INVALID if a node is known to have another architecture; for a server that has a stand-in it adds
+ * a note. description: the provider's. choices: its choices; with NULL only what the description tells is known.
+ * is_first: the deployment is about to be created, so a program that is not installed counts too
+ * (MEMORIES_UNSUPPORTED). */
+int architecture_check(json_object *spec, json_object *description, json_object *choices, bool is_first,
+                       json_object *notes, memories_error **error);
+
+/* The architecture that all nodes will have, going by the provider's description. NULL: they differ, or it does not
+ * tell. Borrowed. */
+const char *architecture_expected(json_object *spec, json_object *description);
+
+#endif

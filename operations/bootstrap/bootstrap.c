@@ -1,0 +1,219 @@
+/* bootstrap.c - replaces the specifiers in the bootstraps of a spec, see bootstrap.h */
+#include "operations/bootstrap/bootstrap.h"
+
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "common/product/specifiers.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/bootstrap/shipment.h"
+
+struct resolver {
+    json_object *choices; /* choices.nodes */
+    const char *node;
+    bool has_directory;  /* its shipment has one */
+    struct buffer *path; /* the path from the bootstrap to the present value. Errors name it, because the text itself
+                          may be a secret */
+    memories_error **error;
+};
+
+static const char *address_of(const struct resolver *resolver, const char *node)
+{
+    return json_get_string(json_get_object(resolver->choices, node), "address");
+}
+
+/* The address by which clients outside the network reach the node. */
+static const char *access_address_of(const struct resolver *resolver, const char *node)
+{
+    const char *address = json_get_string(json_get_object(resolver->choices, node), "access_address");
+    return address ? address : address_of(resolver, node);
+}
+
+static void locate(const struct resolver *resolver)
+{
+    error_where(resolver->error, "bootstrap of node %s%s%s", resolver->node, resolver->path->length ? ", " : "",
+                resolver->path->length ? resolver->path->data : "");
+}
+
+static int unknown(const struct resolver *resolver, const char *specifier)
+{
+    error_set(resolver->error, MEMORIES_INVALID, "the specifier %s is not known", specifier);
+    locate(resolver);
+    error_hint(resolver->error, "known are %%c %%d %%l %%p %%n %%a %%r %%{NODE} and %%%%, which is a per cent sign");
+    return MEMORIES_INVALID;
+}
+
+static int append_address(const struct resolver *resolver, struct buffer *text, const char *node, const char *address)
+{
+    if (address) {
+        buffer_add(text, address);
+        return 0;
+    }
+    error_set(resolver->error, MEMORIES_INVALID, "there is no address for node %s", node);
+    locate(resolver);
+    return MEMORIES_INVALID;
+}
+
+/* Handles "%{node2}…". at: at the brace. Returns the rest of the text, or NULL. */
+static const char *append_named(const struct resolver *resolver, struct buffer *text, const char *at)
+{
+    const char *end = strchr(at, '}');
+    if (!end) {
+        unknown(resolver, "%{ without }");
+        return NULL;
+    }
+    AUTO_FREE char *node = strndup(at + 1, (size_t)(end - at - 1));
+    if (!node || append_address(resolver, text, node, address_of(resolver, node)))
+        return NULL;
+    return end + 1;
+}
+
+/* Handles a specifier. at: after the per cent sign. Returns the rest of the text, or NULL with an error. */
+static const char *append_specifier(const struct resolver *resolver, struct buffer *text, const char *at)
+{
+    const char kept[] = { '%', *at, '\0' };
+    switch (*at) {
+    case 'c':
+    case 'd':
+    case 'l':
+    case '%': /* these are left to the provider */
+        buffer_add(text, kept);
+        return at + 1;
+    case 'p': /* this one to the receiver */
+        if (resolver->has_directory) {
+            buffer_add(text, kept);
+            return at + 1;
+        }
+        error_set(resolver->error, MEMORIES_INVALID,
+                  "%%p stands for a directory that is brought to the node, and there is none");
+        locate(resolver);
+        error_hint(resolver->error, "name one with workload.directory, or write %%%% for a per cent sign");
+        return NULL;
+    case 'n':
+        buffer_add(text, resolver->node);
+        return at + 1;
+    case 'a':
+        return append_address(resolver, text, resolver->node, address_of(resolver, resolver->node)) ? NULL : at + 1;
+    case 'r':
+        /* Only the provider will know an address that is yet to be reserved. */
+        if (json_get(json_get_object(resolver->choices, resolver->node), "access_resource")) {
+            buffer_add(text, kept);
+            return at + 1;
+        }
+        return append_address(resolver, text, resolver->node, access_address_of(resolver, resolver->node)) ? NULL
+                                                                                                           : at + 1;
+    case '{':
+        if (!text_begins_with(at - 1, SPECIFIER_SECRET))
+            return append_named(resolver, text, at);
+        buffer_add(text, kept); /* the spec never has a secret's value */
+        return at + 1;
+    default:
+        unknown(resolver, kept);
+        return NULL;
+    }
+}
+
+static char *resolve_string(const struct resolver *resolver, const char *string)
+{
+    struct buffer text = { 0 };
+    for (const char *at = string; *at;) {
+        size_t plain = strcspn(at, "%");
+        buffer_add_bytes(&text, at, plain);
+        at += plain;
+        if (*at)
+            at = append_specifier(resolver, &text, at + 1);
+        if (!at) {
+            buffer_clear(&text);
+            return NULL;
+        }
+    }
+    return buffer_take(&text);
+}
+
+static json_object *resolve(const struct resolver *resolver, json_object *value);
+
+static json_object *resolve_object(const struct resolver *resolver, json_object *object)
+{
+    AUTO_JSON json_object *copy = json_object_new_object();
+    json_each_member(object, name, inner) {
+        size_t length = resolver->path->length;
+        buffer_printf(resolver->path, "%s%s", length ? "." : "", name);
+        json_object *resolved = inner ? resolve(resolver, inner) : NULL;
+        if ((inner && !resolved) || json_set(copy, name, resolved))
+            return NULL;
+        buffer_truncate(resolver->path, length);
+    }
+    return STEAL(copy);
+}
+
+static json_object *resolve_array(const struct resolver *resolver, json_object *array)
+{
+    AUTO_JSON json_object *copy = json_object_new_array();
+    for (size_t i = 0; i < json_object_array_length(array); i++) {
+        json_object *inner = json_object_array_get_idx(array, i);
+        size_t length = resolver->path->length;
+        buffer_printf(resolver->path, "[%zu]", i);
+        json_object *resolved = inner ? resolve(resolver, inner) : NULL;
+        if ((inner && !resolved) || json_add(copy, resolved))
+            return NULL;
+        buffer_truncate(resolver->path, length);
+    }
+    return STEAL(copy);
+}
+
+/* A copy with the specifiers replaced. Parts without specifiers are shared with the original. */
+static json_object *resolve(const struct resolver *resolver, json_object *value)
+{
+    if (json_object_is_type(value, json_type_object))
+        return resolve_object(resolver, value);
+    if (json_object_is_type(value, json_type_array))
+        return resolve_array(resolver, value);
+    if (!json_object_is_type(value, json_type_string) || !strchr(json_object_get_string(value), '%'))
+        return json_ref(value);
+    AUTO_FREE char *text = resolve_string(resolver, json_object_get_string(value));
+    return text ? json_object_new_string(text) : NULL;
+}
+
+static json_object *resolve_node(struct resolver *resolver, json_object *node)
+{
+    AUTO_JSON json_object *copy = json_object_new_object();
+    resolver->node = json_get_string(node, "name");
+    resolver->has_directory = json_get(shipment_of(node), "directory") || shipment_has_worker(shipment_of(node));
+    json_each_member(node, name, value) {
+        bool bootstrap = !strcmp(name, "bootstrap") && value;
+        json_object *resolved = bootstrap ? resolve(resolver, value) : json_ref(value);
+        if ((bootstrap && !resolved) || json_set(copy, name, resolved))
+            return NULL;
+    }
+    return STEAL(copy);
+}
+
+static json_object *resolve_spec(struct resolver *resolver, json_object *spec)
+{
+    AUTO_JSON json_object *copy = json_object_new_object();
+    AUTO_JSON json_object *nodes = json_object_new_array();
+    json_object *given = json_get_array(spec, "nodes");
+    for (size_t i = 0; i < json_count(given); i++) {
+        json_object *node = resolve_node(resolver, json_object_array_get_idx(given, i));
+        if (!node || json_add(nodes, node)) {
+            error_no_memory(resolver->error); /* error_no_memory changes nothing if there is another error already */
+            return NULL;
+        }
+    }
+    json_each_member(spec, name, value) {
+        if (json_set(copy, name, strcmp(name, "nodes") ? json_ref(value) : json_ref(nodes)))
+            return error_null(resolver->error);
+    }
+    return STEAL(copy);
+}
+
+json_object *bootstrap_resolve(json_object *spec, json_object *choices, memories_error **error)
+{
+    struct buffer path = { 0 };
+    struct resolver resolver = { .choices = json_get_object(choices, "nodes"), .path = &path, .error = error };
+    json_object *resolved = resolve_spec(&resolver, spec);
+    buffer_clear(&path);
+    return resolved;
+}

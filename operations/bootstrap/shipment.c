@@ -1,0 +1,260 @@
+/* shipment.c - what of a bootstrap reaches its node by way of the receiver, see shipment.h */
+#include "operations/bootstrap/shipment.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/text.h"
+#include "common/product/specifiers.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+
+#define PLACE "%c/shipping/"
+#define SCRIPT "python3", "-I", "-S", PLACE "receiver.py"
+
+/* the text of node/receiver.py */
+extern const char script_receiver[];
+
+json_object *shipment_of(json_object *node)
+{
+    return json_get_object(json_get_object(node, "bootstrap"), "shipment");
+}
+
+bool shipment_is_server(json_object *shipment)
+{
+    return json_get_bool(shipment, "is_server", false);
+}
+
+bool shipment_has_worker(json_object *shipment)
+{
+    return json_get_bool(shipment, "has_worker", false);
+}
+
+bool shipment_has_gateway(json_object *shipment)
+{
+    return json_get_bool(shipment, "has_gateway", false);
+}
+
+/* words: the last one is NULL. */
+static int set_command(json_object *service, const char *const *words)
+{
+    json_object *command = json_set_new_array(service, "command");
+    int failed = 0;
+    for (; !failed && *words; words++)
+        failed = json_add_string(command, *words);
+    return failed;
+}
+
+/* ---- What moves ---- */
+
+/* Keys and certificates stay: the provider gets them from the core, and renews them. */
+static int move_files(json_object *bootstrap, json_object *shipment)
+{
+    AUTO_JSON json_object *files = json_ref(json_get_array(bootstrap, "files"));
+    json_object *staying = json_set_new_array(bootstrap, "files"), *moved = json_set_new_array(shipment, "files");
+    int failed = !staying || !moved;
+    for (size_t i = 0; !failed && i < json_count(files); i++) {
+        json_object *file = json_object_array_get_idx(files, i);
+        failed = json_add(json_get(file, "secret") ? staying : moved, json_ref(file));
+    }
+    return failed;
+}
+
+static int move_commands(json_object *bootstrap, json_object *shipment)
+{
+    int failed = json_add_all(json_set_new_array(shipment, "commands"), json_get_array(bootstrap, "commands"));
+    json_object_object_del(bootstrap, "commands");
+    return failed;
+}
+
+static int become_launcher(json_object *service)
+{
+    const char *name = json_get_string(service, "name");
+    json_object *variables = json_set_new_object(service, "environment");
+    return json_set_string(variables, "MEMORIES_CONFIGURATION", "%c") ||
+           json_set_string(variables, "MEMORIES_SERVICE", name) ||
+           set_command(service, (const char *const[]){ SCRIPT, "launch", "%c", name, NULL });
+}
+
+static int move_service(json_object *service, json_object *moved)
+{
+    static const char *const members[] = {
+        "name",        "command",      "environment", "restart",    "stop_timeout_ms",
+        "stop_signal", "stops_before", "directory",   "takes_port", NULL
+    };
+    json_object *settings = json_object_new_object();
+    int failed = json_add(moved, settings) || json_take_members(settings, service, members);
+    json_object_object_del(service, "directory");
+    json_object_object_del(service, "takes_port");
+    return failed || become_launcher(service);
+}
+
+/* ---- What comes in its place ---- */
+
+static int add_file(json_object *files, const char *path, const char *member, const char *value, const char *mode)
+{
+    json_object *file = json_object_new_object();
+    return json_add(files, file) || !value || json_set_string(file, "path", path) ||
+           json_set_string(file, member, value) || json_set_string(file, "mode", mode);
+}
+
+static int add_files(json_object *files, const char *node)
+{
+    AUTO_FREE char *script = specifiers_escape(script_receiver);
+    AUTO_FREE char *certificate = text_format("secret:node/%s/certificate", node);
+    AUTO_FREE char *key = text_format("secret:node/%s/key", node);
+    return add_file(files, PLACE "receiver.py", "content", script, "0644") ||
+           add_file(files, PLACE "private/ca.crt", "secret", "secret:ca/certificate", "0644") ||
+           add_file(files, PLACE "private/node.crt", "secret", certificate, "0644") ||
+           add_file(files, PLACE "private/node.key", "secret", key, "0600");
+}
+
+static int add_python(json_object *bootstrap)
+{
+    json_object *packages = json_ensure_array(bootstrap, "packages");
+    AUTO_JSON json_object *named = json_index(packages, "name");
+    if (json_get(named, "python3"))
+        return 0;
+    json_object *package = json_object_new_object();
+    return json_add(packages, package) || json_set_string(package, "name", "python3") ||
+           json_add_string(json_set_new_array(package, "commands"), "python3");
+}
+
+static int set_receiver_command(json_object *receiver, json_object *shipment, const char *address,
+                                const char *advertised)
+{
+    char port[24];
+    snprintf(port, sizeof port, "%lld", (long long)json_get_int(shipment, "port", 0));
+    return set_command(receiver,
+                       (const char *const[]){ SCRIPT, "serve", "%c", "%d", "%l", address, port, advertised, NULL });
+}
+
+/* It comes last, because the first service's account owns the data. */
+static int add_receiver(json_object *services, json_object *shipment)
+{
+    json_object *receiver = json_object_new_object();
+    return json_add(services, receiver) || json_set_string(receiver, "name", RECEIVER_SERVICE) ||
+           set_receiver_command(receiver, shipment, "%a", "%r") || json_set_string(receiver, "restart", "always") ||
+           json_set_string(receiver, "user", "root");
+}
+
+static int bring_receiver(json_object *node)
+{
+    json_object *bootstrap = json_get_object(node, "bootstrap");
+    return add_files(json_ensure_array(bootstrap, "files"), json_get_string(node, "name")) || add_python(bootstrap) ||
+           add_receiver(json_ensure_array(bootstrap, "services"), shipment_of(node));
+}
+
+static int split(json_object *node)
+{
+    json_object *bootstrap = json_get_object(node, "bootstrap"), *shipment = shipment_of(node);
+    json_object *services = json_ensure_array(bootstrap, "services"), *moved = json_set_new_array(shipment, "services");
+    int failed = !services || !moved || move_files(bootstrap, shipment) || move_commands(bootstrap, shipment);
+    for (size_t i = 0; !failed && i < json_count(services); i++)
+        failed = move_service(json_object_array_get_idx(services, i), moved);
+    return failed || bring_receiver(node);
+}
+
+json_object *shipment_ensure(json_object *node, int64_t port)
+{
+    if (shipment_of(node))
+        return shipment_of(node);
+    json_object *shipment = json_set_new_object(json_get(node, "bootstrap"), "shipment");
+    return json_set_int(shipment, "port", port) || bring_receiver(node) ? NULL : shipment;
+}
+
+int shipment_add_stand_in(json_object *service)
+{
+    AUTO_JSON json_object *stand_in = json_ref(json_get_array(service, "command"));
+    return become_launcher(service) || json_add_all(json_get_array(service, "command"), stand_in);
+}
+
+int shipment_add_service(json_object *node, json_object *service)
+{
+    json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
+    size_t last = json_count(services) - 1; /* the receiver stays the last one */
+    if (json_add(services, json_ref(json_object_array_get_idx(services, last))) ||
+        json_object_array_put_idx(services, last, service)) {
+        json_object_put(service);
+        return MEMORIES_NO_MEMORY;
+    }
+    return move_service(service, json_ensure_array(shipment_of(node), "services"));
+}
+
+static bool has_source(json_object *node)
+{
+    json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
+    for (size_t i = 0; i < json_count(files); i++)
+        if (json_get(json_at(files, i), "source") || json_get(json_at(files, i), "program"))
+            return true;
+    return false;
+}
+
+int shipments_split(json_object *spec, memories_error **error)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        if (shipment_of(node) && split(node))
+            return error_no_memory(error);
+        if (has_source(node))
+            return error_set(error, MEMORIES_INTERNAL,
+                             "topology %s: a file of node %s has a source, which needs a shipment",
+                             json_get_string(spec, "topology"), json_get_string(node, "name"));
+    }
+    return 0;
+}
+
+int shipments_settle_addresses(json_object *spec, json_object *choices)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        json_object *choice = json_get(json_get_object(choices, "nodes"), json_get_string(node, "name"));
+        json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
+        if (shipment_of(node) && !json_get_string(choice, "address"))
+            failed = set_receiver_command(json_object_array_get_idx(services, json_count(services) - 1),
+                                          shipment_of(node), "0.0.0.0", "0.0.0.0");
+    }
+    return failed;
+}
+
+static int name_users(json_object *services)
+{
+    json_object *command = json_get_array(json_object_array_get_idx(services, json_count(services) - 1), "command");
+    int failed = 0;
+    for (size_t i = 0; !failed && i + 1 < json_count(services); i++) {
+        json_object *service = json_object_array_get_idx(services, i);
+        const char *user = json_get_string(service, "user");
+        AUTO_FREE char *word = text_format("%s=%s", json_get_string(service, "name"), user ? user : "root");
+        failed = !word || json_add_string(command, word);
+    }
+    return failed;
+}
+
+int shipments_name_users(json_object *spec)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        failed = shipment_of(node) && name_users(json_get_array(json_get_object(node, "bootstrap"), "services"));
+    }
+    return failed;
+}
+
+json_object *shipments_strip(json_object *spec)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    bool has_any = false;
+    for (size_t i = 0; i < json_count(nodes); i++)
+        has_any = has_any || shipment_of(json_object_array_get_idx(nodes, i));
+    json_object *stripped = has_any ? json_copy(spec) : json_ref(spec);
+    nodes = has_any ? json_get_array(stripped, "nodes") : NULL;
+    for (size_t i = 0; i < json_count(nodes); i++)
+        if (shipment_of(json_object_array_get_idx(nodes, i)))
+            json_object_object_del(json_get(json_object_array_get_idx(nodes, i), "bootstrap"), "shipment");
+    return stripped;
+}

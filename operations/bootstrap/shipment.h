@@ -1,0 +1,52 @@
+/*
+ * shipment.h - what of a bootstrap reaches its node by way of the receiver, and not of the provider (docs/shipping.md)
+ *
+ * A topology asks for that with "shipment" in a bootstrap. The files, the commands, and the services' commands and
+ * variables then move into this member, which providers never get: so a new version changes no resource.
+ */
+#ifndef OPERATIONS_BOOTSTRAP_SHIPMENT_H
+#define OPERATIONS_BOOTSTRAP_SHIPMENT_H
+
+#include <json-c/json.h>
+#include <stdbool.h>
+
+#include <memories/memories.h>
+
+#define RECEIVER_SERVICE "memories-receiver"
+/* A line for `sh -c` on the node. It runs its arguments, and if it has a launcher's variables, with those of the
+ * service. */
+#define WITH_SHIPPED_VARIABLES                                                                                        \
+    "[ -z \"${MEMORIES_SERVICE-}\" ] || set -- python3 -I -S \"$MEMORIES_CONFIGURATION/shipping/receiver.py\" enter " \
+    "\"$MEMORIES_CONFIGURATION\" \"$MEMORIES_SERVICE\" \"$@\"; exec \"$@\""
+
+/* The shipment of a node of a spec; NULL: it has none. Borrowed. */
+json_object *shipment_of(json_object *node);
+
+/* Whether it is that of the Memories Server (server.h). shipment: may be NULL. */
+bool shipment_is_server(json_object *shipment);
+/* Whether its directory is the folder of the server's worker, which is packed only when it is shipped. */
+bool shipment_has_worker(json_object *shipment);
+/* Whether one of its services is the gateway of a load balancer (gateway.h). */
+bool shipment_has_gateway(json_object *shipment);
+
+/* The parts of a node whose shipment is put together outside of shipments_split. */
+
+/* The node's shipment. If it has none, it gets an empty one, and the receiver at this port. NULL without memory. */
+json_object *shipment_ensure(json_object *node, int64_t port);
+/* Makes a service a launcher that runs its present command until the shipment's program for it has arrived. 0 or
+ * MEMORIES_NO_MEMORY, as for the next. */
+int shipment_add_stand_in(json_object *service);
+/* Takes a further service: its program joins the shipment, and its launcher the bootstrap. */
+int shipment_add_service(json_object *node, json_object *service);
+
+/* For a spec as the topology has planned it: fills the shipments, and puts launchers and the receiver in their place.
+ */
+int shipments_split(json_object *spec, memories_error **error);
+/* Lets the receiver listen on all addresses of those nodes whose address the choices do not tell. */
+int shipments_settle_addresses(json_object *spec, json_object *choices);
+/* When the accounts are settled: tells each receiver which of them may get the settings of which service. */
+int shipments_name_users(json_object *spec);
+/* The spec as a provider gets it. New reference; NULL: no memory. */
+json_object *shipments_strip(json_object *spec);
+
+#endif

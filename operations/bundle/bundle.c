@@ -1,0 +1,75 @@
+/* bundle.c - references to bundles, and their place in the state directory, see bundle.h */
+#include "operations/bundle/bundle.h"
+
+#include <string.h>
+
+#include <memories/memories.h>
+
+#include "common/base/hex.h"
+#include "common/base/text.h"
+#include "core/base/json.h"
+
+bool bundle_is_digest(const char *text)
+{
+    size_t digits = strspn(text, "0123456789abcdef");
+    return digits == BUNDLE_DIGEST_BYTES - 1 && !text[digits];
+}
+
+const char *bundle_digest(const char *text)
+{
+    size_t length = strlen(BUNDLE_PREFIX);
+    return text && !strncmp(text, BUNDLE_PREFIX, length) && bundle_is_digest(text + length) ? text + length : NULL;
+}
+
+int bundle_collect(json_object *document, json_object *digests)
+{
+    if (json_object_is_type(document, json_type_string)) {
+        const char *digest = bundle_digest(json_object_get_string(document));
+        return digest ? json_set(digests, digest, NULL) : 0;
+    }
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(document); i++)
+        failed = bundle_collect(json_object_array_get_idx(document, i), digests);
+    json_each_member(document, name, member) {
+        failed = failed ? failed : bundle_collect(member, digests);
+    }
+    return failed;
+}
+
+char *bundle_directory(const char *state_dir)
+{
+    return text_format("%s/bundles", state_dir);
+}
+
+char *bundle_manifest_path(const char *state_dir, const char *digest)
+{
+    return text_format("%s/bundles/manifests/%s", state_dir, digest);
+}
+
+char *bundle_objects_directory(const char *state_dir)
+{
+    return text_format("%s/bundles/objects", state_dir);
+}
+
+char *bundle_object_path(const char *state_dir, const char *sha256)
+{
+    return text_format("%s/bundles/objects/%s", state_dir, sha256);
+}
+
+EVP_MD_CTX *bundle_hash_new(void)
+{
+    EVP_MD_CTX *hash = EVP_MD_CTX_new();
+    if (hash && EVP_DigestInit_ex(hash, EVP_sha256(), NULL) == 1)
+        return hash;
+    EVP_MD_CTX_free(hash);
+    return NULL;
+}
+
+int bundle_hash_end(EVP_MD_CTX *hash, char digest[BUNDLE_DIGEST_BYTES])
+{
+    unsigned char bytes[EVP_MAX_MD_SIZE];
+    if (EVP_DigestFinal_ex(hash, bytes, NULL) != 1)
+        return MEMORIES_NO_MEMORY;
+    hex_write(bytes, BUNDLE_DIGEST_BYTES / 2, digest);
+    return 0;
+}

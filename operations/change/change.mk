@@ -1,0 +1,14 @@
+operations_sources += \
+	%D%/admit.c %D%/admit.h \
+	%D%/care_change.c %D%/care_change.h \
+	%D%/change.c %D%/change.h \
+	%D%/last_good.c %D%/last_good.h \
+	%D%/member_list.c %D%/member_list.h \
+	%D%/membership.c %D%/membership.h \
+	%D%/redesign.c %D%/redesign.h \
+	%D%/releases.c %D%/releases.h \
+	%D%/rollback.c %D%/rollback.h \
+	%D%/service_restart.c %D%/service_restart.h \
+	%D%/update.h \
+	%D%/update_check.c %D%/update_check.h \
+	%D%/way_back.c %D%/way_back.h

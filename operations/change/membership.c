@@ -1,0 +1,95 @@
+/* membership.c - which nodes a deployment has had, and has after an update, see membership.h */
+#include "operations/change/membership.h"
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+
+/* Adds `name` to {name: names}, with the nodes that exist when it joins, itself last. */
+static int note_joined(json_object *joined, json_object *present, const char *name)
+{
+    return json_set_bool(present, name, true) || json_set_new(joined, name, json_keys(present));
+}
+
+/* "joined" after an update to the nodes of `wanted`: without those that leave, and with those that come. A replaced
+ * node leaves and comes. A node that an unfinished change has not brought into the cluster still comes. */
+static json_object *joined_after(struct session *session, json_object *wanted, json_object *replaced,
+                                 json_object *listed)
+{
+    json_object *before = choice_nodes(record_choices(session->record));
+    json_object *earlier = json_get_object(record_membership(session->record), "joined");
+    AUTO_JSON json_object *joined = json_object_new_object();
+    AUTO_JSON json_object *present = json_object_new_object();
+    AUTO_JSON json_object *again = json_object_new_object();
+    int failed = joined && present && again ? 0 : MEMORIES_NO_MEMORY;
+    for (size_t i = 0; !failed && i < json_count(replaced); i++)
+        failed = json_set_bool(again, json_string_at(replaced, i), true);
+    if (failed || !wanted)
+        return failed ? NULL : STEAL(joined);
+    json_each_member(wanted, name, unused) {
+        bool is_member = json_object_object_get_ex(before, name, NULL) && (!listed || json_has_string(listed, name));
+        if (is_member && !json_get(again, name)) {
+            json_object *known = json_get(earlier, name);
+            failed = failed || json_set_bool(present, name, true) || (known && json_set(joined, name, json_ref(known)));
+        }
+    }
+    json_each_member(wanted, other, nothing) {
+        if (!json_get(present, other))
+            failed = failed || note_joined(joined, present, other);
+    }
+    return failed ? NULL : STEAL(joined);
+}
+
+json_object *membership_choices(struct session *session, memories_error **error)
+{
+    json_object *going = json_get_object(record_membership(session->record), "going");
+    AUTO_JSON json_object *choices = json_ref(record_choices(session->record));
+    if (!going)
+        return STEAL(choices);
+    AUTO_JSON json_object *recorded = session_recorded(session, error);
+    AUTO_JSON json_object *there = json_index(recorded, "node"), *all = json_copy(choices);
+    if (!recorded)
+        return NULL;
+    int failed = !there || !all;
+    json_each_member(going, name, choice) {
+        if (json_get(there, name) && !json_get(choice_nodes(all), name))
+            failed = failed || json_set(choice_nodes(all), name, json_ref(choice));
+    }
+    return failed ? error_null(error) : STEAL(all);
+}
+
+/* "going" after the update: {name: choice} of the nodes that are not in `wanted`. */
+static json_object *going_after(json_object *choices, json_object *wanted)
+{
+    AUTO_JSON json_object *going = json_object_new_object();
+    json_object *nodes = choice_nodes(choices);
+    json_each_member(nodes, name, choice) {
+        if (!json_get(wanted, name) && json_set(going, name, json_ref(choice)))
+            return NULL;
+    }
+    return STEAL(going);
+}
+
+/* As long as no node has come or left, those of the first deployment are those that there are. */
+static json_object *founders_of(json_object *record)
+{
+    json_object *known = json_get_array(record_membership(record), "founders");
+    return known ? json_ref(known) : json_keys(choice_nodes(record_choices(record)));
+}
+
+json_object *membership_after(struct session *session, const struct update *update, json_object *earlier,
+                              json_object *wanted, json_object *listed)
+{
+    AUTO_JSON json_object *membership = json_object_new_object();
+    AUTO_JSON json_object *going = going_after(earlier, wanted);
+    if (!going || json_set_new(membership, "founders", founders_of(session->record)) ||
+        json_set_new(membership, "joined", joined_after(session, wanted, update->replaced, listed)) ||
+        (json_object_object_length(going) && json_set(membership, "going", json_ref(going))))
+        return NULL;
+    return STEAL(membership);
+}
+
+bool membership_has_same_joined(json_object *membership, json_object *other)
+{
+    return json_same_members(json_get_object(membership, "joined"), json_get_object(other, "joined"));
+}

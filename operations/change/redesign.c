@@ -1,0 +1,406 @@
+/* redesign.c - another configuration designed for a deployment that exists, see redesign.h */
+#include "operations/change/redesign.h"
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/backup/restore_record.h"
+#include "operations/blueprint/certificates.h"
+#include "operations/change/admit.h"
+#include "operations/change/care_change.h"
+#include "operations/change/last_good.h"
+#include "operations/change/member_list.h"
+#include "operations/change/membership.h"
+#include "operations/change/update_check.h"
+#include "operations/config/config.h"
+#include "operations/context/shared.h"
+#include "operations/converge/copies.h"
+#include "operations/converge/replacement.h"
+#include "operations/preview/plan_details.h"
+#include "operations/preview/plan_text.h"
+#include "operations/realize/old_keys.h"
+#include "operations/realize/release.h"
+#include "operations/realize/renew.h"
+#include "operations/session/lineages.h"
+#include "operations/session/secrets.h"
+#include "operations/session/sharing.h"
+
+static size_t node_count(json_object *choices)
+{
+    json_object *nodes = choice_nodes(choices);
+    return nodes ? (size_t)json_object_object_length(nodes) : 0;
+}
+
+/* How many nodes both choices have. */
+static size_t count_staying(json_object *before, json_object *after)
+{
+    size_t count = 0;
+    json_each_member(choice_nodes(after), name, choice)
+        count += json_object_object_get_ex(choice_nodes(before), name, NULL);
+    return count;
+}
+
+/* A topology that can't release nodes can't take in others either. */
+static int check_nodes(struct session *session, json_object *before, json_object *after, memories_error **error)
+{
+    if (node_count(before) == node_count(after) && count_staying(before, after) == node_count(after))
+        return 0;
+    if (!session->topology->ops.topology.release) {
+        error_set(error, MEMORIES_UNSUPPORTED, "the new configuration has other nodes than %s", session->id);
+        error_hint(error, "topology %s changes nodes in place; deploy the new configuration beside it instead",
+                   session->topology->name);
+        return MEMORIES_UNSUPPORTED;
+    }
+    return session_require_running(session, error);
+}
+
+/* ---- The new design ---- */
+
+/* What an update makes of a deployment, before it is on record. */
+struct redesign {
+    struct session *session;
+    struct update update;
+    struct blueprint blueprint;
+    json_object *membership; /* of the record, afterwards */
+    json_object *lost;       /* names of nodes that are replaced and lose their data, or NULL */
+    json_object *losses;     /* [{"node", "reason"}]: what the topology says is lost with the nodes that leave */
+    json_object *listed;     /* names of the nodes that the topology counts as members now, or NULL */
+    struct copies_risk risk;
+    bool is_abandoned; /* all nodes are replaced and lose their data */
+    bool revokes;      /* nodes leave, and their certificates can be revoked */
+};
+
+static void redesign_clear(struct redesign *redesign)
+{
+    blueprint_clear(&redesign->blueprint);
+    json_object_put(redesign->membership);
+    json_object_put(redesign->lost);
+    json_object_put(redesign->listed);
+    json_object_put(redesign->losses);
+    copies_risk_clear(&redesign->risk);
+}
+
+/* membership: what the topology is told of the nodes' past. */
+static int plan(const struct redesign *redesign, json_object *membership, struct blueprint *blueprint,
+                memories_error **error)
+{
+    struct session *session = redesign->session;
+    const struct update *update = &redesign->update;
+    memories_config config = { .file = (char *)update->file, .config = update->config, .secrets = update->secrets };
+    blueprint->secrets = json_ref(update->former_secrets ? update->former_secrets : record_secrets(session->record));
+    blueprint->reason = reasons[update->reason].word;
+    /* A configuration that an earlier version has kept without its spec is designed like a new one. */
+    blueprint->is_new_config = reasons[update->reason].has_new_config && !update->former_spec;
+    blueprint->others = blueprint->is_new_config ? session->context : NULL;
+    blueprint->present = record_spec(session->record);
+    blueprint->revokes = redesign->revokes;
+    blueprint->replaced = update->replaced;
+    blueprint->given_up = update->forgets ? update->replaced : NULL;
+    blueprint->earlier = json_ref(update->former_spec ? update->former_spec : record_spec(session->record));
+    int failed = last_good_proven_choices(session, update, &blueprint->proven, error);
+    if (!failed)
+        failed = shared_fetch_bundles(session->context, update->config, error);
+    return failed ? failed
+                  : blueprint_plan(session->context, session->topology, session->provider, &session->environment,
+                                   &config, membership, blueprint, error);
+}
+
+/* choices: what the provider has chosen before, and keeps. */
+static int design(struct redesign *redesign, json_object *choices, json_object *membership, memories_error **error)
+{
+    struct session *session = redesign->session;
+    blueprint_clear(&redesign->blueprint);
+    int failed = plan(redesign, membership, &redesign->blueprint, error);
+    if (!failed)
+        failed = sharing_put_machine(session, &redesign->blueprint, error);
+    return failed ? failed
+                  : blueprint_lower(session->provider, session->instance, &session->environment, choices,
+                                    &redesign->blueprint, error);
+}
+
+/* The membership after the update, as far as the topology alone tells, which may also refuse it. New reference. */
+static json_object *expect_membership(struct redesign *redesign, json_object *choices, memories_error **error)
+{
+    struct blueprint blueprint = { 0 };
+    AUTO_JSON json_object *names = json_object_new_object();
+    int failed = plan(redesign, record_membership(redesign->session->record), &blueprint, error);
+    json_object *nodes = json_get_array(blueprint.spec, "nodes"), *membership = NULL;
+    json_object_put(STEAL(redesign->listed));
+    if (!failed)
+        failed = member_list_ask(redesign->session, &redesign->update, blueprint.spec, &redesign->listed, error);
+    for (size_t i = 0; !failed && i < json_count(nodes); i++)
+        if (json_set_bool(names, json_get_string(json_object_array_get_idx(nodes, i), "name"), true))
+            failed = error_no_memory(error);
+    if (!failed) {
+        membership = membership_after(redesign->session, &redesign->update, choices, names, redesign->listed);
+        if (!membership)
+            error_no_memory(error);
+    }
+    blueprint_clear(&blueprint);
+    return membership;
+}
+
+/* The topology has to know which nodes join the others, and this depends on the nodes that the provider chooses for. So
+ * the membership is expected first, and the provider asked once; only when it has chosen for other nodes than expected,
+ * it is asked again. */
+static int design_with_members(struct redesign *redesign, memories_error **error)
+{
+    struct session *session = redesign->session;
+    json_object *before = record_membership(session->record);
+    AUTO_JSON json_object *choices = membership_choices(session, error);
+    AUTO_JSON json_object *expected = choices ? expect_membership(redesign, choices, error) : NULL;
+    if (!expected)
+        return MEMORIES_FAILED;
+    bool has_leaving = json_get_object(expected, "going") || json_count(redesign->update.replaced);
+    redesign->revokes = has_leaving && old_keys_can_be_revoked(session);
+    /* As long as no node has joined, the topology is asked as for the first deployment. */
+    json_object *designed_with = membership_has_same_joined(expected, before) ? before : expected;
+    int failed = design(redesign, choices, designed_with, error);
+    if (!failed)
+        failed = check_nodes(session, record_choices(session->record), redesign->blueprint.choices, error);
+    if (failed)
+        return failed;
+    json_object_put(redesign->membership);
+    redesign->membership = membership_after(session, &redesign->update, choices,
+                                            choice_nodes(redesign->blueprint.choices), redesign->listed);
+    if (!redesign->membership)
+        return error_no_memory(error);
+    return membership_has_same_joined(redesign->membership, designed_with)
+               ? 0
+               : design(redesign, choices, redesign->membership, error);
+}
+
+/* ---- Data that an update loses ---- */
+
+/* All nodes lose their data, so they begin like those of a first deployment. */
+static int design_abandoned(struct redesign *redesign, memories_error **error)
+{
+    json_object_put(redesign->membership);
+    redesign->membership = json_object_new_object();
+    if (!redesign->membership)
+        return error_no_memory(error);
+    redesign->is_abandoned = true;
+    redesign->update.force_new_cluster = NULL;
+    redesign->revokes = old_keys_can_be_revoked(redesign->session);
+    return design(redesign, record_choices(redesign->session->record), NULL, error);
+}
+
+/* Refuses a design that replaces nodes which hold data. When the caller allows the loss, these nodes are released like
+ * those that heal replaces, and the design is made again for that. */
+static int settle_losses(struct redesign *redesign, bool is_allowed, memories_error **error)
+{
+    struct session *session = redesign->session;
+    const struct blueprint *blueprint = &redesign->blueprint;
+    AUTO_JSON json_object *recorded = session_recorded(session, error);
+    AUTO_JSON json_object *losses =
+        recorded ? replacement_losses_of(session, blueprint->spec, blueprint->resources, recorded, error) : NULL;
+    if (!losses || !is_allowed)
+        return losses ? replacement_refuse(session, losses, error) : MEMORIES_FAILED;
+    if (!json_count(losses))
+        return 0;
+    int failed = session_require_running(session, error);
+    if (failed)
+        return failed;
+    redesign->lost = replacement_nodes(losses);
+    if (!redesign->lost)
+        return error_no_memory(error);
+    redesign->update.replaced = redesign->lost;
+    size_t staying = count_staying(record_choices(session->record), blueprint->choices);
+    return staying == json_count(redesign->lost) ? design_abandoned(redesign, error)
+                                                 : design_with_members(redesign, error);
+}
+
+/* ---- The record ---- */
+
+/* When nodes were last added and removed: scaling by load waits some time after that, whoever did it. */
+static json_object *scaled_after(json_object *record, const struct blueprint *blueprint)
+{
+    size_t before = node_count(record_choices(record)), after = node_count(blueprint->choices);
+    json_object *scaled = record_scaled(record);
+    AUTO_JSON json_object *changed = json_object_new_object();
+    int64_t now = clock_now_ms();
+    if (json_set_int(changed, "up_ms", after > before ? now : json_get_int(scaled, "up_ms", 0)) ||
+        json_set_int(changed, "down_ms", after < before ? now : json_get_int(scaled, "down_ms", 0)))
+        return NULL;
+    return STEAL(changed);
+}
+
+static json_object *changes_of(const struct redesign *redesign)
+{
+    const struct session *session = redesign->session;
+    const struct update *update = &redesign->update;
+    const struct blueprint *blueprint = &redesign->blueprint;
+    AUTO_JSON json_object *changes = json_object_new_object();
+    json_object *scaled = scaled_after(session->record, blueprint);
+    if (record_set_membership(changes, json_ref(redesign->membership)) || record_set_scaled(changes, scaled) ||
+        !scaled || record_set_config(changes, json_ref(update->config)) || blueprint_put(blueprint, changes) ||
+        record_set_generation(changes, record_generation(session->record) + 1) ||
+        record_set_status(changes, reasons[update->reason].status))
+        return NULL;
+    return STEAL(changes);
+}
+
+static int add_pending(const struct redesign *redesign, json_object *changes)
+{
+    const struct update *update = &redesign->update;
+    json_object *record = redesign->session->record;
+    AUTO_JSON json_object *survivor =
+        update->force_new_cluster ? json_object_new_string(update->force_new_cluster) : NULL;
+    AUTO_JSON json_object *yes = json_object_new_boolean(true);
+    return !yes || (update->force_new_cluster && !survivor) ||
+           (redesign->is_abandoned ? pending_put(changes, record, PENDING_ABANDONED, json_ref(yes))
+                                   : pending_carry_over(changes, record)) ||
+           pending_put(changes, record, PENDING_ACTION, json_ref(pending_get(record, PENDING_ACTION))) ||
+           pending_put(changes, record, PENDING_REFERENCES, json_ref(pending_get(record, PENDING_REFERENCES))) ||
+           pending_put(changes, record, PENDING_REPLACING, json_ref(update->replaced)) ||
+           pending_put(changes, record, PENDING_FORGETTING, json_ref(redesign->session->forgetting)) ||
+           pending_put(changes, record, PENDING_SURVIVOR, json_ref(survivor)) ||
+           session_put_sources(redesign->session, changes);
+}
+
+static int put_on_record(struct redesign *redesign, memories_error **error)
+{
+    struct session *session = redesign->session;
+    AUTO_JSON json_object *changes = changes_of(redesign);
+    if (!changes || add_pending(redesign, changes))
+        return error_no_memory(error);
+    session_say_new_notes(session, redesign->blueprint.notes);
+    if (reasons[redesign->update.reason].has_new_config)
+        plan_details_say(session, &redesign->blueprint);
+    update_check_say(session, redesign->blueprint.check);
+    replacement_say(session, redesign->update.losses);
+    replacement_say(session, redesign->losses);
+    int failed = lineages_give_up(session, redesign->risk.given_up, error);
+    if (!failed)
+        failed = last_good_replace(session, &redesign->update, &redesign->blueprint, changes, error);
+    return failed ? failed : session_update(session, STEAL(changes), error);
+}
+
+/* This comes before the record: what is on record must not need certificates that can't be made. */
+static int prepare_certificates(struct redesign *redesign, memories_error **error)
+{
+    struct session *session = redesign->session;
+    const struct blueprint *blueprint = &redesign->blueprint;
+    enum secrets_renewal renewal = reasons[redesign->update.reason].has_new_config ? RENEW_WIDE : RENEW_NOTHING;
+    bool renewed;
+    int failed = session_issue_certificates(session, blueprint->spec, blueprint->choices, renewal, error);
+    return failed ? failed
+                  : certificates_date(session->provider, session->secrets, blueprint->resources, &renewed, error);
+}
+
+/* Whether the cluster can be changed so, unless it begins again. */
+static int check_change(struct redesign *redesign, bool is_allowed, memories_error **error)
+{
+    if (!reasons[redesign->update.reason].has_new_config || redesign->is_abandoned)
+        return 0;
+    int failed = update_check_ask(redesign->session, &redesign->blueprint, error);
+    return failed || is_allowed ? failed : update_check_refuse_losses(redesign->blueprint.check, error);
+}
+
+/* Whether the nodes that leave can do so. */
+static int check_leaving(struct redesign *redesign, bool is_allowed, memories_error **error)
+{
+    const struct update *update = &redesign->update;
+    if (redesign->is_abandoned)
+        return 0;
+    redesign->losses = json_object_new_array();
+    if (!redesign->losses)
+        return error_no_memory(error);
+    bool keeps_data = !update->replaced && !is_allowed;
+    int failed = session_release_check(redesign->session, redesign->blueprint.spec, update->replaced,
+                                       update->force_new_cluster, keeps_data, redesign->losses, error);
+    if (failed || is_allowed)
+        return failed;
+    /* A node that is given up may only be out of reach for a while, so none of its data go without consent. */
+    const char *rescue = update->forgets && !update->force_new_cluster
+                             ? "if the node may come back, wait for it; if not, see that you have a backup"
+                             : NULL;
+    failed = copies_require_consent(redesign->losses, rescue, error);
+    return failed ? failed : copies_require_consent(update->losses, rescue, error);
+}
+
+/* Whatever the topology has said: data need a copy that stays. A program that heals by itself can't consent by naming a
+ * node. */
+static int check_copies(struct redesign *redesign, bool is_allowed, memories_error **error)
+{
+    struct session *session = redesign->session;
+    const struct update *update = &redesign->update;
+    int failed = copies_weigh(session, redesign->blueprint.spec, update->replaced,
+                              is_allowed && update->reason == FOR_HEAL, &redesign->risk, error);
+    if (!failed && !is_allowed)
+        failed = copies_require_consent(redesign->risk.losses, NULL, error);
+    if (!failed && !is_allowed && session->context->purpose.remark)
+        failed = replacement_refuse(session, redesign->risk.losses, error);
+    if (!failed && !is_allowed && update->reason == FOR_UPDATE)
+        failed = copies_require_saved(session, NULL, error);
+    return failed;
+}
+
+/* A heal of all nodes, with the loss of their data, leaves none that could release the others. */
+static bool heals_all(const struct redesign *redesign, bool is_allowed)
+{
+    const struct session *session = redesign->session;
+    return is_allowed && redesign->update.reason == FOR_HEAL && session->topology->ops.topology.release &&
+           json_count(redesign->update.replaced) == json_count(record_nodes(session->record));
+}
+
+int redesign_record(struct session *session, const struct update *update, uint32_t flags, memories_error **error)
+{
+    struct redesign redesign = { .session = session, .update = *update };
+    bool runs = record_has_goal(session->record, "running");
+    bool is_allowed = flags & MEMORIES_ALLOW_DATA_LOSS;
+    session->forgetting = update->forgets ? update->replaced : NULL;
+    int failed = restore_refuse_pending(session, error);
+    if (!failed && runs)
+        failed = session_refuse_lost_secrets(session, error);
+    if (!failed && runs)
+        failed = renew_if_expired(session, error);
+    if (!failed)
+        failed = design_with_members(&redesign, error);
+    /* Before all else, since the other nodes are asked whether a lost one can be replaced. */
+    if (!failed && runs)
+        failed = session_admit(session, &redesign.blueprint, error);
+    if (!failed && !update->replaced)
+        failed = settle_losses(&redesign, is_allowed, error);
+    if (!failed && heals_all(&redesign, is_allowed))
+        failed = design_abandoned(&redesign, error);
+    if (!failed)
+        failed = check_change(&redesign, is_allowed, error);
+    if (!failed)
+        failed = check_leaving(&redesign, is_allowed, error);
+    if (!failed)
+        failed = check_copies(&redesign, is_allowed, error);
+    if (!failed && runs)
+        failed = prepare_certificates(&redesign, error);
+    if (!failed)
+        failed = put_on_record(&redesign, error);
+    session->forgetting = NULL;
+    redesign_clear(&redesign);
+    return failed;
+}
+
+static char *full_plan_text(struct session *session, const struct update *update, memories_error **error)
+{
+    struct redesign redesign = { .session = session, .update = *update };
+    AUTO_JSON json_object *present = session_refresh(session, error);
+    int failed = present ? design_with_members(&redesign, error) : MEMORIES_FAILED;
+    if (!failed)
+        failed = check_change(&redesign, true, error);
+    if (!failed && redesign.revokes)
+        failed = certificates_expect_revocation(redesign.blueprint.resources, error);
+    char *text = failed ? NULL : session_plan_text(session, &redesign.blueprint, present, error);
+    redesign_clear(&redesign);
+    return text;
+}
+
+char *redesign_plan_text(struct session *session, const struct update *update, memories_error **error)
+{
+    AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
+    if (care_change_design(session, update, &blueprint, error))
+        return NULL;
+    if (!blueprint.only_care)
+        return full_plan_text(session, update, error);
+    AUTO_JSON json_object *recorded = session_recorded(session, error);
+    return recorded ? session_plan_text(session, &blueprint, recorded, error) : NULL;
+}

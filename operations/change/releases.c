@@ -1,0 +1,197 @@
+/* releases.c - the configurations with which a deployment has worked, see releases.h */
+#include "operations/change/releases.h"
+
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "operations/blueprint/secret_values.h"
+#include "operations/blueprint/uses.h"
+#include "operations/preview/config_changes.h"
+#include "operations/preview/differences.h"
+
+/* An origin is read with each record, so it has to stay small. */
+#define CHANGES_MAX 20
+
+bool releases_record_is_one(json_object *record)
+{
+    const char *status = record_status(record);
+    return !pending_get(record, PENDING_UNTRIED) && ((status && !strcmp(status, "running")) || record_result(record));
+}
+
+static json_object *pins_of(json_object *design)
+{
+    return json_get_object(record_spec(design), "pinned");
+}
+
+/* The design may have more secrets: values stay on record when nothing refers to them any more. */
+bool releases_are_same(json_object *release, json_object *design)
+{
+    json_object *secrets = record_secrets(release);
+    json_each_member(secrets, name, value) {
+        if (secret_is_name(name) && !secret_values_agree(secrets, record_secrets(design), name))
+            return false;
+    }
+    return json_same_members(record_config(release), record_config(design)) &&
+           json_same_members(pins_of(release), pins_of(design)) &&
+           json_same_members(uses_get(record_spec(release), "used"), uses_get(record_spec(design), "used"));
+}
+
+int64_t releases_number(json_object *release)
+{
+    return json_get_int(json_get_object(release, "origin"), "number", 0);
+}
+
+/* ---- The recorded one ---- */
+
+static json_object *new_origin(int64_t number, int64_t at_ms, const char *actor, const char *reason)
+{
+    AUTO_JSON json_object *origin = json_object_new_object();
+    char at[CLOCK_TEXT_BYTES];
+    clock_format(at_ms, false, at);
+    if (json_set_int(origin, "number", number) || json_set_string(origin, "at", at) ||
+        json_set_string(origin, "actor", actor) || json_set_string(origin, "reason", reason))
+        return NULL;
+    return STEAL(origin);
+}
+
+/* The last entry of an audit trail that has brought a configuration, or NULL. Borrowed. */
+static json_object *find_cause(json_object *trail)
+{
+    for (size_t i = json_count(trail); i > 0; i--) {
+        json_object *entry = json_object_array_get_idx(trail, i - 1);
+        const char *event = json_get_string(entry, "event");
+        if (!strcmp(event, "deploy") || !strcmp(event, "recover") || !strcmp(event, "update"))
+            return entry;
+    }
+    return NULL;
+}
+
+/* A record has no origin until its first change, and after a change by an older version. */
+static json_object *infer_origin(struct store *store, json_object *record, memories_error **error)
+{
+    const char *id = record_id(record);
+    AUTO_JSON json_object *last = NULL;
+    AUTO_JSON json_object *trail = store_audit_list(store, id, STORE_ALL, error);
+    if (!trail || store_release_find(store, id, STORE_LATEST_RELEASE, &last, error))
+        return NULL;
+    json_object *cause = find_cause(trail);
+    int64_t number = releases_number(last) + (last && releases_are_same(last, record) ? 0 : 1), at_ms;
+    if (!cause || clock_parse(json_get_string(cause, "at"), &at_ms))
+        at_ms = record_created_at_ms(record);
+    json_object *origin = new_origin(number, at_ms, json_get_string(cause, "actor"), json_get_string(cause, "event"));
+    return origin ? origin : error_null(error);
+}
+
+static json_object *recorded_origin(struct store *store, json_object *record, memories_error **error)
+{
+    json_object *origin = pending_get(record, PENDING_ORIGIN);
+    if (!origin)
+        return infer_origin(store, record, error);
+    origin = json_copy(origin);
+    return origin ? origin : error_null(error);
+}
+
+/* A member that the record lacks is empty in the release. */
+static int keep(json_object *release, int set(json_object *, json_object *), json_object *member)
+{
+    json_object *value = member ? json_ref(member) : json_object_new_object();
+    return value ? set(release, value) : MEMORIES_NO_MEMORY;
+}
+
+json_object *releases_recorded(struct store *store, json_object *record, memories_error **error)
+{
+    AUTO_JSON json_object *release = json_object_new_object();
+    json_object *origin = recorded_origin(store, record, error);
+    if (!origin)
+        return NULL;
+    /* The spec is kept so that the services run under the same accounts as when they worked. */
+    if (json_set(release, "origin", origin) || keep(release, record_set_spec, record_spec(record)) ||
+        keep(release, record_set_config, record_config(record)) ||
+        keep(release, record_set_secrets, record_secrets(record)) ||
+        keep(release, record_set_choices, record_choices(record)))
+        return error_null(error);
+    return STEAL(release);
+}
+
+int releases_last(const struct session *session, json_object **release, memories_error **error)
+{
+    if (!releases_record_is_one(session->record))
+        return store_release_find(session->store, session->id, STORE_LATEST_RELEASE, release, error);
+    *release = releases_recorded(session->store, session->record, error);
+    return *release ? 0 : MEMORIES_FAILED;
+}
+
+/* ---- The next one ---- */
+
+/* If no key differs, what a key names has changed, such as the image behind a tag. */
+static int add_changes(const struct session *session, json_object *origin, json_object *last, json_object *design,
+                       memories_error **error)
+{
+    static const char *const members[] = { "input", "text", NULL };
+    const struct version old_pins = { pins_of(last), pins_of(last) }, new_pins = { pins_of(design), pins_of(design) };
+    AUTO_JSON json_object *lines = config_changes(session, last, design, false, error);
+    if (!lines)
+        return MEMORIES_FAILED;
+    json_object *changes = json_set_new_array(origin, "changes");
+    int failed = !changes || (!json_count(lines) && differences_add(lines, "pinned", old_pins, new_pins));
+    for (size_t i = 0; !failed && i < json_count(lines) && i < CHANGES_MAX; i++) {
+        json_object *change = json_object_new_object();
+        failed = json_add(changes, change) || json_take_members(change, json_object_array_get_idx(lines, i), members);
+    }
+    if (!failed && json_count(lines) > CHANGES_MAX)
+        failed = json_set_int(origin, "more_changes", (int64_t)json_count(lines) - CHANGES_MAX);
+    return failed ? error_no_memory(error) : 0;
+}
+
+static json_object *origin_after(const struct session *session, const struct update *update, json_object *last,
+                                 json_object *design, memories_error **error)
+{
+    /* To go back to the last release takes a scaling back, or a configuration that has not worked. */
+    if (last && (update->restores == releases_number(last) || releases_are_same(last, design)))
+        return json_ref(json_get(last, "origin"));
+    AUTO_JSON json_object *origin = new_origin(releases_number(last) + 1, clock_now_ms(), store_actor(session->store),
+                                               update->restores ? "rollback" : "update");
+    if (!origin || (update->restores && json_set_int(origin, "restores", update->restores)))
+        return error_null(error);
+    return last && add_changes(session, origin, last, design, error) ? NULL : STEAL(origin);
+}
+
+json_object *releases_next_origin(const struct session *session, const struct update *update, json_object *design,
+                                  memories_error **error)
+{
+    if (reasons[update->reason].has_new_config) {
+        AUTO_JSON json_object *last = NULL;
+        return releases_last(session, &last, error) ? NULL : origin_after(session, update, last, design, error);
+    }
+    AUTO_JSON json_object *origin = recorded_origin(session->store, session->record, error);
+    if (origin && update->reason == FOR_SCALE && json_set_bool(origin, "scaled", true))
+        return error_null(error);
+    return STEAL(origin);
+}
+
+/* ---- All of them ---- */
+
+json_object *releases_list(struct store *store, json_object *record, memories_error **error)
+{
+    const char *id = record_id(record);
+    AUTO_JSON json_object *answer = json_object_new_object();
+    AUTO_JSON json_object *origins = store_release_origins(store, id, error);
+    AUTO_JSON json_object *recorded = origins ? recorded_origin(store, record, error) : NULL;
+    if (!recorded)
+        return NULL;
+    size_t count = json_count(origins);
+    json_object *last = count ? json_object_array_get_idx(origins, count - 1) : NULL;
+    bool is_kept = json_get_int(last, "number", 0) == json_get_int(recorded, "number", 0);
+    if (is_kept)
+        json_object_array_del_idx(origins, count - 1, 1);
+    if (json_set_string(answer, "deployment_id", id) || json_set(answer, "releases", json_ref(origins)))
+        return error_null(error);
+    int failed = is_kept || releases_record_is_one(record)
+                     ? json_set_bool(recorded, "current", true) || json_add(origins, json_ref(recorded))
+                     : json_set(answer, "untried", json_ref(recorded));
+    return failed ? error_null(error) : STEAL(answer);
+}

@@ -1,0 +1,176 @@
+/* rollback.c - goes back to a configuration that has worked, see rollback.h */
+#include "operations/change/rollback.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/backup/restore_record.h"
+#include "operations/change/change.h"
+#include "operations/change/last_good.h"
+#include "operations/change/redesign.h"
+#include "operations/change/releases.h"
+#include "operations/change/way_back.h"
+#include "operations/preview/service_changes.h"
+
+/* Whether the provider has failed for good, and has left a node off or broken: for example because there is no quota
+ * for its new size, or its new program can't be executed. in_update: only nodes whose update is unfinished count. */
+static bool leaves_node_down(struct session *session, const memories_error *problem, bool in_update)
+{
+    bool may_pass = memories_error_retryable(problem) && memories_error_code(problem) != MEMORIES_CAPACITY;
+    AUTO_JSON json_object *resources = may_pass ? NULL : session_refresh(session, NULL);
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *state = json_get_string(resource, "state"), *doubt = json_get_string(resource, "doubt");
+        bool is_down = json_get_string(resource, "node") && (!strcmp(state, "stopped") || !strcmp(state, "broken"));
+        if (is_down && (!in_update || (doubt && !strcmp(doubt, "update"))))
+            return true;
+    }
+    return false;
+}
+
+/* Unlike a program that does not start, a refusal leaves nothing on the node to look at. */
+static bool is_refusal(const memories_error *problem)
+{
+    int code = memories_error_code(problem);
+    return code == MEMORIES_QUOTA || code == MEMORIES_CAPACITY || code == MEMORIES_DENIED ||
+           (code == MEMORIES_INVALID && problem->http_status);
+}
+
+static bool is_due(struct session *session, bool wants_nodes_on, const memories_error *problem)
+{
+    const char *wish = json_get_string(pending_get(session->record, PENDING_UNTRIED), "roll_back");
+    int code = memories_error_code(problem);
+    /* Whoever has stopped the update, or works on the deployment now, goes on from here. */
+    if (!pending_get(session->record, PENDING_UNTRIED) || !session->lease || code == MEMORIES_CANCELLED ||
+        code == MEMORIES_BUSY)
+        return false;
+    if (wish)
+        return !strcmp(wish, AFTER_ANY_FAILURE) || problem->is_unhealthy || leaves_node_down(session, problem, false);
+    /* The way back from a way back leads nowhere. */
+    bool is_going_back = json_get_string(pending_get(session->record, PENDING_UNTRIED), "failure");
+    return wants_nodes_on && !is_going_back && record_result(session->record) && is_refusal(problem) &&
+           leaves_node_down(session, problem, true);
+}
+
+/* The way back gets as much time as the update had. If that time was too short, it gets as much as it needs. */
+static void allow_time(struct session *session)
+{
+    bool is_limited = session->timeout_ms && !session_is_out_of_time(session);
+    session_set_timeout(session, is_limited ? clock_monotonic_ms() - session->began_ms + session->timeout_ms : 0);
+}
+
+/* The deployment works again, so the advice on how to finish the update is removed. Advice about the cause stays. */
+static void advise_corrected(const struct session *session, memories_error **error)
+{
+    for (memories_error *one = *error; one; one = one->next) {
+        if (one->hint_needs_deployment)
+            free(STEAL(one->hint));
+        free(STEAL(one->deployment_id));
+    }
+    AUTO_FREE char *kept = STEAL((*error)->hint);
+    bool says_so = kept && !strncmp(kept, "correct ", strlen("correct "));
+    error_hint(error, "%s%s%s is back at the configuration that worked before, and works%s", kept ? kept : "",
+               kept ? "; " : "", session->id, says_so ? "" : "; correct the new one and update again");
+}
+
+/* A configuration that has worked may fail now because of the data: a new version may have migrated them. */
+static void advise_backup(const struct session *session, const memories_error *problem, memories_error **error)
+{
+    bool has_backups = restore_has_files(session->topology) || session->topology->ops.topology.restore;
+    if (!has_backups || !(problem->is_unhealthy || problem->is_from_converge || problem->output))
+        return;
+    AUTO_FREE char *kept = STEAL((*error)->hint);
+    error_deployment_hint(error,
+                          "%s%sif the new version has changed the data, bring the former ones back with: memories "
+                          "restore %s FILE",
+                          kept ? kept : "", kept ? "; " : "", session->id);
+}
+
+/* Adds that the return has failed as well. Takes `problem` over. */
+static void advise_left(const struct session *session, memories_error *problem, memories_error **error)
+{
+    memories_error *more = NULL;
+    error_set(&more, memories_error_code(problem), "%s did not go back to the configuration that worked", session->id);
+    error_cause(&more, "%s", memories_error_message(problem));
+    error_hint(&more, "it is left as it is; look with: memories status %s", session->id);
+    advise_backup(session, problem, &more);
+    memories_error_free(problem);
+    error_chain(error, more);
+}
+
+/* Tells the way back from a configuration that stays on record although the provider refuses it. */
+static void advise_way_back(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *working = NULL;
+    if (!pending_get(session->record, PENDING_UNTRIED) || !is_refusal(*error) ||
+        store_release_find(session->store, session->id, STORE_LATEST_RELEASE, &working, NULL) || !working)
+        return;
+    AUTO_FREE char *kept = STEAL((*error)->hint);
+    error_hint(error, "%s%sgo on with: memories resume %s; or go back with: memories update %s --rollback",
+               kept ? kept : "", kept ? "; " : "", session->id, session->id);
+}
+
+/* failure: as in struct update. The update borrows from the release. */
+static struct update update_to(json_object *release, const char *failure)
+{
+    return (struct update){ .reason = FOR_ROLL_BACK,
+                            .config = record_config(release),
+                            .former_secrets = record_secrets(release),
+                            .former_spec = record_spec(release),
+                            .former_choices = record_choices(release),
+                            .restores = releases_number(release),
+                            .failure = failure };
+}
+
+/* Makes the deployment what it was. The session must be locked. */
+static int go_back(struct session *session, json_object *release, const char *failure, uint32_t flags,
+                   memories_error **error)
+{
+    const struct update update = update_to(release, failure);
+    AUTO_JSON json_object *detail = json_object_new_object();
+    session_printf(session, MEMORIES_EVENT_PHASE, "roll back",
+                   "going back to the configuration that worked as release %" PRId64, update.restores);
+    session_audit(session, "roll back", json_set_int(detail, "release", update.restores) ? NULL : STEAL(detail));
+    return session_use_config(session, update.config, error) ? MEMORIES_FAILED
+                                                             : change_carry_out(session, &update, flags, error);
+}
+
+void rollback_if_due(struct session *session, bool wants_nodes_on, memories_error **error)
+{
+    if (!*error)
+        return;
+    if (!is_due(session, wants_nodes_on, *error)) {
+        advise_way_back(session, error);
+        return;
+    }
+    memories_error *problem = NULL;
+    AUTO_JSON json_object *working = way_back_last_good(session, &problem);
+    allow_time(session);
+    if (working && !go_back(session, working, memories_error_message(*error), 0, &problem))
+        advise_corrected(session, error);
+    else
+        advise_left(session, problem, error);
+}
+
+int rollback_run(struct session *session, json_object *release, uint32_t flags, memories_error **error)
+{
+    AUTO_JSON json_object *former_result = json_ref(record_result(session->record));
+    memories_error *problem = NULL;
+    int failed = go_back(session, release, NULL, flags, &problem);
+    service_changes_say_addresses(session, former_result);
+    if (problem)
+        advise_backup(session, problem, &problem);
+    error_move(error, problem);
+    return failed;
+}
+
+char *rollback_plan_text(struct session *session, json_object *release, memories_error **error)
+{
+    const struct update update = update_to(release, NULL);
+    return session_use_config(session, update.config, error) ? NULL : redesign_plan_text(session, &update, error);
+}

@@ -1,0 +1,129 @@
+/* way_back.c - which release a roll-back goes to, see way_back.h */
+#include "operations/change/way_back.h"
+
+#include <inttypes.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "operations/blueprint/secret_values.h"
+#include "operations/change/releases.h"
+#include "operations/config/config.h"
+
+/* ---- What stays ---- */
+
+static int keep_later_secrets(json_object *release, json_object *record)
+{
+    json_object *present = record_secrets(record), *former = json_ensure_object(release, "secrets");
+    int failed = former ? 0 : MEMORIES_NO_MEMORY;
+    json_each_member(present, name, value) {
+        if (!failed && secret_is_name(name) && !json_get(former, name))
+            failed = secret_values_copy(former, present, name);
+    }
+    return failed;
+}
+
+static bool was_scaled_after(json_object *origins, int64_t number)
+{
+    for (size_t i = 0; i < json_count(origins); i++) {
+        json_object *origin = json_object_array_get_idx(origins, i);
+        if (json_get_int(origin, "number", 0) > number && json_get_bool(origin, "scaled", false))
+            return true;
+    }
+    return false;
+}
+
+static json_object *groups_of(json_object *release)
+{
+    return json_get_object(json_get_object(record_spec(release), "scaling"), "groups");
+}
+
+/* The present number of a group's nodes, within the limits that the release has for it. */
+static int64_t count_for(json_object *group, json_object *present_group)
+{
+    int64_t count = json_get_int(present_group, "count", json_get_int(group, "count", 0));
+    int64_t least = json_get_int(group, "min", count), most = json_get_int(group, "max", count);
+    return count < least ? least : count > most ? most : count;
+}
+
+/* Nodes that the load has called for are needed by the former version too. */
+static int keep_counts(const struct session *session, json_object *release, memories_error **error)
+{
+    AUTO_JSON json_object *last = NULL;
+    memories_config config = { .config = record_config(release) };
+    int failed = releases_last(session, &last, error);
+    json_each_member(groups_of(release), name, group) {
+        int64_t count = count_for(group, json_get(groups_of(last), name));
+        if (failed || count == json_get_int(group, "count", 0))
+            continue;
+        AUTO_FREE char *assignment = text_format("%s=%" PRId64, json_get_string(group, "config"), count);
+        failed = assignment ? memories_config_set(&config, assignment, error) : error_no_memory(error);
+    }
+    json_object_put(config.typed); /* numbers need no schema to be read */
+    return failed;
+}
+
+/* ---- Where it leads ---- */
+
+static json_object *refuse_none(const struct session *session, memories_error **error)
+{
+    error_set(error, MEMORIES_CONFLICT, "no configuration is known with which %s worked before", session->id);
+    return NULL;
+}
+
+static json_object *refuse_unknown(const struct session *session, int64_t number, memories_error **error)
+{
+    error_set(error, MEMORIES_NOT_FOUND, "%s has no release %" PRId64, session->id, number);
+    error_hint(error, "the last %d are kept; they are listed by: memories releases %s", STORE_RELEASES_MAX,
+               session->id);
+    return NULL;
+}
+
+static json_object *find_kept(const struct session *session, int64_t number, memories_error **error)
+{
+    AUTO_JSON json_object *release = NULL;
+    if (store_release_find(session->store, session->id, number, &release, error))
+        return NULL;
+    if (!release)
+        return number == STORE_LATEST_RELEASE ? refuse_none(session, error) : refuse_unknown(session, number, error);
+    return keep_later_secrets(release, session->record) ? error_null(error) : STEAL(release);
+}
+
+json_object *way_back_last_good(const struct session *session, memories_error **error)
+{
+    return find_kept(session, STORE_LATEST_RELEASE, error);
+}
+
+static json_object *stay(struct session *session, int64_t number, memories_error **error)
+{
+    session_printf(session, MEMORIES_EVENT_WARNING, "note", "%s is at release %" PRId64 " already%s", session->id,
+                   number,
+                   pending_get(session->record, PENDING_ROLLED_BACK)
+                       ? ", since its last update was rolled back; to go further back, give the number of a release"
+                       : "");
+    return releases_recorded(session->store, session->record, error);
+}
+
+json_object *way_back_to(struct session *session, uint32_t number, memories_error **error)
+{
+    bool has_worked = releases_record_is_one(session->record);
+    if (!number && !has_worked)
+        return way_back_last_good(session, error);
+    AUTO_JSON json_object *list = releases_list(session->store, session->record, error);
+    if (!list)
+        return NULL;
+    json_object *origins = json_get_array(list, "releases");
+    int64_t present =
+        has_worked ? json_get_int(json_object_array_get_idx(origins, json_count(origins) - 1), "number", 0) : 0;
+    /* Whoever answers a failed update with a roll-back does not mean the release before the one that works. */
+    int64_t wanted = number ? number : pending_get(session->record, PENDING_ROLLED_BACK) ? present : present - 1;
+    if (!wanted)
+        return refuse_none(session, error);
+    if (wanted == present)
+        return stay(session, present, error);
+    AUTO_JSON json_object *release = find_kept(session, wanted, error);
+    return !release || (was_scaled_after(origins, wanted) && keep_counts(session, release, error)) ? NULL
+                                                                                                   : STEAL(release);
+}

@@ -1,0 +1,202 @@
+/* combine.c - combines three JSON Schemas: the core's keys, the topology's and the provider's */
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/loader/schemas.h"
+#include "core/validator/schema.h"
+#include "operations/config/care_keys.h"
+#include "operations/config/config.h"
+
+extern const char schema_config[];
+extern const char schema_provider_description[];
+extern const char schema_topology_description[];
+
+struct contributor {
+    const char *who; /* "the topology" */
+    const char *description_schema;
+    json_object *description;
+};
+
+/* Checks a plugin's description against the schema for descriptions before it is used. */
+static int check_description(const struct contributor *from, memories_error **error)
+{
+    memories_error *problem = NULL;
+    AUTO_JSON json_object *document = json_parse(from->description_schema, "the schema of descriptions", &problem);
+    struct schema *schema = document ? schema_compile(document, "the schema of descriptions", &problem) : NULL;
+    int failed = schema ? schema_require(schema, from->description, "description", &problem) : MEMORIES_INTERNAL;
+    schema_free(schema);
+    if (failed != MEMORIES_INVALID)
+        return failed ? error_move(error, problem) : 0;
+    error_set(error, MEMORIES_INTERNAL, "%s describes itself wrongly: %s", from->who, memories_error_message(problem));
+    error_where(error, "%s", memories_error_where(problem));
+    error_hint(error, "this is a defect of the plugin; docs/documents.md says what describe gives");
+    memories_error_free(problem);
+    return MEMORIES_INTERNAL;
+}
+
+/* Combines two schemas for one key. A value has to satisfy both, so a plugin can allow less for a key of the core, but
+ * not more. */
+static json_object *both(json_object *first, json_object *second)
+{
+    AUTO_JSON json_object *schema = json_object_new_object();
+    AUTO_JSON json_object *list = json_object_new_array();
+    if (!schema || !list || json_add(list, json_ref(first)) || json_add(list, json_ref(second)) ||
+        json_set(schema, "allOf", STEAL(list)))
+        return NULL;
+    return STEAL(schema);
+}
+
+static int add_properties(json_object *into, json_object *from)
+{
+    json_each_member(from, key, schema) {
+        json_object *known = json_get(into, key);
+        if (known ? json_set_new(into, key, both(known, schema)) : json_set(into, key, json_ref(schema)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+static int add_definitions(const struct contributor *contributor, json_object *into, json_object *from,
+                           memories_error **error)
+{
+    json_each_member(from, key, schema) {
+        json_object *known = json_get(into, key);
+        if (known && !json_equal(known, schema))
+            return error_set(error, MEMORIES_INTERNAL, "%s defines #/$defs/%s, which is defined already",
+                             contributor->who, key);
+        if (!known && json_set(into, key, json_ref(schema)))
+            return error_no_memory(error);
+    }
+    return 0;
+}
+
+/* The keywords that are not merged, such as conditions and alternatives. They are applied beside the combined schema.
+ */
+static json_object *remaining_keywords(json_object *schema)
+{
+    static const char *const merged[] = { "$schema",    "$id",         "$defs",
+                                          "title",      "description", "type",
+                                          "properties", "required",    "additionalProperties" };
+    AUTO_JSON json_object *rest = json_object_new_object();
+    json_each_member(schema, key, value) {
+        bool is_merged = false;
+        for (size_t i = 0; i < ARRAY_COUNT(merged); i++)
+            is_merged |= !strcmp(key, merged[i]);
+        if (!is_merged && json_set(rest, key, json_ref(value)))
+            return NULL;
+    }
+    return STEAL(rest);
+}
+
+static int add_schema(const struct contributor *contributor, json_object *combined, json_object *schema,
+                      memories_error **error)
+{
+    json_object *definitions = json_get_object(schema, "$defs");
+    json_object *properties = json_get_object(schema, "properties");
+    int failed = definitions ? add_definitions(contributor, json_get(combined, "$defs"), definitions, error) : 0;
+    if (failed)
+        return failed;
+    if ((properties && add_properties(json_get(combined, "properties"), properties)) ||
+        json_add_all(json_get(combined, "required"), json_get_array(schema, "required")))
+        return error_no_memory(error);
+    AUTO_JSON json_object *rest = remaining_keywords(schema);
+    if (!rest)
+        return error_no_memory(error);
+    if (json_object_object_length(rest) == 0)
+        return 0;
+    if (!json_get(combined, "allOf") && json_set_new(combined, "allOf", json_object_new_array()))
+        return error_no_memory(error);
+    return json_add(json_get(combined, "allOf"), STEAL(rest)) ? error_no_memory(error) : 0;
+}
+
+json_object *config_schema_combine(json_object *topology_description, json_object *provider_description,
+                                   memories_error **error)
+{
+    const struct contributor contributors[] = {
+        { "the topology", schema_topology_description, topology_description },
+        { "the provider", schema_provider_description, provider_description },
+    };
+    AUTO_JSON json_object *combined = json_parse(schema_config, "the schema of configurations", error);
+    if (!combined)
+        return NULL;
+    if (json_set_new(combined, "required", json_object_new_array()))
+        return error_null(error);
+    care_keys_give_way(json_get(combined, "properties"), topology_description, provider_description);
+    for (size_t i = 0; i < ARRAY_COUNT(contributors); i++) {
+        if (!contributors[i].description)
+            continue;
+        json_object *schema = json_get_object(contributors[i].description, "schema");
+        if (check_description(&contributors[i], error) ||
+            (schema && add_schema(&contributors[i], combined, schema, error)))
+            return NULL;
+    }
+    return STEAL(combined);
+}
+
+const struct schema *config_schema(const struct plugin *topology, const struct plugin *provider, memories_error **error)
+{
+    return schemas_of_pair(topology, provider, config_schema_combine, "the schema of this configuration", error);
+}
+
+/* {"description": …, "const": value} */
+static json_object *fixed(const char *description, const char *value)
+{
+    AUTO_JSON json_object *schema = json_object_new_object();
+    if (!schema || json_set_string(schema, "description", description) || json_set_string(schema, "const", value))
+        return NULL;
+    return STEAL(schema);
+}
+
+static json_object *name_schema(void)
+{
+    return json_parse("{\"description\": \"The deployment's name, to be used instead of its id\", \"type\": \"string\","
+                      " \"pattern\": \"^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$\"}",
+                      "the schema of names", NULL);
+}
+
+static json_object *environments_schema(void)
+{
+    return json_parse("{\"description\": \"By name, what --env changes: provider, name and parts of config\","
+                      " \"type\": \"object\", \"additionalProperties\": {\"type\": [\"object\", \"null\"]}}",
+                      "the schema of environments", NULL);
+}
+
+static json_object *file_properties(const char *topology, const char *provider, json_object *config)
+{
+    AUTO_JSON json_object *properties = json_object_new_object();
+    if (json_set_new(properties, "topology", fixed("How the nodes form a whole", topology)) ||
+        json_set_new(properties, "provider", fixed("Where the nodes run", provider)) ||
+        json_set_new(properties, "name", name_schema()) || json_set_new(properties, "config", json_ref(config)) ||
+        json_set_new(properties, "environments", environments_schema()))
+        return NULL;
+    return STEAL(properties);
+}
+
+/* Fills `file` with the schema of a whole file. The definitions move from `config` to `file`. */
+static int fill_file_schema(json_object *file, json_object *config, const char *topology, const char *provider)
+{
+    AUTO_FREE char *title = text_format("%s on %s", topology, provider);
+    AUTO_JSON json_object *definitions = json_ref(json_get(config, "$defs"));
+    /* references have the form #/$defs/…, so the definitions have to be at the top */
+    json_object_object_del(config, "$defs");
+    json_object_object_del(config, "$schema");
+    if (!title || json_set_string(file, "$schema", "https://json-schema.org/draft/2020-12/schema") ||
+        json_set_string(file, "title", title) || json_set_string(file, "type", "object") ||
+        json_set_new(file, "properties", file_properties(topology, provider, config)) ||
+        json_set_bool(file, "additionalProperties", false) || json_set(file, "$defs", STEAL(definitions)))
+        return MEMORIES_NO_MEMORY;
+    return 0;
+}
+
+json_object *config_schema_file(const char *topology, const char *provider, json_object *combined,
+                                memories_error **error)
+{
+    AUTO_JSON json_object *config = json_copy(combined);
+    AUTO_JSON json_object *file = json_object_new_object();
+    if (config && file && fill_file_schema(file, config, topology, provider) == 0)
+        return STEAL(file);
+    return error_null(error);
+}

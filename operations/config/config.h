@@ -1,0 +1,105 @@
+/*
+ * config.h - a configuration from file to checked document
+ *
+ * YAML or JSON becomes one tree of json-c objects; the tree is checked against the combined schema of core, topology
+ * and provider, with the path (and where known the line) of each wrong key.
+ */
+#ifndef OPERATIONS_CONFIG_CONFIG_H
+#define OPERATIONS_CONFIG_CONFIG_H
+
+#include <json-c/json.h>
+#include <stdbool.h>
+
+#include <memories/memories.h>
+
+struct plugin;
+struct schema;
+
+struct memories_config {
+    char *file;      /* the file's name, for errors; "": the configuration comes from no file */
+    char *directory; /* that of the file, absolute: relative paths in the file begin there; NULL: there is none */
+    char *topology;  /* NULL while unknown */
+    char *provider;
+    char *name;
+    bool is_bare;             /* `config` is the whole file */
+    json_object *config;      /* the guide's config */
+    json_object *assignments; /* changes to the recorded configuration (memories_config_recorded), as an array of
+                                 "path=value"; otherwise NULL */
+    json_object *typed;       /* assigned values that may be meant as text (config_settle_typed); or NULL */
+    json_object
+        *secrets; /* {name: value} of the secrets that the caller has given; null: a new value is to be made; or NULL */
+    char *backup; /* a backup whose data a new deployment gets; or NULL */
+    memories_backup_file *backup_file; /* that backup, if it is open already; or NULL */
+    json_object *environments;         /* those of the file, until one is chosen; or NULL */
+};
+
+/* A copy for one call. Several threads may use one configuration at the same time, and json-c's counters of references
+ * are not safe with threads. So no call may keep or pass on parts of the caller's tree. */
+memories_config *config_copy(const memories_config *config, memories_error **error);
+/* A complete copy. For a configuration of memories_config_recorded, this is `recorded` with the changes applied. */
+memories_config *config_on_top(const memories_config *config, json_object *recorded, memories_error **error);
+/* assignment.c: where the schema wants text, puts the values of memories_config_set into the tree as they were typed.
+ */
+int config_settle_typed(const memories_config *config, const struct schema *schema, memories_error **error);
+static inline void cleanup_config(memories_config **config)
+{
+    memories_config_free(*config);
+}
+#define AUTO_CONFIG __attribute__((cleanup(cleanup_config), unused))
+
+/* The provider that replaces the one in every configuration: MEMORIES_PROVIDER in memories(1); NULL: none. */
+const char *config_provider_for_all(void);
+/* config_copy for a new deployment, with that provider. */
+memories_config *config_copy_to_deploy(const memories_config *config, memories_error **error);
+
+/* For a deployment that is not on record: requires a topology, and sets the provider `local` unless there is one. */
+int config_settle_pair(memories_config *config, memories_error **error);
+
+/* Larger files are refused, and so are trees with more values than this (aliases count as what they stand for). */
+#define CONFIG_BYTES_MAX (1u << 20)
+#define CONFIG_VALUES_MAX 100000
+/* The limit for the length of all keys and texts, with aliases expanded. */
+#define CONFIG_TEXT_BYTES_MAX (4 * CONFIG_BYTES_MAX)
+
+/* parse.c: reads a text into a tree, whose root must be a mapping. Objects remember their lines, see config_line. A key
+ * that is there twice is an error. */
+json_object *config_parse_text(const char *text, size_t bytes, const char *name, memories_error **error);
+/* parse.c: the same for the file of another program: merge keys (<<) work, tags are passed over, and each scalar but
+ * null is the text that was written. */
+json_object *config_parse_foreign(const char *text, size_t bytes, const char *name, memories_error **error);
+/* foreign.c: if the tree of a file that has been refused is that of a Compose file, an error that says so replaces
+ * *error. */
+void config_explain_foreign(json_object *root, const char *file, memories_error **error);
+/* parse.c: a copy that keeps the line numbers; NULL without memory. */
+json_object *config_copy_tree(json_object *tree);
+/* Reads any single YAML value, as in `--set path=value`. A null is NULL. The value has no line number. */
+int config_parse_value(const char *text, const char *name, json_object **value, memories_error **error);
+/* write.c: writes the tree as YAML. config_parse_text reads the same tree from it. New string; NULL without memory. */
+char *config_write_text(json_object *tree);
+/* The line of a value, or of its key if it has one. 0 if it is unknown, which is always so for null and for numbers
+ * with a fraction. */
+unsigned config_line(json_object *value);
+void config_set_line(json_object *value, size_t line);
+
+/* combine.c: the JSON Schema of a configuration's `config` part for this pair: operations/schemas/config.json with the
+ * properties of both plugins' descriptions, of which one may be NULL. New reference. */
+json_object *config_schema_combine(json_object *topology_description, json_object *provider_description,
+                                   memories_error **error);
+/* The same compiled, once for a context (core/loader/schemas.h). topology may be NULL. Borrowed. */
+const struct schema *config_schema(const struct plugin *topology, const struct plugin *provider,
+                                   memories_error **error);
+/* The schema of a whole file with topology, provider, name and config, for editors. */
+json_object *config_schema_file(const char *topology, const char *provider, json_object *combined,
+                                memories_error **error);
+
+/* locate.c: sets the file as the error's place, if the configuration comes from one. */
+void config_name_file(const memories_config *config, memories_error **error);
+/* locate.c: adds the line to each place that is a path: "config.network.cidr" becomes "file.yaml:12:
+ * config.network.cidr". If the line is unknown, the path stays as it is. */
+void config_locate(const memories_config *config, memories_error *error);
+
+/* check.c: finds everything that is wrong with the tree. *error: the first problem, with the others chained to it.
+ * Returns 0 if there is none. */
+int config_check(const memories_config *config, const struct schema *schema, memories_error **error);
+
+#endif

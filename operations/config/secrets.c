@@ -1,0 +1,95 @@
+/* secrets.c - the values that a caller gives for the secrets of a configuration, in both forms of secret.h */
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/encoding.h"
+#include "common/base/utf8.h"
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "operations/config/config.h"
+
+/* The name is not repeated: it may be the value, given in the wrong place. */
+static int check_name(const memories_config *config, const char *name, memories_error **error)
+{
+    if (argument_given(config, "config", error) || argument_given(name, "name", error))
+        return MEMORIES_INVALID;
+    if (secret_is_name(name))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "what is given as the name of a secret can't be one");
+    error_hint(error,
+               "such a name has at most 63 letters, digits, hyphens, underscores and dots, a letter or digit first");
+    return MEMORIES_INVALID;
+}
+
+static int check_text(const char *name, const char *text, size_t length, memories_error **error)
+{
+    if (strlen(text) != length) {
+        error_set(error, MEMORIES_INVALID, "the secret %s has NUL characters in it, which can't be passed on", name);
+        error_hint(error, "if it is UTF-16 without a byte order mark, save it as UTF-8; encode binary data as base64");
+        return MEMORIES_INVALID;
+    }
+    if (!utf8_is_valid(text, length)) {
+        error_set(error, MEMORIES_INVALID, "the secret %s is not UTF-8 text", name);
+        error_hint(error, "save it as UTF-8; encode binary data as base64");
+        return MEMORIES_INVALID;
+    }
+    return text[strspn(text, "\r\n")] ? 0 : error_set(error, MEMORIES_INVALID, "the secret %s is empty", name);
+}
+
+/* A single line loses all line ends behind it. Several lines lose only the last one, so that a value can still end with
+ * one. */
+static void drop_line_end(char *text, size_t length)
+{
+    size_t first = strcspn(text, "\r\n");
+    if (first + strspn(text + first, "\r\n") == length)
+        text[first] = '\0';
+    else if (strchr("\r\n", text[length - 1]))
+        text[length - 1] = '\0';
+}
+
+/* Sets the value for variables and arguments, which serves for files too. NULL: a new random one is wanted. */
+static int set_text(memories_config *config, const char *name, const char *text)
+{
+    if (!config->secrets && !(config->secrets = json_object_new_object()))
+        return MEMORIES_NO_MEMORY;
+    json_object_object_del(config->secrets, secret_content_key(name).text);
+    return json_set_string(config->secrets, name, text);
+}
+
+static int set_content(memories_config *config, const char *name, const char *bytes, size_t count)
+{
+    const struct secret_key key = secret_content_key(name);
+    if (encoding_is_utf16(bytes, count))
+        return json_set(config->secrets, key.text, NULL);
+    return json_set_new(config->secrets, key.text, json_object_new_string_len(bytes, (int)count));
+}
+
+int memories_config_set_secret_bytes(memories_config *config, const char *name, const void *bytes, size_t count,
+                                     memories_error **error)
+{
+    if (check_name(config, name, error) || argument_given(bytes, "bytes", error))
+        return MEMORIES_INVALID;
+    if (count > CONFIG_BYTES_MAX)
+        return error_set(error, MEMORIES_INVALID, "the secret %s has more than %u bytes", name, CONFIG_BYTES_MAX);
+    size_t length = count;
+    AUTO_FREE char *text = encoding_read_lines(bytes, &length);
+    int failed = text ? check_text(name, text, length, error) : error_no_memory(error);
+    if (failed)
+        return failed;
+    drop_line_end(text, length);
+    bool differs = strlen(text) != count || memcmp(text, bytes, count) != 0;
+    failed = set_text(config, name, text) || (differs && set_content(config, name, bytes, count));
+    return failed ? error_no_memory(error) : 0;
+}
+
+int memories_config_set_secret(memories_config *config, const char *name, const char *value, memories_error **error)
+{
+    if (value)
+        return memories_config_set_secret_bytes(config, name, value, strlen(value), error);
+    if (check_name(config, name, error))
+        return MEMORIES_INVALID;
+    return set_text(config, name, NULL) ? error_no_memory(error) : 0;
+}

@@ -1,0 +1,119 @@
+/* plugins.c - the plugins that a context uses */
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/loader/isolate.h"
+#include "core/loader/name.h"
+#include "core/loader/schemas.h"
+#include "operations/config/config.h"
+#include "operations/context/context.h"
+
+/* Whether the configuration's "isolate" is true or names this kind of plugin. */
+static bool config_isolates(json_object *config, const char *kind)
+{
+    const char *one = json_get_string(config, "isolate");
+    return json_get_bool(config, "isolate", false) || (one && !strcmp(one, kind));
+}
+
+static bool is_isolated(const memories_context *context, uint32_t kind, const char *name, json_object *config)
+{
+    const char *kind_name = plugin_kind_name(kind);
+    AUTO_FREE char *whole = text_format("%s-%s", kind_name, name);
+    return config_isolates(config, kind_name) || json_get(context->isolated, name) ||
+           (whole && json_get(context->isolated, whole));
+}
+
+/* The loader has one copy of each plugin for all threads of the process, but json-c's counters of references are not
+ * safe with threads. So each context has its own copy of the description, and the loader's copy is never changed. */
+struct context_plugin {
+    struct context_plugin *next;
+    const struct plugin *loaded;
+    struct plugin plugin;
+    bool is_isolated;
+};
+
+static const struct plugin *own_plugin(memories_context *context, const struct plugin *loaded, bool isolated,
+                                       memories_error **error)
+{
+    for (struct context_plugin *known = context->plugins; known; known = known->next)
+        if (known->loaded == loaded)
+            return &known->plugin;
+    struct context_plugin *own = calloc(1, sizeof *own);
+    json_object *description = own ? json_copy(loaded->description) : NULL;
+    if (!description) {
+        free(own);
+        return error_null(error);
+    }
+    *own = (struct context_plugin){ context->plugins, loaded, *loaded, isolated };
+    own->plugin.description = description;
+    own->plugin.schemas = &context->schemas;
+    context->plugins = own;
+    isolate_begin_use(loaded);
+    return &own->plugin;
+}
+
+void context_free_plugins(memories_context *context)
+{
+    schemas_free(STEAL(context->schemas));
+    while (context->plugins) {
+        struct context_plugin *first = context->plugins;
+        context->plugins = first->next;
+        isolate_end_use(first->loaded);
+        json_object_put(first->plugin.description);
+        free(first);
+    }
+}
+
+/* Its code stays in the process whatever becomes of its file, so the search and the checks of its path need no repeat.
+ */
+static const struct plugin *find_loaded(const memories_context *context, uint32_t kind, const char *name)
+{
+    for (const struct context_plugin *known = context->plugins; known; known = known->next)
+        if (!known->is_isolated && known->plugin.kind == kind && !strcmp(known->plugin.name, name))
+            return &known->plugin;
+    return NULL;
+}
+
+static const struct plugin *open_plugin(memories_context *context, uint32_t kind, const char *name, json_object *config,
+                                        memories_error **error)
+{
+    if (context_check(context, error) ||
+        argument_given(name, kind == MEMORIES_PLUGIN_TOPOLOGY ? "topology" : "provider", error))
+        return NULL;
+    bool isolated = is_isolated(context, kind, name, config);
+    const struct plugin *known = isolated ? NULL : find_loaded(context, kind, name);
+    if (known)
+        return known;
+    const struct plugin *loaded = isolated ? loader_open_isolated(kind, name, context->plugin_path, NULL, error)
+                                           : loader_open(kind, name, context->plugin_path, NULL, error);
+    return loaded ? own_plugin(context, loaded, isolated, error) : NULL;
+}
+
+const struct plugin *context_topology(memories_context *context, const char *name, json_object *config,
+                                      memories_error **error)
+{
+    return open_plugin(context, MEMORIES_PLUGIN_TOPOLOGY, name, config, error);
+}
+
+const struct plugin *context_provider(memories_context *context, const char *name, json_object *config,
+                                      memories_error **error)
+{
+    return open_plugin(context, MEMORIES_PLUGIN_PROVIDER, name, config, error);
+}
+
+int context_settle_typed(memories_context *context, const memories_config *config, const char *topology,
+                         const char *provider, memories_error **error)
+{
+    if (!json_count(config->typed))
+        return 0;
+    const struct plugin *planner = topology ? context_topology(context, topology, config->config, error) : NULL;
+    const struct plugin *maker =
+        planner || !topology ? context_provider(context, provider, config->config, error) : NULL;
+    const struct schema *schema = maker ? config_schema(planner, maker, error) : NULL;
+    return schema ? config_settle_typed(config, schema, error) : MEMORIES_FAILED;
+}

@@ -1,0 +1,10 @@
+operations_sources += \
+	%D%/copies.c %D%/copies.h \
+	%D%/entrances.c %D%/entrances.h \
+	%D%/new_keys.c %D%/new_keys.h \
+	%D%/repeat.c %D%/repeat.h \
+	%D%/replacement.c %D%/replacement.h \
+	%D%/run.c %D%/run.h \
+	%D%/traffic.c %D%/traffic.h \
+	%D%/units_watch.c %D%/units_watch.h \
+	%D%/watch.c %D%/watch.h

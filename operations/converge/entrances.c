@@ -1,0 +1,103 @@
+/* entrances.c - addresses, URLs and DNS records in a deployment's result, see entrances.h */
+#include "operations/converge/entrances.h"
+
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/pki/sites.h"
+#include "operations/session/balancer.h"
+
+static const char *record_type(const char *host)
+{
+    return strchr(host, ':') ? "AAAA" : host[strspn(host, "0123456789.")] ? "CNAME" : "A";
+}
+
+/* A name with a CNAME can have no other record, and a host's own name has its record already. */
+static int add_records(json_object *records, const char *name, json_object *hosts)
+{
+    if (json_find(records, "name", name) || json_has_string(hosts, name))
+        return 0;
+    for (size_t i = 0; i < json_count(hosts); i++) {
+        const char *host = json_string_at(hosts, i), *type = record_type(host);
+        bool is_one_of_many = !strcmp(type, "CNAME") && json_count(hosts) > 1;
+        AUTO_FREE char *value = text_format("%s%s", is_one_of_many ? "the address of " : "", host);
+        json_object *entry = json_add_new_object(records);
+        if (!value || json_set_string(entry, "name", name) ||
+            json_set_string(entry, "type", is_one_of_many ? "A" : type) || json_set_string(entry, "value", value))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+json_object *entrances_dns_records(json_object *sites, json_object *hosts)
+{
+    AUTO_JSON json_object *records = json_object_new_array();
+    for (size_t i = 0; i < json_count(sites); i++) {
+        json_object *names = json_get_array(json_at(sites, i), "names");
+        for (size_t k = 0; k < json_count(names); k++)
+            if (add_records(records, json_string_at(names, k), hosts))
+                return NULL;
+    }
+    return STEAL(records);
+}
+
+static void warn_of_records(struct session *session, const char *verb, json_object *records, json_object *except)
+{
+    for (size_t i = 0; i < json_count(records); i++) {
+        json_object *entry = json_at(records, i);
+        if (!json_has(except, entry))
+            session_printf(session, MEMORIES_EVENT_WARNING, "balance", "%s the DNS record: %s %s %s", verb,
+                           json_get_string(entry, "name"), json_get_string(entry, "type"),
+                           json_get_string(entry, "value"));
+    }
+}
+
+static int put_sites(struct session *session, json_object *sites, json_object *hosts, json_object *result)
+{
+    json_object *former = json_get_array(record_result(session->record), "dns_records");
+    AUTO_JSON json_object *records = entrances_dns_records(sites, hosts), *urls = balancer_site_urls(session->record);
+    if (records && record_has_worked(session->record)) {
+        warn_of_records(session, "create", records, former);
+        warn_of_records(session, "remove", former, records);
+    }
+    json_object *others = json_get_array(result, "endpoints");
+    for (size_t i = 0; i < json_count(others); i++)
+        if (!json_has(urls, json_at(others, i)) && json_add(urls, json_ref(json_at(others, i))))
+            return MEMORIES_NO_MEMORY;
+    return json_set_new(result, "endpoints", STEAL(urls)) || json_set_new(result, "dns_records", STEAL(records));
+}
+
+/* Without a balancer nothing else leads clients to another gateway. */
+static void warn_of_gateways(struct session *session, json_object *addresses)
+{
+    json_object *former = json_get_array(record_result(session->record), "gateway_addresses");
+    for (size_t i = 0; former && i < json_count(addresses); i++)
+        if (!json_has(former, json_at(addresses, i)))
+            session_printf(session, MEMORIES_EVENT_WARNING, "balance",
+                           "%s has a gateway now: add it to your DNS records", json_string_at(addresses, i));
+    for (size_t i = 0; i < json_count(former); i++)
+        if (!json_has(addresses, json_at(former, i)))
+            session_printf(session, MEMORIES_EVENT_WARNING, "balance",
+                           "%s has no gateway any more: remove it from your DNS records", json_string_at(former, i));
+}
+
+int entrances_put(struct session *session, json_object *resources, json_object *result)
+{
+    json_object *sites = sites_in(record_spec(session->record));
+    if (!sites)
+        warn_of_records(session, "remove", json_get_array(record_result(session->record), "dns_records"), NULL);
+    if (!resources)
+        return 0;
+    AUTO_JSON json_object *hosts = balancer_entrances(session, resources);
+    const char *address = balancer_address(session, resources);
+    if (!hosts || (address && json_set_string(result, "load_balancer_address", address)) ||
+        (sites && put_sites(session, sites, hosts, result)))
+        return MEMORIES_NO_MEMORY;
+    if (balancer_is_provided(session))
+        return 0;
+    if (!sites)
+        warn_of_gateways(session, hosts);
+    return json_set_new(result, "gateway_addresses", STEAL(hosts));
+}

@@ -1,0 +1,82 @@
+/* new_keys.c - new keys for nodes that replace others, see new_keys.h */
+#include "operations/converge/new_keys.h"
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/blueprint/certificates.h"
+#include "operations/session/secrets.h"
+
+/* Whether the operation creates a node that replaces an earlier one. A creation that was begun before a crash does not
+ * count: the node may exist, with the key that it got then. */
+static bool begins_again(const struct plan_operation *operation)
+{
+    return operation->kind == OPERATION_CREATE && operation->node && !operation->token && operation->generation > 1;
+}
+
+/* {name: true} of the nodes that replace others. New reference. */
+static json_object *find_successors(const struct plan *plan)
+{
+    AUTO_JSON json_object *names = json_object_new_object();
+    for (size_t i = 0; i < plan->count; i++)
+        if (begins_again(&plan->operations[i]) && json_set_bool(names, plan->operations[i].node, true))
+            return NULL;
+    return STEAL(names);
+}
+
+/* The spec with only these nodes. New reference. */
+static json_object *spec_of(json_object *spec, json_object *names)
+{
+    AUTO_JSON json_object *part = json_object_new_object();
+    json_object *nodes = json_get_array(spec, "nodes"), *chosen = json_object_new_array();
+    int failed =
+        json_set(part, "nodes", chosen) || json_set_string(part, "topology", json_get_string(spec, "topology"));
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        if (json_get(names, json_get_string(node, "name")))
+            failed = json_add(chosen, json_ref(node));
+    }
+    return failed ? NULL : STEAL(part);
+}
+
+/* The resources that the plan creates or updates. They share the plan's inputs. New reference. */
+static json_object *resources_of(const struct plan *plan)
+{
+    AUTO_JSON json_object *resources = json_object_new_array();
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct plan_operation *operation = &plan->operations[i];
+        json_object *resource = operation->inputs ? json_object_new_object() : NULL;
+        if (operation->inputs &&
+            (json_add(resources, resource) || json_set(resource, "inputs", json_ref(operation->inputs)) ||
+             json_set_string(resource, "type", operation->type) || json_set_string(resource, "node", operation->node)))
+            return NULL;
+    }
+    return STEAL(resources);
+}
+
+/* Records the dates of the new certificates before the nodes get them. */
+static int date(struct session *session, const struct plan *plan, memories_error **error)
+{
+    json_object *wanted = record_resources(session->record);
+    AUTO_JSON json_object *made = resources_of(plan);
+    AUTO_JSON json_object *changes = json_object_new_object();
+    bool dated = false, ignored;
+    if (!made || record_set_resources(changes, json_ref(wanted)))
+        return error_no_memory(error);
+    int failed = certificates_date(session->provider, session->secrets, wanted, &dated, error);
+    if (!failed)
+        failed = certificates_date(session->provider, session->secrets, made, &ignored, error);
+    return !failed && dated ? session_update(session, STEAL(changes), error) : failed;
+}
+
+int new_keys_make(struct session *session, const struct plan *plan, memories_error **error)
+{
+    AUTO_JSON json_object *names = find_successors(plan);
+    AUTO_JSON json_object *spec = names ? spec_of(record_spec(session->record), names) : NULL;
+    if (!spec)
+        return error_no_memory(error);
+    if (!json_count(json_get_array(spec, "nodes")))
+        return 0;
+    int failed = session_issue_certificates(session, spec, record_choices(session->record), RENEW_NODES, error);
+    return failed ? failed : date(session, plan, error);
+}

@@ -1,0 +1,152 @@
+/* repeat.c - calls a slot of the topology until it is done */
+#include "operations/converge/repeat.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/bootstrap/bootstrap.h"
+#include "operations/logs/consoles.h"
+#include "operations/session/balancer.h"
+
+/* How many seconds a topology may take to converge, if the provider's node type does not say. */
+#define CONVERGE_S 300
+
+/* How long the nodes may take to work together or to leave, if the caller has set no limit. */
+static int64_t default_limit_ms(struct session *session)
+{
+    json_object *types = json_get_object(session->provider->description, "resource_types");
+    int64_t seconds = 0;
+    json_each_member(types, name, type) {
+        if (json_get_bool(type, "is_node", false) && json_get_int(type, "timeout_s", 0) > seconds)
+            seconds = json_get_int(type, "timeout_s", 0);
+    }
+    /* A gateway that is replaced drains, and the balancer needs as long again to notice the new one. */
+    int64_t balancer_s = balancer_of(session->record) ? 2 * balancer_drain_s(session->record) : 0;
+    return ((seconds ? seconds : CONVERGE_S) + balancer_s) * 1000;
+}
+
+/* When the present wait ends, and how long the caller will have waited then. */
+struct limit {
+    int64_t deadline_ms;
+    int64_t waited_ms;
+};
+
+static struct limit find_limit(struct session *session, int64_t now_ms, int64_t extra_ms)
+{
+    int64_t own_ms = default_limit_ms(session) + extra_ms, all_ms = session->timeout_ms;
+    if (all_ms && session->began_ms + all_ms < now_ms + own_ms)
+        return (struct limit){ session->began_ms + all_ms, all_ms };
+    return (struct limit){ now_ms + own_ms, own_ms };
+}
+
+/* Only the user's own programs may need root. A cloud's node may not even have booted, which its console tells. */
+static bool may_need_root(const struct session *session, const struct session_steps *steps)
+{
+    json_object *workload = json_get(record_config(session->record), "workload");
+    return !strcmp(steps->slot_name, "converge") && !consoles_are_provided(session) &&
+           (json_get(workload, "command") || json_get(workload, "services")) &&
+           bootstrap_has_users(record_spec(session->record));
+}
+
+static int timed_out(struct session *session, const struct session_steps *steps, const char *message, int64_t waited_ms,
+                     memories_error **error)
+{
+    error_set(error, MEMORIES_TIMEOUT, "%s %s %s within %lld s", session->topology->name, session->id, steps->too_late,
+              (long long)(waited_ms / 1000));
+    /* If nobody knows what the programs do, a missing permission may be the reason. The hint is dropped with a first
+     * deployment that is removed. */
+    AUTO_FREE char *left_out = admission_reason(&session->admission);
+    bool has_users = !left_out && may_need_root(session, steps);
+    error_cause(error, "%s%s%s%s", message ? message : "the topology gave no reason", left_out ? "; " : "",
+                left_out ? left_out : "",
+                has_users ? " (its programs are not root: one that has to be needs user: root in its configuration)"
+                          : "");
+    AUTO_FREE char *logs = consoles_log_commands(session);
+    error_deployment_hint(error, "look with: memories status %s; %s; go on with: memories resume %s", session->id,
+                          logs ? logs : "memories logs", session->id);
+    error_from_wait(error);
+    return MEMORIES_TIMEOUT;
+}
+
+/* The last message of a slot, and since when it is the same. */
+struct waiting {
+    char *message; /* owned; NULL: no message yet */
+    int64_t since_ms;
+};
+
+static void waiting_close(struct waiting *waiting)
+{
+    free(waiting->message);
+}
+#define AUTO_WAITING __attribute__((cleanup(waiting_close)))
+
+/* Calls the slot once. The operator gets its message if that is new. An error that may pass counts as the answer "not
+ * yet". */
+static int take_step(struct session *session, const struct session_steps *steps, json_object **answer,
+                     struct waiting *waiting, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = steps->ask ? steps->ask(answer, steps->user_data, &problem)
+                            : call_document(session->topology, &session->environment, steps->slot_name, steps->slot,
+                                            steps->request, answer, &problem);
+    if (failed && !memories_error_retryable(problem))
+        return error_move(error, STEAL(problem));
+    int refused = !failed && steps->amend ? steps->amend(*answer, steps->user_data, error) : 0;
+    if (refused)
+        return refused;
+    const char *message = failed ? memories_error_message(problem) : json_get_string(*answer, "message");
+    if (message && (!waiting->message || strcmp(waiting->message, message))) {
+        session_say(session, MEMORIES_EVENT_PROGRESS, steps->slot_name, message);
+        free(waiting->message);
+        *waiting = (struct waiting){ strdup(message), clock_monotonic_ms() };
+    }
+    return !failed && steps->on_answer ? steps->on_answer(*answer, steps->user_data, error) : 0;
+}
+
+/* Hands the answer's "progress" to the next call. Work that gets on has the usual time for each of its parts. */
+static int take_progress(struct session *session, const struct session_steps *steps, json_object *answer,
+                         struct limit *limit)
+{
+    json_object *progress = json_get_object(answer, "progress");
+    if (!progress || json_equal(progress, json_get(steps->request, "progress")))
+        return 0;
+    *limit = find_limit(session, clock_monotonic_ms(), steps->extra_ms);
+    return json_set(steps->request, "progress", json_ref(progress));
+}
+
+int session_repeat(struct session *session, const struct session_steps *steps, json_object **final,
+                   memories_error **error)
+{
+    session_say(session, MEMORIES_EVENT_PHASE, steps->slot_name, steps->doing);
+    session->seen_ms = 0; /* time has passed, and nodes may have changed */
+    int64_t began = clock_monotonic_ms();
+    struct limit limit = find_limit(session, began, steps->extra_ms);
+    AUTO_WAITING struct waiting waiting = { 0 };
+    while (!atomic_load(&session->context->cancel)) {
+        AUTO_JSON json_object *answer = NULL;
+        int64_t now = clock_monotonic_ms();
+        if (json_set_int(steps->request, "elapsed_ms", now - began) ||
+            json_set_string(steps->request, "waiting_for", waiting.message) ||
+            json_set_int(steps->request, "waiting_ms", waiting.message ? now - waiting.since_ms : 0))
+            return error_no_memory(error);
+        int failed = take_step(session, steps, &answer, &waiting, error);
+        if (failed)
+            return failed;
+        if (json_get_bool(answer, "done", false)) {
+            *final = STEAL(answer);
+            return 0;
+        }
+        if (take_progress(session, steps, answer, &limit))
+            return error_no_memory(error);
+        int64_t left = limit.deadline_ms - clock_monotonic_ms();
+        int64_t pause = answer ? json_get_int(answer, "poll_after_ms", 200) : 500;
+        if (left <= 0)
+            return timed_out(session, steps, waiting.message, limit.waited_ms, error);
+        session_wait(session, pause < left ? pause : left);
+    }
+    return session_cancelled(session, error);
+}

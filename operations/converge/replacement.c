@@ -1,0 +1,234 @@
+/* replacement.c - the data that a plan loses with the nodes that it replaces, see replacement.h */
+#include "operations/converge/replacement.h"
+
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+
+/* ---- What is lost ---- */
+
+/* Adds {name: data} of the nodes that hold data. */
+static int add_data(json_object *by_node, json_object *spec)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i), *data = json_get_array(node, "data");
+        if (json_count(data) && json_set(by_node, json_get_string(node, "name"), json_ref(data)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+/* Replaces %d by the data directory that the provider names. NULL if it names none. */
+static char *path_of(struct session *session, const struct plan_operation *operation, const char *place)
+{
+    json_object *types = json_get_object(session->provider->description, "resource_types");
+    const char *directory = json_get_string(json_get_object(operation->recorded, "outputs"), "data_directory");
+    if (!directory)
+        directory = json_get_string(json_get_object(types, operation->type), "data_directory");
+    if (strncmp(place, "%d", 2))
+        return text_format("%s", place);
+    return directory ? text_format("%s%s", directory, place + 2) : NULL;
+}
+
+static json_object *loss_of(struct session *session, const struct plan_operation *operation, json_object *data)
+{
+    AUTO_JSON json_object *loss = json_object_new_object();
+    json_object *paths = json_object_new_array();
+    int failed = json_set(loss, "paths", paths) || json_set_string(loss, "node", operation->node) ||
+                 json_set_string(loss, "key", operation->key) || json_set_string(loss, "reason", operation->reason) ||
+                 json_set_bool(loss, "gone", operation->why == REASON_LOST || operation->why == REASON_BROKEN);
+    for (size_t i = 0; !failed && i < json_count(data); i++) {
+        AUTO_FREE char *path = path_of(session, operation, json_string_at(data, i));
+        failed = path && json_add_string(paths, path);
+    }
+    return failed ? NULL : STEAL(loss);
+}
+
+struct keeping {
+    json_object *by_node; /* {name: data} */
+    bool all;             /* every node has data that the others rely on */
+    bool worked;          /* the deployment has worked as a whole */
+};
+
+static bool loses_data(const struct keeping *keeping, const struct plan_operation *operation)
+{
+    if (!operation->node || !operation->replaces || !(keeping->all || json_get(keeping->by_node, operation->node)))
+        return false;
+    /* after a first deployment that failed, no node has worked and nobody has used the cluster */
+    return keeping->worked || (!keeping->all && operation->why != REASON_LOST && operation->why != REASON_BROKEN);
+}
+
+json_object *replacement_losses(struct session *session, json_object *spec, const struct plan *plan,
+                                memories_error **error)
+{
+    json_object *recorded_spec = record_spec(session->record);
+    AUTO_JSON json_object *by_node = json_object_new_object();
+    AUTO_JSON json_object *losses = json_object_new_array();
+    int failed = !by_node || !losses || add_data(by_node, spec) || add_data(by_node, recorded_spec);
+    const struct keeping keeping = {
+        .by_node = by_node,
+        .all = !json_get_bool(json_get_object(spec, "rollout"), "replace", true),
+        .worked = record_has_worked(session->record),
+    };
+    for (size_t i = 0; !failed && i < plan->count; i++) {
+        const struct plan_operation *operation = &plan->operations[i];
+        if (loses_data(&keeping, operation))
+            failed = json_add(losses, loss_of(session, operation, json_get(by_node, operation->node)));
+    }
+    return failed ? error_null(error) : STEAL(losses);
+}
+
+json_object *replacement_deletions(struct session *session, const struct plan *plan, memories_error **error)
+{
+    AUTO_JSON json_object *by_node = json_object_new_object();
+    AUTO_JSON json_object *deletions = json_object_new_array();
+    int failed = !by_node || !deletions || add_data(by_node, record_spec(session->record));
+    for (size_t i = 0; !failed && i < plan->count; i++) {
+        const struct plan_operation *operation = &plan->operations[i];
+        json_object *data = operation->node ? json_get(by_node, operation->node) : NULL;
+        if (data && operation->kind == OPERATION_DELETE && operation->why == REASON_UNWANTED)
+            failed = json_add(deletions, loss_of(session, operation, data));
+    }
+    return failed ? error_null(error) : STEAL(deletions);
+}
+
+json_object *replacement_losses_of(struct session *session, json_object *spec, json_object *resources,
+                                   json_object *recorded, memories_error **error)
+{
+    const struct plan_request request = { .desired = resources,
+                                          .recorded = recorded,
+                                          .resource_types = json_get(session->provider->description, "resource_types"),
+                                          .can_update = session->provider->ops.provider.update != NULL };
+    struct plan *plan = plan_make(&request, error);
+    json_object *losses = plan ? replacement_losses(session, spec, plan, error) : NULL;
+    plan_free(plan);
+    return losses;
+}
+
+json_object *replacement_losses_now(struct session *session, memories_error **error)
+{
+    json_object *spec = record_spec(session->record);
+    json_object *wanted = record_resources(session->record);
+    AUTO_JSON json_object *present = session_refresh(session, error);
+    return present ? replacement_losses_of(session, spec, wanted, present, error) : NULL;
+}
+
+json_object *replacement_nodes(json_object *losses)
+{
+    AUTO_JSON json_object *names = json_object_new_array();
+    for (size_t i = 0; i < json_count(losses); i++)
+        if (json_add_string(names, json_get_string(json_object_array_get_idx(losses, i), "node")))
+            return NULL;
+    return STEAL(names);
+}
+
+json_object *replacement_holders(struct session *session, json_object *names)
+{
+    AUTO_JSON json_object *by_node = json_object_new_object(), *holders = json_object_new_array();
+    if (!by_node || add_data(by_node, record_spec(session->record)))
+        return NULL;
+    for (size_t i = 0; i < json_count(names); i++) {
+        const char *name = json_string_at(names, i);
+        if (json_get(by_node, name) && json_add_string(holders, name))
+            return NULL;
+    }
+    return STEAL(holders);
+}
+
+/* ---- Who may allow it ---- */
+
+/* "node1 of x" or "node1, node2 and 3 more nodes of x". */
+static char *list_nodes(struct session *session, json_object *losses)
+{
+    enum { shown = 2 };
+    size_t count = json_count(losses);
+    struct buffer text = { 0 };
+    for (size_t i = 0; i < count && i < shown; i++)
+        buffer_printf(&text, "%s%s",
+                      !i               ? ""
+                      : count == shown ? " and "
+                                       : ", ",
+                      json_get_string(json_object_array_get_idx(losses, i), "node"));
+    if (count > shown)
+        buffer_printf(&text, " and %zu more node%s", count - shown, count - shown == 1 ? "" : "s");
+    buffer_printf(&text, " of %s", session->id);
+    return buffer_take(&text);
+}
+
+static int refuse_gone(struct session *session, json_object *loss, memories_error **error)
+{
+    const char *node = json_get_string(loss, "node");
+    const char *path = json_string_at(json_get_array(loss, "paths"), 0);
+    error_set(error, MEMORIES_CONFLICT, "%s of %s %s", node, session->id, json_get_string(loss, "reason"));
+    error_needs_heal(error);
+    if (session->topology->ops.topology.release) {
+        error_deployment_hint(error, "replace it with: memories heal %s", session->id);
+        return MEMORIES_CONFLICT;
+    }
+    error_cause(error, "a new %s begins without its data%s%s", node, path ? ", which was in " : "", path ? path : "");
+    error_hint(error,
+               "replace it and lose the data with: memories heal %s --node %s, or the same command with "
+               "--allow-data-loss",
+               session->id, node);
+    return MEMORIES_CONFLICT;
+}
+
+int replacement_refuse(struct session *session, json_object *losses, memories_error **error)
+{
+    if (!json_count(losses))
+        return 0;
+    json_object *first = json_object_array_get_idx(losses, 0);
+    const char *path = json_string_at(json_get_array(first, "paths"), 0);
+    if (json_get_bool(first, "gone", false))
+        return refuse_gone(session, first, error);
+    AUTO_FREE char *nodes = list_nodes(session, losses);
+    error_set(error, MEMORIES_UNSUPPORTED, "the change replaces %s, and the data there will be lost",
+              nodes ? nodes : session->id);
+    error_cause(error, "%s%s%s", json_get_string(first, "reason"), path ? "; the data is in " : "", path ? path : "");
+    error_hint(error,
+               "to keep the data, deploy the new configuration beside %s and move it over; to lose it, add "
+               "--allow-data-loss",
+               session->id);
+    return MEMORIES_UNSUPPORTED;
+}
+
+void replacement_say(struct session *session, json_object *losses)
+{
+    for (size_t i = 0; i < json_count(losses); i++) {
+        json_object *loss = json_object_array_get_idx(losses, i);
+        const char *reason = json_get_string(loss, "reason");
+        bool lacks_subject = reason && !strncmp(reason, "is ", strlen("is "));
+        session_printf(session, MEMORIES_EVENT_WARNING, "loss", "what %s stores is deleted: %s%s",
+                       json_get_string(loss, "node"), lacks_subject ? "it " : "", reason);
+    }
+}
+
+int replacement_allow(struct session *session, memories_error **error)
+{
+    if (session->topology->ops.topology.release)
+        return 0;
+    AUTO_JSON json_object *losses = replacement_losses_now(session, error);
+    if (!json_count(losses))
+        return losses ? 0 : MEMORIES_FAILED;
+    json_object *names = replacement_nodes(losses);
+    return names ? session_set_pending(session, PENDING_REPLACING, names, error) : error_no_memory(error);
+}
+
+int replacement_approve(const struct plan *plan, void *user_data, memories_error **error)
+{
+    struct session *session = user_data;
+    /* Running nodes are changed in turns, each when the whole works again, and without the lost ones it will not. Those
+     * whose certificates have ended are changed all at once. */
+    const struct engine_exceptions *except = &session->engine.except;
+    if (except->nodes && !except->are_not_lost && plan->unit_count && !session->certificates_ended)
+        return error_set(error, MEMORIES_CONFLICT, "nodes of %s are lost", session->id);
+    /* If the deployment has never worked, its nodes have stored nothing yet. */
+    if (!record_has_worked(session->record))
+        return 0;
+    AUTO_JSON json_object *losses = replacement_losses(session, record_spec(session->record), plan, error);
+    return losses ? replacement_refuse(session, losses, error) : MEMORIES_NO_MEMORY;
+}

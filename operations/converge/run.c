@@ -1,0 +1,168 @@
+/* run.c - runs the engine for a session, and waits until the topology works as a whole */
+#include "operations/converge/run.h"
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/blueprint/certificates.h"
+#include "operations/converge/entrances.h"
+#include "operations/converge/new_keys.h"
+#include "operations/converge/repeat.h"
+#include "operations/converge/replacement.h"
+#include "operations/converge/traffic.h"
+#include "operations/converge/watch.h"
+#include "operations/session/balancer.h"
+#include "operations/session/topology_request.h"
+
+/* The programs are first looked at after this time, so that a deployment which works sooner needs no such call. */
+#define FIRST_LOOK_MS 500
+/* The default of update.watch_s. */
+#define WATCH_S 10
+
+/* The restart of a service that the topology has to do, or NULL. */
+static json_object *restart_of_topology(const struct session *session)
+{
+    return pending_restarts_nodes(session->record) ? NULL : pending_get(session->record, PENDING_RESTART);
+}
+
+static bool has_new_programs(json_object *record)
+{
+    return json_get_bool(pending_get(record, PENDING_UNTRIED), "new_programs", false);
+}
+
+/* How long the nodes' programs are to be watched, because they are of a version that has not worked yet; else 0. */
+static int64_t watch_ms_of(json_object *record)
+{
+    json_object *wish = json_get_object(record_config(record), "update");
+    return has_new_programs(record) ? json_get_int(wish, "watch_s", WATCH_S) * 1000 : 0;
+}
+
+static int store_result(struct session *session, json_object *answer, memories_error **error)
+{
+    json_object *result = json_get_object(answer, "result");
+    AUTO_JSON json_object *changes = json_object_new_object();
+    AUTO_JSON json_object *resources = balancer_of(session->record) ? session_recorded(session, NULL) : NULL;
+    if (record_set_result(changes, result ? json_ref(result) : json_object_new_object()) ||
+        entrances_put(session, resources, record_result(changes)) ||
+        (restart_of_topology(session) && pending_put(changes, session->record, PENDING_RESTART, NULL)))
+        return error_no_memory(error);
+    return session_update(session, STEAL(changes), error);
+}
+
+/* Calls the topology's `converge` until the answer is "done". The nodes' resources do not change meanwhile. */
+static int converge(struct session *session, bool releases_data, json_object *ignored, json_object **answer,
+                    memories_error **error)
+{
+    json_object *unchanged = ignored ? ignored : session->engine.held_nodes;
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    if (!resources)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *request = session_topology_request(session, reasons[session->reason].word, resources, error);
+    if (!request)
+        return MEMORIES_NO_MEMORY;
+    json_object *restart = releases_data ? NULL : restart_of_topology(session);
+    int64_t watch_ms = watch_ms_of(session->record);
+    if ((releases_data && json_set_bool(request, "release_data", true)) ||
+        (releases_data && !pending_get(session->record, PENDING_RESTORING) &&
+         json_set_bool(request, "for_backup", true)) ||
+        (restart && json_set(request, "restart", json_ref(restart))) ||
+        certificates_tell_authority(session->secrets, request) ||
+        (session->shipped && json_set(request, "shipped", json_ref(session->shipped))) ||
+        (session->stopped && json_set(request, "stopped", json_ref(session->stopped))) ||
+        (unchanged && json_set(request, "unchanged", json_ref(unchanged))) ||
+        (!record_has_worked(session->record) && json_set_bool(request, "never_worked", true)) ||
+        (watch_ms && json_set_int(request, "watch_ms", watch_ms)) ||
+        (pending_is_restoring(session->record, "check") && json_set_bool(request, "restored", true)))
+        return error_no_memory(error);
+    int64_t now_ms = clock_monotonic_ms();
+    AUTO_WATCH struct watch watch = { session,
+                                      resources,
+                                      ignored,
+                                      .began_ms = now_ms,
+                                      .look_ms = now_ms + FIRST_LOOK_MS,
+                                      .is_new = has_new_programs(session->record) };
+    const struct session_steps steps = { .slot_name = "converge",
+                                         .slot = session->topology->ops.topology.converge,
+                                         .request = request,
+                                         .doing = releases_data ? "waiting until no program uses the data"
+                                                                : "waiting until it works as a whole",
+                                         .too_late = "did not work",
+                                         .extra_ms = watch_ms,
+                                         .amend = watch_programs,
+                                         .user_data = &watch };
+    return session_repeat(session, &steps, answer, error);
+}
+
+int session_converge(struct session *session, memories_error **error)
+{
+    return session_converge_except(session, NULL, error);
+}
+
+int session_converge_except(struct session *session, json_object *unchanged, memories_error **error)
+{
+    AUTO_JSON json_object *answer = NULL;
+    int failed = session->topology->ops.topology.converge ? converge(session, false, unchanged, &answer, error) : 0;
+    if (failed && failed != MEMORIES_CANCELLED && failed != MEMORIES_BUSY && failed != MEMORIES_NO_MEMORY)
+        error_from_converge(error, failed != MEMORIES_TIMEOUT || !session_is_out_of_time(session));
+    json_object_put(session->converged);
+    session->converged = json_ref(answer);
+    return failed ? failed : store_result(session, answer, error);
+}
+
+int session_quiesce(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *answer = NULL;
+    int failed = session->topology->ops.topology.converge ? converge(session, true, NULL, &answer, error) : 0;
+    if (!failed && !pending_get(session->record, PENDING_RESTORING))
+        session->stopped = json_ref(json_get_object(answer, "stopped"));
+    return failed;
+}
+
+int session_start_stopped(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *answer = NULL;
+    return converge(session, false, NULL, &answer, error);
+}
+
+static int gate(void *user_data, memories_error **error)
+{
+    return session_converge(user_data, error);
+}
+
+static int before_turn(json_object *nodes, void *user_data, memories_error **error)
+{
+    return traffic_rest(user_data, nodes, error);
+}
+
+static int approve(const struct plan *plan, void *user_data, memories_error **error)
+{
+    int failed = replacement_approve(plan, user_data, error);
+    return failed ? failed : new_keys_make(user_data, plan, error);
+}
+
+int session_run_engine(struct session *session, json_object *desired, bool stopped, memories_error **error)
+{
+    return session_run_engine_except(session, desired, stopped, &(struct engine_exceptions){ 0 }, error);
+}
+
+int session_run_engine_except(struct session *session, json_object *desired, bool stopped,
+                              const struct engine_exceptions *exceptions, memories_error **error)
+{
+    session_fill_engine(session);
+    session->engine.except = *exceptions;
+    session->engine.gate = gate;
+    session->engine.before_turn = balancer_of(session->record) || traffic_can_hand_over(session) ? before_turn : NULL;
+    session->engine.approve = approve;
+    session->engine.is_seen = session_has_seen(session);
+    session->seen_ms = 0;
+    int failed = engine_run(&session->engine, desired, stopped, error);
+    if (failed == MEMORIES_CANCELLED && atomic_load(&session->lease_lost)) {
+        if (error) {
+            memories_error_free(*error);
+            *error = NULL;
+        }
+        return session_cancelled(session, error);
+    }
+    return failed;
+}

@@ -1,0 +1,170 @@
+/* units_watch.c - looks at the programs of a node's own systemd while a change waits, see units_watch.h */
+#include "operations/converge/units_watch.h"
+
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/node/enter.h"
+#include "operations/node/units.h"
+#include "operations/status/programs.h"
+
+/* How long a machine that runs may take until it lets somebody in, and until it knows the keys once it answers. */
+#define BOOT_MS 120000
+#define KEYS_MS 10000
+/* units.sh counts whole seconds, so a program may have been running for almost this much less than it says. */
+#define ROUNDING_MS 1000
+
+/* The unit that sets a node up: it installs the packages, and then starts the services. */
+static bool is_setup(json_object *program)
+{
+    const char *name = json_get_string(program, "name");
+    return name && !strcmp(name, "bootstrap");
+}
+
+static bool is_being_set_up(json_object *seen)
+{
+    for (size_t i = 0; i < json_count(seen); i++) {
+        json_object *program = json_object_array_get_idx(seen, i);
+        if (is_setup(program))
+            return !program_is_finished(program) || !json_get(program, "started_ms");
+    }
+    return false;
+}
+
+/* After an update a node starts its services at once, and may install their packages only then. Until that is over,
+ * the only news is that the setup has failed, or that an awaited program runs. */
+static bool counts(json_object *program, bool is_early, bool is_awaited)
+{
+    if (is_setup(program))
+        return program_is_in_trouble(program);
+    return !is_early || (is_awaited && !program_is_in_trouble(program));
+}
+
+/* Lowers "up_ms" to what is certain. While systemd cleans up after a program, it has ended and does not wait yet: that
+ * must not pass for one that has been running long enough. */
+static int lower_uptime(json_object *program)
+{
+    int64_t up_ms = json_get_int(program, "up_ms", -1);
+    if (up_ms < 0 && json_says(program, "state", "running") && json_get(program, "exit"))
+        return json_set_int(program, "up_ms", 0);
+    return up_ms >= ROUNDING_MS ? json_set_int(program, "up_ms", up_ms - ROUNDING_MS) : 0;
+}
+
+/* Adds those of one node's programs that count. */
+static int add_counting(json_object *programs, json_object *seen, bool is_awaited)
+{
+    bool is_early = is_being_set_up(seen);
+    for (size_t i = 0; i < json_count(seen); i++) {
+        json_object *program = json_object_array_get_idx(seen, i);
+        if (lower_uptime(program) || (counts(program, is_early, is_awaited) && json_add(programs, json_ref(program))))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+/* ---- Nodes that let nobody in ---- */
+
+static int64_t patience_ms(const struct session *session, const memories_error *problem)
+{
+    if (memories_error_code(problem) == MEMORIES_UNSUPPORTED || problem->is_node_untrusted)
+        return 0;
+    int64_t own_ms = problem->is_login_denied ? KEYS_MS : BOOT_MS;
+    /* The caller's time limit must not end for this. */
+    int64_t half_left_ms = (session->began_ms + session->timeout_ms - clock_monotonic_ms()) / 2;
+    return session->timeout_ms && half_left_ms < own_ms ? half_left_ms : own_ms;
+}
+
+/* That nobody can ever log in is said only when the programs may be new. */
+static void warn_unchecked(struct session *session, const memories_error *problem)
+{
+    bool may_be_new = session->reason == FOR_DEPLOY || reasons[session->reason].changes_nodes;
+    if (memories_error_code(problem) == MEMORIES_UNSUPPORTED && !may_be_new)
+        return;
+    const char *hint = memories_error_hint(problem);
+    session_printf(session, MEMORIES_EVENT_WARNING, "note", "it is not checked that the programs keep running: %s%s%s",
+                   memories_error_message(problem), hint ? "; " : "", hint ? hint : "");
+}
+
+/* Whether it is worth trying again. */
+static bool may_pass(struct units_watch *watch, struct session *session, const memories_error *problem)
+{
+    int64_t now_ms = clock_monotonic_ms(), until_ms = now_ms + patience_ms(session, problem);
+    if (!watch->give_up_ms || until_ms < watch->give_up_ms)
+        watch->give_up_ms = until_ms;
+    return now_ms < watch->give_up_ms;
+}
+
+/* ---- Looking ---- */
+
+/* The name of a service of the node's bootstrap that systemd has not started yet, or NULL. */
+static const char *find_unstarted(json_object *node, json_object *programs)
+{
+    json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
+    for (size_t i = 0; i < json_count(services); i++) {
+        json_object *name = json_get(json_object_array_get_idx(services, i), "name");
+        bool is_started = false;
+        for (size_t k = 0; !is_started && k < json_count(programs); k++) {
+            json_object *program = json_object_array_get_idx(programs, k);
+            is_started = json_equal(json_get(program, "node"), json_get(node, "name")) &&
+                         json_equal(json_get(program, "name"), name) && json_get(program, "started_ms");
+        }
+        if (!is_started)
+            return json_object_get_string(name);
+    }
+    return NULL;
+}
+
+/* Adds the programs of all nodes that have some. pending: as in units_watch_look; NULL: the topology's answer does not
+ * depend on them. */
+static int ask_all(struct session *session, json_object *resources, json_object *nodes, json_object *programs,
+                   char **pending, memories_error **error)
+{
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        const char *name = json_get_string(node, "name");
+        if (!json_count(json_get_array(json_get_object(node, "bootstrap"), "services")))
+            continue;
+        AUTO_JSON json_object *seen = json_object_new_array();
+        int failed = exec_check(session, error);
+        if (!failed)
+            failed = units_ask_node(session, resources, name, 0, seen, error);
+        if (!failed && add_counting(programs, seen, pending != NULL))
+            failed = error_no_memory(error);
+        if (failed)
+            return failed;
+        const char *unstarted = pending && !*pending ? find_unstarted(node, programs) : NULL;
+        if (unstarted && !(*pending = text_format("waiting until %s is set up, and starts %s", name, unstarted)))
+            return error_no_memory(error);
+    }
+    return 0;
+}
+
+json_object *units_watch_look(struct units_watch *watch, struct session *session, json_object *resources,
+                              json_object *answer, char **pending)
+{
+    AUTO_JSON json_object *programs = json_object_new_array();
+    json_object *nodes = record_nodes(session->record);
+    bool is_needed = json_get_bool(answer, "done", false) && json_get_int(answer, "steady_ms", 0) > 0;
+    if (!programs || watch->is_blind || json_count(nodes) > UNITS_NODES_MAX ||
+        (!is_needed && !json_get(answer, "start_period_ms")))
+        return STEAL(programs);
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = ask_all(session, resources, nodes, programs, is_needed ? pending : NULL, &problem);
+    if (failed == MEMORIES_NO_MEMORY)
+        return NULL;
+    if (!failed)
+        watch->give_up_ms = 0;
+    if (!failed || !is_needed || *pending)
+        return STEAL(programs);
+    if (failed == MEMORIES_CANCELLED || may_pass(watch, session, problem)) {
+        *pending = text_format("waiting to check the programs: %s", memories_error_message(problem));
+        return *pending ? STEAL(programs) : NULL;
+    }
+    watch->is_blind = true;
+    warn_unchecked(session, problem);
+    return STEAL(programs);
+}

@@ -1,0 +1,301 @@
+/* watch.c - checks that programs keep running, see watch.h */
+#include "operations/converge/watch.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/data/survey.h"
+#include "operations/logs/consoles.h"
+#include "operations/node/units.h"
+#include "operations/status/programs.h"
+
+/* The pause between two looks while the topology waits. With many nodes it is ten times as long as a look takes. */
+#define LOOK_EVERY_MS 500
+/* How long a program may keep ending before it counts as failed, unless the topology says otherwise: it may need other
+ * programs to start first. */
+#define START_PERIOD_MS 60000
+/* One that lacks its data only gets the time in which the other nodes' programs find each other. */
+#define NO_DATA_PERIOD_MS 5000
+/* It also has to have ended at least this many times. */
+#define SHORT_RUNS_MIN 3
+/* How long a program that was started again has to keep running. */
+#define STEADY_AGAIN_MS 1000
+/* The pause between two questions to the topology, if only its answers tell of a new version. */
+#define ASK_EVERY_MS 200
+
+void watch_clear(struct watch *watch)
+{
+    free(watch->troubled);
+}
+
+static int take_back(json_object *answer, const char *message, int64_t pause_ms, memories_error **error)
+{
+    return !message || json_set_bool(answer, "done", false) || json_set_string(answer, "message", message) ||
+                   json_set_int(answer, "poll_after_ms", pause_ms)
+               ? error_no_memory(error)
+               : 0;
+}
+
+/* Adds the hint to the error. */
+static int advise(const struct watch *watch, memories_error **error)
+{
+    const char *id = watch->session->id;
+    bool is_update = watch->session->reason == FOR_UPDATE;
+    AUTO_FREE char *logs = consoles_log_commands(watch->session);
+    error_deployment_hint(error, "look with: %s; correct the configuration with: memories update %s FILE%s%s%s",
+                          logs ? logs : "memories logs", id,
+                          is_update ? ", or go back to the one that worked with: memories update " : "",
+                          is_update ? id : "", is_update ? " --rollback" : "");
+    return MEMORIES_FAILED;
+}
+
+static int give_up(const struct watch *watch, json_object *program, memories_error **error)
+{
+    AUTO_FREE char *text = program_describe(program, true);
+    error_set(error, MEMORIES_FAILED, "%s", text ? text : "a program keeps ending");
+    return advise(watch, error);
+}
+
+/* No waiting brings a program its data back (docs/documents.md, "Data: lineage and revision"). */
+static bool lacks_its_data(const struct watch *watch, json_object *program)
+{
+    return survey_is_emptied(watch->session, program) && program_is_waiting(program);
+}
+
+static int give_up_without_data(const struct watch *watch, json_object *program, memories_error **error)
+{
+    const char *id = watch->session->id, *node = json_get_string(program, "node");
+    error_set(error, MEMORIES_FAILED, "%s on %s has lost its data, and does not start without them",
+              json_get_string(program, "name"), node);
+    error_deployment_hint(error,
+                          "see which copies are left with: memories status %s; if the others work, replace it with: "
+                          "memories heal %s --node %s; else bring a backup back with: memories restore %s FILE",
+                          id, id, node, id);
+    return MEMORIES_FAILED;
+}
+
+/* A program that ends may be waiting for another program. Fails if this takes too long. */
+static int wait_or_give_up(struct watch *watch, json_object *answer, json_object *program, memories_error **error)
+{
+    const char *state = json_get_string(program, "state");
+    if (lacks_its_data(watch, program) && clock_monotonic_ms() - watch->began_ms >= NO_DATA_PERIOD_MS)
+        return give_up_without_data(watch, program, error);
+    int64_t now = clock_monotonic_ms(), allowed_ms = json_get_int(answer, "start_period_ms", START_PERIOD_MS);
+    AUTO_FREE char *text = program_describe(program, false);
+    char *name = text_format("%s/%s", json_get_string(program, "node"), json_get_string(program, "name"));
+    if (!name || !watch->troubled || strcmp(name, watch->troubled) != 0)
+        watch->troubled_ms = now;
+    free(watch->troubled);
+    watch->troubled = name;
+    /* A program that was last started within its time may have recovered. */
+    int64_t started_ms = now - json_get_int(program, "up_ms", 0);
+    bool is_over =
+        started_ms - watch->troubled_ms >= allowed_ms && json_get_int(program, "short_runs", 0) >= SHORT_RUNS_MIN;
+    if (is_over || !strcmp(state, "failed"))
+        return give_up(watch, program, error);
+    return take_back(answer, text, LOOK_EVERY_MS, error);
+}
+
+/* How long a program still has to run until it counts as steady. */
+static int64_t unsteady_ms(json_object *program, int64_t steady_ms)
+{
+    int64_t up_ms = json_get_int(program, "up_ms", -1);
+    int64_t needed_ms =
+        json_get_int(program, "short_runs", 0) && steady_ms < STEADY_AGAIN_MS ? STEADY_AGAIN_MS : steady_ms;
+    return up_ms < 0 || up_ms >= needed_ms ? 0 : needed_ms - up_ms;
+}
+
+/* Fails if all programs have been running for as long as the topology allows, and it is still not done. A program that
+ * the change has not restarted gets the same time. */
+static int refuse_late(const struct watch *watch, json_object *answer, json_object *programs, memories_error **error)
+{
+    int64_t allowed_ms = json_get_int(answer, "ready_within_ms", 0);
+    json_object *late = NULL;
+    if (allowed_ms <= 0 || clock_monotonic_ms() - watch->began_ms < allowed_ms)
+        return 0;
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        if (json_get_int(program, "up_ms", -1) >= allowed_ms)
+            late = late ? late : program;
+        else if (!program_is_finished(program))
+            return 0;
+    }
+    if (!late)
+        return 0;
+    const char *message = json_get_string(answer, "message");
+    error_set(error, MEMORIES_TIMEOUT, "%s on %s runs, but does not work within its start period",
+              json_get_string(late, "name"), json_get_string(late, "node"));
+    if (message)
+        error_cause(error, "%s", message);
+    error_hint(error, "correct the health check or the program, or give it more time to start");
+    return MEMORIES_TIMEOUT;
+}
+
+/* ---- A new version ---- */
+
+/* Fails if the topology has not been done once within the time that it gives a new version, whatever the programs do.
+ */
+static int refuse_never_done(struct watch *watch, json_object *answer, memories_error **error)
+{
+    int64_t allowed_ms = json_get_int(answer, "new_within_ms", 0);
+    const char *message = json_get_string(answer, "message");
+    watch->was_done |= json_get_bool(answer, "done", false);
+    if (!watch->is_new || watch->was_done || allowed_ms <= 0 || clock_monotonic_ms() - watch->began_ms < allowed_ms)
+        return 0;
+    error_set(error, MEMORIES_FAILED, "the new version does not work within %lld s", (long long)(allowed_ms / 1000));
+    if (message)
+        error_cause(error, "%s", message);
+    error_hint(error, "correct the program or its health check; if it only needs more time, raise "
+                      "network.load_balancer.hold_s, and health.start_period_s if that is set");
+    return MEMORIES_FAILED;
+}
+
+static int64_t count_restarts(json_object *programs)
+{
+    int64_t count = 0;
+    for (size_t i = 0; i < json_count(programs); i++)
+        count += json_get_int(json_object_array_get_idx(programs, i), "restarts", 0);
+    return count;
+}
+
+/* The program that has been running for the shortest time, or waits for its start; NULL: none runs or waits. */
+static json_object *find_youngest(json_object *programs)
+{
+    json_object *youngest = NULL;
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        /* systemd has a moment in which a program has ended, and neither runs nor waits yet. */
+        bool counts = json_get(program, "up_ms") || program_is_waiting(program) ||
+                      (json_get(program, "exit") && !program_is_finished(program));
+        if (counts && (!youngest || json_get_int(program, "up_ms", -1) < json_get_int(youngest, "up_ms", -1)))
+            youngest = program;
+    }
+    return youngest;
+}
+
+/* Fails if a program has ended since the new version was seen to work. */
+static int refuse_ended(const struct watch *watch, json_object *programs, memories_error **error)
+{
+    json_object *program = watch->has_worked ? find_youngest(programs) : NULL;
+    if (!program || (!program_is_in_trouble(program) && count_restarts(programs) <= watch->restarts))
+        return 0;
+    const char *exit = json_get_string(program, "exit");
+    error_set(error, MEMORIES_FAILED, "%s on %s has ended (%s) while its new version was watched",
+              json_get_string(program, "name"), json_get_string(program, "node"), exit ? exit : "exit 0");
+    return advise(watch, error);
+}
+
+/* For programs that are well, and the answer "done": takes it back until all have been running for "watch_ms". */
+static int watch_version(struct watch *watch, json_object *answer, json_object *programs, memories_error **error)
+{
+    json_object *program = find_youngest(programs);
+    int64_t watch_ms = json_get_int(answer, "watch_ms", 0), up_ms = json_get_int(program, "up_ms", 0);
+    int64_t watched_ms = clock_monotonic_ms() - watch->began_ms;
+    if (program && up_ms > watched_ms &&
+        json_says(watch->session->shipped, json_get_string(program, "node"), "overlapped"))
+        up_ms = watched_ms; /* its supervisor has seen no start */
+    if (!program || up_ms >= watch_ms)
+        return 0;
+    if (!watch->has_worked && up_ms >= STEADY_AGAIN_MS && watched_ms >= json_get_int(answer, "may_end_ms", 0)) {
+        watch->has_worked = true;
+        watch->restarts = count_restarts(programs);
+    }
+    AUTO_FREE char *text = text_format("watching the new version for %lld s", (long long)(watch_ms / 1000));
+    int64_t pause_ms = units_are_used(watch->session) ? UNITS_WATCH_PAUSE_MS : LOOK_EVERY_MS;
+    return take_back(answer, text, watch_ms - up_ms < pause_ms ? watch_ms - up_ms : pause_ms, error);
+}
+
+/* The same where no program can be seen, for a topology that asks them itself: its answer has to stay "done". One lapse
+ * may be a slow answer, and makes the time begin again. */
+static int watch_answers(struct watch *watch, json_object *answer, memories_error **error)
+{
+    int64_t now = clock_monotonic_ms(), watch_ms = json_get_int(answer, "watch_ms", 0);
+    if (json_get_bool(answer, "done", false)) {
+        watch->done_ms = watch->done_ms ? watch->done_ms : now;
+        AUTO_FREE char *text = text_format("watching the new version for %lld s", (long long)(watch_ms / 1000));
+        return now - watch->done_ms < watch_ms ? take_back(answer, text, ASK_EVERY_MS, error) : 0;
+    }
+    watch->lapses += watch->done_ms && now - watch->began_ms >= json_get_int(answer, "may_end_ms", 0);
+    watch->done_ms = 0;
+    if (watch->lapses < 2)
+        return 0;
+    const char *message = json_get_string(answer, "message");
+    error_set(error, MEMORIES_FAILED, "the new version has ceased to work twice while it was watched");
+    if (message)
+        error_cause(error, "%s", message);
+    return advise(watch, error);
+}
+
+/* ---- Each answer ---- */
+
+static void drop_ignored(const struct watch *watch, json_object *programs)
+{
+    for (size_t i = watch->ignored ? json_count(programs) : 0; i--;)
+        if (json_get(watch->ignored, json_get_string(json_object_array_get_idx(programs, i), "node")))
+            json_object_array_del_idx(programs, i, 1);
+}
+
+static int judge(struct watch *watch, json_object *answer, json_object *programs, memories_error **error)
+{
+    drop_ignored(watch, programs);
+    json_object *youngest = NULL;
+    int64_t left_ms = 0, steady_ms = json_get_int(answer, "steady_ms", 0);
+    if (!json_count(programs) && !steady_ms && json_get(answer, "watch_ms"))
+        return watch_answers(watch, answer, error);
+    if (refuse_ended(watch, programs, error))
+        return MEMORIES_FAILED;
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        if (program_is_in_trouble(program))
+            return wait_or_give_up(watch, answer, program, error);
+        if (unsteady_ms(program, steady_ms) > left_ms) {
+            youngest = program;
+            left_ms = unsteady_ms(program, steady_ms);
+        }
+    }
+    free(STEAL(watch->troubled));
+    if (!json_get_bool(answer, "done", false))
+        return refuse_late(watch, answer, programs, error);
+    if (!youngest)
+        return watch_version(watch, answer, programs, error);
+    AUTO_FREE char *text = text_format("checking that %s on %s keeps running", json_get_string(youngest, "name"),
+                                       json_get_string(youngest, "node"));
+    return take_back(answer, text, left_ms, error);
+}
+
+/* Programs that a node's own systemd runs. */
+static int judge_units(struct watch *watch, json_object *answer, memories_error **error)
+{
+    AUTO_FREE char *pending = NULL;
+    AUTO_JSON json_object *programs =
+        units_watch_look(&watch->units, watch->session, watch->resources, answer, &pending);
+    int failed = programs ? judge(watch, answer, programs, error) : error_no_memory(error);
+    if (failed || !pending || watch->troubled)
+        return failed;
+    return take_back(answer, pending, UNITS_WATCH_PAUSE_MS, error);
+}
+
+static int judge_programs(struct watch *watch, json_object *answer, memories_error **error)
+{
+    AUTO_JSON json_object *programs = programs_ask(watch->session, watch->resources, 0, NULL);
+    return programs ? judge(watch, answer, programs, error) : error_no_memory(error);
+}
+
+int watch_programs(json_object *answer, void *user_data, memories_error **error)
+{
+    struct watch *watch = user_data;
+    int64_t now = clock_monotonic_ms();
+    if (refuse_never_done(watch, answer, error))
+        return MEMORIES_FAILED;
+    if (!json_get_bool(answer, "done", false) && now < watch->look_ms && !watch->done_ms)
+        return 0;
+    int failed =
+        units_are_used(watch->session) ? judge_units(watch, answer, error) : judge_programs(watch, answer, error);
+    watch->look_ms = now + LOOK_EVERY_MS + 10 * (clock_monotonic_ms() - now);
+    return failed;
+}

@@ -1,0 +1,31 @@
+/* watch.h - checks that programs keep running while the topology converges, and for a moment afterwards */
+#ifndef OPERATIONS_CONVERGE_WATCH_H
+#define OPERATIONS_CONVERGE_WATCH_H
+
+#include "operations/converge/units_watch.h"
+
+/* Set session, resources, began_ms and look_ms (the time of the first look). watch_clear frees the rest. */
+struct watch {
+    struct session *session;
+    json_object *resources;
+    json_object *ignored; /* {node: true} of those whose programs don't count; or NULL */
+    int64_t began_ms, look_ms;
+    char *troubled; /* the program that keeps ending, and since when */
+    int64_t troubled_ms;
+    struct units_watch units;
+    bool is_new;   /* the programs are of a version that has not worked yet */
+    bool was_done; /* the topology has said so at least once */
+    /* Of a new version ("watch_ms" in the answers): */
+    bool has_worked;  /* it was seen to work, so that it must not end any more */
+    int64_t restarts; /* of all programs, at that time */
+    int64_t done_ms;  /* where no program can be seen: since when the answer is "done"; 0: it is not */
+    unsigned lapses;  /* and how often it has ceased to be */
+};
+
+/* For session_steps.amend, with a struct watch: changes the answer "done" to "not yet" while a program keeps ending, or
+ * has not been running for long enough. Fails if a program will not recover. */
+int watch_programs(json_object *answer, void *watch, memories_error **error);
+void watch_clear(struct watch *watch);
+#define AUTO_WATCH __attribute__((cleanup(watch_clear)))
+
+#endif

@@ -1,0 +1,173 @@
+/*
+ * marker.c - the lineage of data that are plain files, see marker.h
+ *
+ * An empty directory gets no marker: programs such as initdb refuse one that has anything in it. The directory may be
+ * a service's own, so no link is followed that it may have laid there.
+ */
+#include "operations/data/marker.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <openssl/rand.h>
+
+#include "common/base/hex.h"
+#include "common/base/io.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/archive/archive.h"
+#include "operations/node/node_command.h"
+
+#define LINEAGE_DIGITS 32
+#define LOGIN_MS 30000
+/* What the script prints for a directory without a marker. */
+#define NONE "none"
+
+struct lineage {
+    bool is_known;
+    char text[LINEAGE_DIGITS + 1]; /* "": there is none */
+};
+
+static struct lineage parse(const char *text)
+{
+    struct lineage lineage = { .is_known = true };
+    if (strspn(text, "0123456789abcdef") == LINEAGE_DIGITS)
+        memcpy(lineage.text, text, LINEAGE_DIGITS);
+    return lineage;
+}
+
+static struct lineage draw(void)
+{
+    unsigned char random[LINEAGE_DIGITS / 2];
+    struct lineage lineage = { .is_known = RAND_bytes(random, sizeof random) == 1 };
+    if (lineage.is_known)
+        hex_write(random, sizeof random, lineage.text);
+    return lineage;
+}
+
+/* ---- On this machine ---- */
+
+static bool has_files(const char *path)
+{
+    static const char *const no_data[] = { ".", "..", "lost+found", ARCHIVE_MARKER, NULL };
+    DIR *entries = opendir(path);
+    const struct dirent *entry = entries ? readdir(entries) : NULL;
+    while (entry && text_is_listed(entry->d_name, no_data))
+        entry = readdir(entries);
+    bool has = entry != NULL;
+    if (entries)
+        closedir(entries);
+    return has;
+}
+
+static struct lineage read_from(int fd)
+{
+    char text[LINEAGE_DIGITS + 1] = "";
+    return pread(fd, text, LINEAGE_DIGITS, 0) < 0 ? (struct lineage){ 0 } : parse(text);
+}
+
+/* Several looks may come at once, without a lease: the lock lets only one of them draw. One that a crash has left
+ * incomplete is written again. It is on disk before it can be on record. It belongs to the directory's owner, whose
+ * programs may change the mode of all their files. */
+static struct lineage create_here(int directory)
+{
+    AUTO_FD int fd = openat(directory, ARCHIVE_MARKER, O_RDWR | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0644);
+    struct stat info;
+    if (fd < 0 || fstat(fd, &info) || !S_ISREG(info.st_mode) || info.st_nlink != 1 || flock(fd, LOCK_EX | LOCK_NB))
+        return (struct lineage){ 0 };
+    struct lineage lineage = read_from(fd);
+    if (!lineage.is_known || *lineage.text)
+        return lineage;
+    lineage = draw();
+    if (fstat(directory, &info) || (!geteuid() && fchown(fd, info.st_uid, info.st_gid)) || ftruncate(fd, 0) ||
+        write_all(fd, lineage.text, strlen(lineage.text)) || fsync(fd) || fsync(directory))
+        lineage.is_known = false;
+    return lineage;
+}
+
+static struct lineage find_here(const char *path, bool may_create)
+{
+    AUTO_FD int directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (directory < 0)
+        return (struct lineage){ .is_known = errno == ENOENT };
+    AUTO_FD int fd = openat(directory, ARCHIVE_MARKER, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    struct lineage lineage = fd < 0 ? (struct lineage){ .is_known = errno == ENOENT } : read_from(fd);
+    return lineage.is_known && !*lineage.text && may_create && has_files(path) ? create_here(directory) : lineage;
+}
+
+/* ---- On another machine, where programs begin in the data directory ---- */
+
+/* Looks that come at once each append their offer, and all read the first. */
+static struct lineage find_there(struct session *session, json_object *resources, const char *node, bool may_create)
+{
+    static const char script[] = "m=" ARCHIVE_MARKER "; "
+                                 "if [ ! -s $m ] && [ -n \"$1\" ] && ls -A | grep -qvxF -e lost+found -e $m; then "
+                                 "find $m -prune ! '(' -type f -links 1 ')' -delete 2>/dev/null; "
+                                 "echo \"$1\" | dd of=$m oflag=append,nofollow,nonblock conv=notrunc status=none && "
+                                 "chown -h --reference=. $m && sync $m . || exit; fi; "
+                                 "if [ -f $m ] && [ ! -L $m ]; then head -c 64 $m; else echo " NONE "; fi";
+    const struct lineage offered = may_create ? draw() : (struct lineage){ 0 };
+    struct buffer output = { 0 };
+    const struct node_command command = {
+        .node = node,
+        .resources = resources,
+        .words = (const char *const[]){ "sh", "-c", script, "sh", offered.text, NULL },
+        .doing = "tell which data it has",
+        .output = &output,
+        .timeout_ms = LOGIN_MS,
+    };
+    int failed = node_command_run(session, &command, NULL);
+    AUTO_FREE char *text = buffer_take(&output);
+    struct lineage lineage = parse(text ? text : "");
+    lineage.is_known = !failed && text && (*lineage.text || !strcmp(text, NONE "\n"));
+    return lineage;
+}
+
+/* ---- Either ---- */
+
+/* The node of the spec that has data, if they are in one place; else NULL. */
+static json_object *find_holder(json_object *nodes)
+{
+    json_object *holder = NULL;
+    size_t places = 0;
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        size_t count = json_count(json_get_array(json_at(nodes, i), "data"));
+        places += count;
+        holder = count ? json_at(nodes, i) : holder;
+    }
+    return places == 1 ? holder : NULL;
+}
+
+static struct lineage find(struct session *session, json_object *resources, json_object *holder, bool may_create,
+                           bool may_log_in)
+{
+    const char *node = json_get_string(holder, "name");
+    if (!json_get_bool(session->provider->description, "local_data", false))
+        return may_log_in ? find_there(session, resources, node, may_create) : (struct lineage){ 0 };
+    const char *directory = NULL, *below = text_after(json_string_at(json_get_array(holder, "data"), 0), "%d");
+    for (size_t i = 0; !directory && i < json_count(resources); i++)
+        if (json_says(json_at(resources, i), "node", node))
+            directory = json_get_string(json_get(json_at(resources, i), "outputs"), "data_directory");
+    AUTO_FREE char *path = directory && below ? text_format("%s%s", directory, below) : NULL;
+    return path ? find_here(path, may_create) : (struct lineage){ 0 };
+}
+
+json_object *marker_tell(struct session *session, json_object *resources, bool may_create, bool may_log_in)
+{
+    AUTO_JSON json_object *data = json_object_new_object();
+    bool are_files = json_get_bool(session->topology->description, "data_are_files", false);
+    json_object *holder = are_files ? find_holder(record_nodes(session->record)) : NULL;
+    if (!holder)
+        return STEAL(data);
+    const struct lineage lineage = find(session, resources, holder, may_create, may_log_in);
+    json_object *copy = json_add_new_object(json_set_new_array(json_set_new_object(data, MARKER_SET), "copies"));
+    int failed = json_set_string(copy, "node", json_get_string(holder, "name")) | json_set_bool(copy, "current", true);
+    if (lineage.is_known)
+        failed |= json_set_string(copy, "lineage", *lineage.text ? lineage.text : NULL);
+    return failed ? NULL : STEAL(data);
+}

@@ -1,0 +1,235 @@
+/* survey.c - holds the data that a status tells of against the record, see survey.h */
+#include "operations/data/survey.h"
+
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/context/keeper.h"
+#include "operations/data/marker.h"
+#include "operations/data/words.h"
+#include "operations/record/lineage.h"
+#include "operations/session/lineages.h"
+#include "operations/session/verdict.h"
+
+static bool tells_data(const struct session *session)
+{
+    return json_get_bool(session->topology->description, "tells_data", false);
+}
+
+static bool has_files(const struct session *session)
+{
+    return json_get_bool(session->topology->description, "data_are_files", false);
+}
+
+bool survey_is_possible(const struct session *session)
+{
+    return session->topology->ops.topology.status && (tells_data(session) || has_files(session));
+}
+
+/* ---- The copies ---- */
+
+/* 66 is EX_NOINPUT. Plain files may be those of a user's program, whose exit codes mean what it likes. */
+bool survey_is_emptied(const struct session *session, json_object *program)
+{
+    return tells_data(session) && !has_files(session) && json_says(program, "exit", "exit 66");
+}
+
+json_object *survey_emptied_nodes(const struct session *session, json_object *status)
+{
+    AUTO_JSON json_object *emptied = json_object_new_object();
+    json_object *programs = json_get_array(status, "programs");
+    for (size_t i = 0; i < json_count(programs); i++) {
+        const char *node = json_get_string(json_at(programs, i), "node");
+        if (node && survey_is_emptied(session, json_at(programs, i)) && json_set_bool(emptied, node, true))
+            return NULL;
+    }
+    return STEAL(emptied);
+}
+
+/* Adds the nodes whose machines are in this state. */
+static int add_nodes_in(const struct session *session, json_object *resources, const char *state, json_object *nodes)
+{
+    int failed = nodes ? 0 : MEMORIES_NO_MEMORY;
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_at(resources, i);
+        const char *node = json_get_string(resource, "node");
+        if (node && json_says(resource, "state", state) && session_type_is(session, resource, "is_node"))
+            failed |= json_set_bool(nodes, node, true);
+    }
+    return failed;
+}
+
+/* The copies of a set that name their nodes, with what the core knows of them. */
+static json_object *complete(json_object *told, json_object *bare, json_object *gone)
+{
+    AUTO_JSON json_object *copies = json_object_new_array();
+    for (size_t i = 0; i < json_count(told); i++) {
+        json_object *copy = json_at(told, i);
+        const char *node = json_get_string(copy, "node");
+        bool is_bare = node && json_get(bare, node) && !json_get_string(copy, "lineage");
+        if (node && json_get(gone, node) && json_set_bool(copy, "needs_machine", true))
+            return NULL;
+        if ((is_bare && json_set(copy, "lineage", NULL)) || (node && json_add(copies, json_ref(copy))))
+            return NULL;
+    }
+    return STEAL(copies);
+}
+
+/* ---- The record ---- */
+
+/* What is seen before work has ended may not be what it leaves. */
+static bool may_adopt(const struct session *session, unsigned flags)
+{
+    const char *status = record_status(session->record);
+    return flags & SURVEY_AFTER_WORK || !strcmp(status, "running") || !strcmp(status, "starting");
+}
+
+/* {name: copies}, as the topology tells them or else the marker. */
+static json_object *find_copies(struct session *session, json_object *resources, json_object *status, unsigned flags)
+{
+    json_object *files = json_get(lineages_sets(session), MARKER_SET);
+    bool may_create = may_adopt(session, flags) && (!json_get(files, "lineage") || lineage_is_lost(files));
+    json_object *own = json_get_object(status, "data");
+    AUTO_JSON json_object *told =
+        own ? json_ref(own) : marker_tell(session, resources, may_create, flags & SURVEY_LOG_IN);
+    AUTO_JSON json_object *bare = survey_emptied_nodes(session, status); /* they can't tell that they have no data */
+    AUTO_JSON json_object *gone = json_object_new_object(), *by_name = json_object_new_object();
+    if (add_nodes_in(session, resources, "lost", bare) || add_nodes_in(session, resources, "lost", gone) ||
+        add_nodes_in(session, resources, "broken", gone))
+        return NULL;
+    json_each_member(told, name, set) {
+        if (json_set_new(by_name, name, complete(json_get_array(set, "copies"), bare, gone)))
+            return NULL;
+    }
+    return told ? STEAL(by_name) : NULL;
+}
+
+/* Sets that a change has done away with. A loss ends so only by a person's new configuration. */
+static void drop_unnamed(const struct session *session, json_object *sets, json_object *by_name)
+{
+    json_each_member(sets, name, set) {
+        if (!json_get(by_name, name) && (!lineage_is_lost(set) || reasons[session->reason].has_new_config))
+            json_object_object_del(sets, name);
+    }
+}
+
+/* The backup from which data were restored is their last one, until another is made. */
+static int add_set(json_object *lineages, const char *name, json_object *set)
+{
+    json_object *origin = json_get(lineages, "origin");
+    return (origin ? json_set(set, "backup", json_ref(origin)) : 0) |
+           json_set(json_ensure_object(lineages, "sets"), name, json_ref(set));
+}
+
+/* What is to be on record after this look. */
+static json_object *observe(const struct session *session, json_object *by_name, unsigned flags)
+{
+    AUTO_JSON json_object *lineages = json_copy(session->lineages);
+    json_each_member(by_name, name, copies) {
+        json_object *known = json_get_object(json_get(lineages, "sets"), name);
+        AUTO_JSON json_object *set = known ? json_ref(known) : json_object_new_object();
+        if (!set || lineage_observe(set, copies, may_adopt(session, flags)))
+            return NULL;
+        if (!known && json_get(set, "lineage") && add_set(lineages, name, set))
+            return NULL;
+    }
+    if (flags & SURVEY_AFTER_WORK) {
+        drop_unnamed(session, json_get(lineages, "sets"), by_name);
+        json_object_object_del(lineages, "origin");
+    }
+    return STEAL(lineages);
+}
+
+static void audit_losses(struct session *session, json_object *former)
+{
+    json_each_member(lineages_sets(session), name, set) {
+        bool was_lost = lineage_is_lost(json_get(json_get(former, "sets"), name));
+        if (lineage_is_lost(set) != was_lost)
+            session_audit(session, was_lost ? "data found" : "data lost", json_object_new_string(name));
+    }
+}
+
+/* In shared state a write costs two round trips. Who merely looks leaves it to changes and to the agent to record that
+ * the data have grown. */
+static bool can_wait(const struct session *session, json_object *observed)
+{
+    if (session->lease || !store_is_shared(session->store) || keeper_is_this_process())
+        return false;
+    AUTO_JSON json_object *unmoved = json_copy(observed);
+    json_each_member(json_get(unmoved, "sets"), name, set) {
+        json_object *revision = json_get(json_get(lineages_sets(session), name), "revision");
+        if (revision && json_set(set, "revision", json_ref(revision)))
+            return false;
+    }
+    return json_equal(unmoved, session->lineages);
+}
+
+/* Returns what holds. That is `observed` also if it can't be recorded, as on a full disk; but not if somebody has
+ * begun to change the data meanwhile. */
+static json_object *record(struct session *session, json_object *observed)
+{
+    if (can_wait(session, observed))
+        return observed;
+    AUTO_JSON json_object *former = json_ref(session->lineages);
+    int failed = lineages_keep(session, observed, NULL);
+    if (!failed)
+        audit_losses(session, former);
+    return failed == MEMORIES_BUSY ? session->lineages : observed;
+}
+
+/* ---- The status ---- */
+
+static int blame_members(json_object *status, json_object *damaged)
+{
+    int failed = 0;
+    for (size_t i = 0; i < json_count(damaged); i++) {
+        json_object *member = json_find(json_get_array(status, "members"), "name", json_string_at(damaged, i));
+        if (json_get_bool(member, "healthy", false))
+            failed |= json_set_bool(member, "reached", true) |
+                      verdict_blame(member, "its data differ from those of other members");
+    }
+    return failed;
+}
+
+/* Of many sets in trouble, the whole's message tells only of the first. */
+static int report(const struct session *session, json_object *status, json_object *lineages, json_object *by_name)
+{
+    json_object *sets = json_get(lineages, "sets");
+    AUTO_JSON json_object *data = sets ? json_copy(sets) : json_object_new_object();
+    int failed = data ? 0 : MEMORIES_NO_MEMORY;
+    int64_t losses = json_get_int(lineages, "losses", 0);
+    bool is_told = false;
+    json_each_member(by_name, seen, copies)
+        failed |= json_set(json_ensure_object(data, seen), "copies", json_ref(copies));
+    json_each_member(data, name, set) {
+        if (!lineage_is_lost(set) && !json_get(set, "damaged"))
+            continue;
+        AUTO_FREE char *message = words_of_trouble(session->id, name, set);
+        if (!message)
+            return MEMORIES_NO_MEMORY;
+        failed |= json_set_string(set, "message", message) | blame_members(status, json_get(set, "damaged"));
+        failed |= is_told ? 0 : verdict_lower(status, "degraded", message);
+        is_told = true;
+        losses += lineage_is_lost(set) ? lineage_losses(set) : 0;
+    }
+    failed |= losses ? json_set_int(status, "losses", losses) : 0;
+    json_object_object_del(status, "data");
+    return failed || !json_first_entry(data) ? failed : json_set(status, "data", STEAL(data));
+}
+
+int survey_take(struct session *session, json_object *resources, json_object *status, unsigned flags,
+                memories_error **error)
+{
+    if (!survey_is_possible(session) || (json_get(status, "data") && !tells_data(session)))
+        return 0;
+    if (lineages_are_suspended(session))
+        return report(session, status, NULL, NULL) ? error_no_memory(error) : 0;
+    if (!session->lease && record_is_leased(session->record))
+        return report(session, status, session->lineages, NULL) ? error_no_memory(error) : 0;
+    AUTO_JSON json_object *by_name = find_copies(session, resources, status, flags);
+    AUTO_JSON json_object *observed = by_name ? observe(session, by_name, flags) : NULL;
+    if (!observed || report(session, status, record(session, observed), by_name))
+        return error_no_memory(error);
+    return 0;
+}

@@ -1,0 +1,9 @@
+operations_sources += \
+	%D%/early_offer.c %D%/early_offer.h \
+	%D%/enter.c %D%/enter.h \
+	%D%/node_command.c %D%/node_command.h \
+	%D%/node_data.c %D%/node_data.h \
+	%D%/receiver.c %D%/receiver.h \
+	%D%/unit_logs.c %D%/unit_logs.h \
+	%D%/units.c %D%/units.h
+operations_strings += node/updater.py.c

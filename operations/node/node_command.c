@@ -1,0 +1,63 @@
+/* node_command.c - a command that this machine runs on a node, see node_command.h */
+#include "operations/node/node_command.h"
+
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "common/base/child.h"
+#include "core/base/error.h"
+
+#define OUTPUT_BYTES_MAX (1u << 20)
+
+static int keep_output(const char *bytes, size_t count, void *user_data)
+{
+    struct buffer *output = user_data;
+    for (size_t i = 0; i < count && output->length < OUTPUT_BYTES_MAX; i++)
+        if (bytes[i])
+            buffer_add_bytes(output, bytes + i, 1);
+    return 0;
+}
+
+/* Tells a failure of the login from one of the command on the node. */
+static int explain(struct session *session, const struct node_command *command, const struct login *login,
+                   struct child_result *result, memories_error **error)
+{
+    const char *name = command->node;
+    bool is_silent = result->end == CHILD_LATE && command->output && !command->output->length;
+    bool has_come = !login_has_failed(login, result) && !is_silent;
+    int code = has_come ? MEMORIES_FAILED : MEMORIES_TRANSIENT;
+    if (result->end == CHILD_WELL)
+        return 0;
+    if (result->end == CHILD_STOPPED)
+        return session_cancelled(session, error);
+    if (has_come)
+        error_set(error, code, "%s of %s can't %s", name, session->id, command->doing);
+    else
+        error_set(error, code, "memories can't log in to %s of %s", name, session->id);
+    error_output(error, "%s", result->words);
+    if (has_come || !error || !*error)
+        return code;
+    error_hint(error, "%s%stry it with: memories exec %s --node %s -- true", login->hint ? login->hint : "",
+               login->hint ? ": " : "", session->id, name);
+    (*error)->is_login_denied = login->denied && strstr(result->words, login->denied);
+    (*error)->is_node_untrusted = login->untrusted && strstr(result->words, login->untrusted);
+    return code;
+}
+
+int node_command_run(struct session *session, const struct node_command *command, memories_error **error)
+{
+    AUTO_LOGIN struct login login = { 0 };
+    int failed = login_open(&login, session, command, error);
+    if (failed)
+        return failed;
+    const struct child child = { .arguments = login.arguments,
+                                 .input = command->file,
+                                 .on_output = command->output ? keep_output : command->on_output,
+                                 .user_data = command->output ? command->output : command->user_data,
+                                 .cancel = &session->context->cancel,
+                                 .timeout_ms = command->timeout_ms };
+    struct child_result result;
+    failed = child_run(&child, &result);
+    return failed ? error_set_errno(error, failed, "can't run %s", child.arguments[0])
+                  : explain(session, command, &login, &result, error);
+}

@@ -1,0 +1,246 @@
+/* receiver.c - talks to the receiver of a node, see receiver.h */
+#include "operations/node/receiver.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/bundle/bundle.h"
+
+/* A receiver answers within seconds, also while it works; but it may have to sync a large bundle first. */
+#define ANSWER_MS 120000
+#define LATE_ANSWER_MS 10000 /* at the end of the caller's time limit */
+#define TELL_EVERY_MS 100
+
+/* the text of node/updater.py */
+extern const char script_updater[];
+
+/* ---- Requests ---- */
+
+static int refuse(const struct receiver *receiver, int status, json_object *answer, memories_error **error)
+{
+    const char *message = json_get_string(answer, "message"), *output = json_get_string(answer, "output");
+    if (message)
+        error_set(error, MEMORIES_FAILED, "%s: %s", receiver->node, message);
+    else
+        error_set(error, MEMORIES_FAILED, "the receiver of %s answers with HTTP status %d", receiver->node, status);
+    if (output && *output)
+        error_output(error, "%s", output);
+    if (status == 507)
+        error_hint(error,
+                   "free some disk space on the node, give it a larger disk, or leave files out with .memoriesignore");
+    return MEMORIES_FAILED;
+}
+
+static uint32_t answer_limit_ms(const struct session *session)
+{
+    int64_t left_ms = session->timeout_ms ? session->began_ms + session->timeout_ms - clock_monotonic_ms() : ANSWER_MS;
+    return left_ms > ANSWER_MS ? ANSWER_MS : left_ms < LATE_ANSWER_MS ? LATE_ANSWER_MS : (uint32_t)left_ms;
+}
+
+/* Completes the request and sends it. *answer: a new reference, for the status 200 and for `other`. */
+static int ask(const struct receiver *receiver, const char *path, struct memories_http_request request, int other,
+               json_object **answer, memories_error **error)
+{
+    struct session *session = receiver->session;
+    bool is_ipv6 = strchr(receiver->address, ':');
+    AUTO_FREE char *url = text_format("https://%s:%d/v1/%s", receiver->node, receiver->port, path);
+    AUTO_FREE char *place =
+        text_format("%s%s%s:%d", is_ipv6 ? "[" : "", receiver->address, is_ipv6 ? "]" : "", receiver->port);
+    const struct http_identity identity = { secrets_get(session->secrets, "secret:ca/certificate", NULL, error),
+                                            receiver->shipper->certificate, receiver->shipper->key };
+    if (!url || !place || !identity.ca_certificate)
+        return error_no_memory(error);
+    request.size = sizeof request;
+    request.timeout_ms = receiver->timeout_ms ? receiver->timeout_ms : answer_limit_ms(session);
+    request.max_response_bytes = 32 << 20;
+    request.url = url;
+    request.connect_to = place;
+    request.identity = "deployment";
+    const struct memories_http_request *requests[] = { &request };
+    __attribute__((cleanup(http_responses_free))) struct http_responses responses = { 0 };
+    int failed = call_check_lease(&session->environment, error);
+    if (!failed)
+        failed = http_send(session->environment.http, requests, 1, &identity, session->environment.cancel, &responses,
+                           error);
+    if (failed)
+        return failed;
+    const struct memories_http_response *response = responses.items;
+    if (!response->status)
+        return error_set(error, MEMORIES_TRANSIENT, "waiting for the receiver of %s at %s: %s", receiver->node, place,
+                         response->error);
+    AUTO_JSON json_object *body = json_parse(response->body ? response->body : "", "the receiver's answer", NULL);
+    if (!json_object_is_type(body, json_type_object) || (response->status != 200 && response->status != other))
+        return refuse(receiver, response->status, body, error);
+    *answer = STEAL(body);
+    return 0;
+}
+
+/* ---- Files as the body of a request ---- */
+
+struct upload {
+    const struct receiver *receiver;
+    json_object *objects; /* their digests, each of which is sent with a heading; NULL: only `file` is sent */
+    size_t next;
+    int file;     /* -1: none is open */
+    int64_t left; /* of that file */
+    int64_t sent, total, told_ms;
+    memories_error *problem;
+};
+
+static void upload_close(struct upload *upload)
+{
+    if (upload->file >= 0)
+        close(upload->file);
+    memories_error_free(upload->problem);
+}
+#define AUTO_UPLOAD __attribute__((cleanup(upload_close)))
+
+/* path: taken over. */
+static int upload_open(struct upload *upload, char *path)
+{
+    AUTO_FREE char *owned = path;
+    struct stat info;
+    if (upload->file >= 0)
+        close(upload->file);
+    upload->file = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+    if (upload->file >= 0 && !fstat(upload->file, &info)) {
+        upload->left = info.st_size;
+        return 0;
+    }
+    if (!path)
+        return error_no_memory(&upload->problem);
+    int failed = error_set_errno(&upload->problem, errno, "can't read %s, a copy of what %s is to get", path,
+                                 upload->receiver->node);
+    error_hint(&upload->problem, "have it made again from your files: memories update %s FILE",
+               upload->receiver->session->id);
+    return failed;
+}
+
+/* Opens the next object and writes its heading. Returns the length of that, or -1. */
+static int64_t begin_object(struct upload *upload, char *bytes, size_t room)
+{
+    const char *digest = json_string_at(upload->objects, upload->next++);
+    /* It comes from the node, and becomes a path here. */
+    if (!digest || strlen(digest) != 64 || digest[strspn(digest, "0123456789abcdef")]) {
+        error_set(&upload->problem, MEMORIES_FAILED, "the receiver of %s asks for something that is not an object",
+                  upload->receiver->node);
+        return -1;
+    }
+    if (upload_open(upload, bundle_object_path(upload->receiver->session->context->state_dir, digest)))
+        return -1;
+    return snprintf(bytes, room, "%s %lld\n", digest, (long long)upload->left);
+}
+
+static void tell(struct upload *upload)
+{
+    int64_t now_ms = clock_monotonic_ms();
+    if (upload->receiver->is_quiet || !upload->total ||
+        (now_ms - upload->told_ms < TELL_EVERY_MS && upload->sent < upload->total))
+        return;
+    upload->told_ms = now_ms;
+    session_tell_bytes(upload->receiver->session, "ship", upload->receiver->node, upload->sent, upload->total);
+}
+
+/* For memories_http_request.next_body. Small objects share a piece. */
+static int64_t next_piece(void *user_data, char *bytes, size_t room)
+{
+    enum { HEADING_BYTES = 96 };
+    struct upload *upload = user_data;
+    size_t used = 0;
+    while (upload->left ? used < room : upload->next < json_count(upload->objects) && room - used >= HEADING_BYTES) {
+        bool is_heading = !upload->left;
+        size_t wanted = (int64_t)(room - used) < upload->left ? room - used : (size_t)upload->left;
+        int64_t count =
+            is_heading ? begin_object(upload, bytes + used, room - used) : read(upload->file, bytes + used, wanted);
+        if (count <= 0) {
+            error_set_errno(&upload->problem, count ? errno : EIO, "can't read what %s is to get",
+                            upload->receiver->node);
+            return -1;
+        }
+        used += (size_t)count;
+        upload->left -= is_heading ? 0 : count;
+        upload->sent += is_heading ? 0 : count;
+    }
+    if (used)
+        tell(upload);
+    return (int64_t)used;
+}
+
+static int send_upload(struct upload *upload, const char *method, const char *path, json_object **answer,
+                       memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    const struct memories_http_request request = { .method = method, .next_body = next_piece, .user_data = upload };
+    int failed = upload->problem ? MEMORIES_FAILED : ask(upload->receiver, path, request, 200, answer, &problem);
+    return failed ? error_move(error, upload->problem ? STEAL(upload->problem) : STEAL(problem)) : 0;
+}
+
+/* ---- Bundles and settings ---- */
+
+static int send_bundle(const struct receiver *receiver, const char *digest, memories_error **error)
+{
+    AUTO_UPLOAD struct upload manifest = { .receiver = receiver, .file = -1 };
+    AUTO_FREE char *path = text_format("bundles/%s", digest);
+    AUTO_JSON json_object *wanted = NULL, *taken = NULL;
+    upload_open(&manifest, path ? bundle_manifest_path(receiver->session->context->state_dir, digest) : NULL);
+    int failed = send_upload(&manifest, "PUT", path, &wanted, error);
+    AUTO_UPLOAD struct upload objects = { .receiver = receiver,
+                                          .objects = json_get_array(wanted, "missing"),
+                                          .file = -1,
+                                          .total = json_get_int(wanted, "bytes", 0) };
+    return failed || !json_count(objects.objects) ? failed : send_upload(&objects, "POST", "objects", &taken, error);
+}
+
+/* Sends the bundle if the node has asked for it. A node can't ask for others than those of its settings. */
+static int send_if_asked(const struct receiver *receiver, json_object *asked, const char *reference, json_object *sent,
+                         memories_error **error)
+{
+    const char *digest = bundle_digest(reference);
+    if (!digest || !json_has_string(asked, digest) || json_get(sent, digest))
+        return 0;
+    return json_set_bool(sent, digest, true) ? error_no_memory(error) : send_bundle(receiver, digest, error);
+}
+
+static int put_text(const struct receiver *receiver, const char *path, const char *text, int other,
+                    json_object **answer, memories_error **error)
+{
+    const struct memories_http_request request = { .method = "PUT",
+                                                   .body = text,
+                                                   .body_bytes = (uint32_t)strlen(text) };
+    return ask(receiver, path, request, other, answer, error);
+}
+
+int receiver_offer(const struct receiver *receiver, json_object *settings, json_object **answer, memories_error **error)
+{
+    AUTO_FREE char *text = json_text(settings);
+    AUTO_JSON json_object *sent = json_object_new_object(), *taken = NULL;
+    if (!text)
+        return error_no_memory(error);
+    int failed = put_text(receiver, "updater", script_updater, 200, &taken, error);
+    if (!failed)
+        failed = put_text(receiver, "settings", text, 409, answer, error);
+    json_object *asked = json_get_array(*answer, "bundles"), *files = json_get_array(settings, "files");
+    if (!failed)
+        failed = send_if_asked(receiver, asked, json_get_string(settings, "directory"), sent, error);
+    for (size_t i = 0; !failed && i < json_count(files); i++)
+        failed =
+            send_if_asked(receiver, asked, json_get_string(json_object_array_get_idx(files, i), "source"), sent, error);
+    json_object *trees = json_get_array(settings, "trees");
+    for (size_t i = 0; !failed && i < json_count(trees); i++)
+        failed = send_if_asked(receiver, asked, json_string_at(trees, i), sent, error);
+    return failed;
+}
+
+int receiver_order(const struct receiver *receiver, const char *order, json_object **answer, memories_error **error)
+{
+    return put_text(receiver, order, "{}", 200, answer, error);
+}

@@ -1,0 +1,26 @@
+/* receiver.h - talks to the receiver of a node (docs/shipping.md) */
+#ifndef OPERATIONS_NODE_RECEIVER_H
+#define OPERATIONS_NODE_RECEIVER_H
+
+#include "operations/session/session.h"
+
+struct receiver {
+    struct session *session;
+    const char *node;
+    const char *address; /* at which this machine reaches it */
+    int port;
+    const struct shipper *shipper;
+    bool is_quiet;       /* no events tell of its transfers */
+    uint32_t timeout_ms; /* for an answer; 0: as long as a shipment may need */
+};
+
+/* Offers the node this release's updater and its settings once, and sends the bundles that it asks for. *answer: as
+ * that of a topology's `converge`, and when it is done with "restarted" and "needs_restart"; a new reference. A
+ * receiver that can't be reached is an error that may pass. */
+int receiver_offer(const struct receiver *receiver, json_object *settings, json_object **answer,
+                   memories_error **error);
+
+/* order: "drain", "serve" or "hold/SERVICE", for the node's gateway; "jobs" or "overlap". *answer: a new reference. */
+int receiver_order(const struct receiver *receiver, const char *order, json_object **answer, memories_error **error);
+
+#endif

@@ -1,0 +1,246 @@
+/* units.c - the state of programs that a node's own systemd runs, see units.h */
+#include "operations/node/units.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "common/base/clock.h"
+#include "common/base/shell.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/context/keeper.h"
+#include "operations/node/node_command.h"
+
+/* A firewall that drops the login's packets delays a status by this much. */
+#define TIMEOUT_MS 10000
+
+/* the text of units.sh */
+extern const char script_units[];
+
+/* A provider that has the slot `programs` says in its choices for which deployments this slot does not answer. */
+bool units_are_used(const struct session *session)
+{
+    const struct plugin *provider = session->provider;
+    json_object *source = provider->ops.provider.programs ? record_choices(session->record) : provider->description;
+    return provider->ops.provider.enter && json_get_string(source, "service_units");
+}
+
+const char *units_prefix(const struct session *session)
+{
+    const char *chosen = json_get_string(record_choices(session->record), "service_units");
+    return chosen ? chosen : json_get_string(session->provider->description, "service_units");
+}
+
+const char *units_log_directory(const struct session *session)
+{
+    const char *chosen = json_get_string(record_choices(session->record), "service_logs");
+    return chosen ? chosen : "/var/log/memories";
+}
+
+/* ---- The script's output ---- */
+
+/* *program stays NULL if the line has another form. The widths keep all numbers from overflowing. */
+static int add_program(json_object *programs, const char *node, const char *line, json_object **program)
+{
+    char name[256], state[16], exit[16] = "";
+    long long restarts, short_runs, started_s, up_s;
+    if (sscanf(line, "%255s %15[a-z] %11lld %11lld %11lld %11lld %15[a-z0-9 ]", name, state, &restarts, &short_runs,
+               &started_s, &up_s, exit) < 6)
+        return 0;
+    bool is_launcher = !strcmp(state, "launching"), is_stopped = !strcmp(state, "stopped");
+    const char *told = is_launcher ? "waiting" : is_stopped ? "exited" : state;
+    json_object *added = json_object_new_object();
+    if (json_add(programs, added) || json_set_string(added, "node", node) || json_set_string(added, "name", name) ||
+        json_set_string(added, "state", told) || (is_stopped && json_set_bool(added, "stopped", true)) ||
+        (is_launcher && json_set_bool(added, "launcher", true)) ||
+        json_set_string(added, "exit", *exit ? exit : NULL) || json_set_int(added, "restarts", restarts) ||
+        json_set_int(added, "short_runs", short_runs) ||
+        (up_s < 0 ? json_set(added, "up_ms", NULL) : json_set_int(added, "up_ms", up_s * 1000)) ||
+        (started_s > 0 && json_set_int(added, "started_ms", started_s * 1000)))
+        return MEMORIES_NO_MEMORY;
+    *program = added;
+    return 0;
+}
+
+/* Takes the lines of a log from the beginning of *rest. */
+static int add_lines(json_object *program, char **rest)
+{
+    struct buffer text = { 0 };
+    while (*rest && **rest == '|')
+        buffer_printf(&text, "%s\n", strsep(rest, "\n") + 1);
+    AUTO_FREE char *lines = buffer_take(&text);
+    return lines ? json_set_string(program, "last_lines", *lines ? lines : NULL) : MEMORIES_NO_MEMORY;
+}
+
+/* Takes the line that tells of a restart that is due, if *rest begins with one. */
+static int add_due(json_object *program, char **rest)
+{
+    const char *due = *rest && **rest == '!' ? strsep(rest, "\n") + 1 : "";
+    return !strcmp(due, "node") || !strcmp(due, "program") ? json_set_string(program, "restart_due", due) : 0;
+}
+
+int units_parse(char *output, const char *node, json_object *programs)
+{
+    int failed = 0;
+    while (!failed && output) {
+        const char *line = strsep(&output, "\n");
+        json_object *program = NULL;
+        failed = *line == '|' ? 0 : add_program(programs, node, line, &program);
+        if (program)
+            failed = add_lines(program, &output) || add_due(program, &output);
+    }
+    return failed;
+}
+
+/* ---- Asking ---- */
+
+static bool is_new_machine(const struct session *session, json_object *resources, const char *node)
+{
+    for (size_t i = 0; i < json_count(resources); i++)
+        if (json_says(json_at(resources, i), "node", node) && login_is_new_machine(session, json_at(resources, i)))
+            return true;
+    return login_is_new_machine(session, NULL);
+}
+
+json_object *units_refresh(struct session *session, uint32_t lines, memories_error **error)
+{
+    if (!units_are_used(session) || !json_get_bool(session->provider->description, "read_probes", false))
+        return session_refresh(session, error);
+    const char *const words[] = { "sh", "-c", script_units, "sh", units_log_directory(session), units_prefix(session) };
+    struct buffer text = { 0 };
+    for (size_t i = 0; i < ARRAY_COUNT(words); i++) {
+        quote_shell(&text, words[i]);
+        buffer_add(&text, " ");
+    }
+    buffer_printf(&text, "%u", lines);
+    AUTO_FREE char *probe = buffer_take(&text);
+    return probe ? session_probe(session, probe, error) : error_null(error);
+}
+
+static const char *find_probe_output(json_object *resources, const char *node)
+{
+    const char *output = NULL;
+    for (size_t i = 0; !output && i < json_count(resources); i++)
+        if (json_says(json_at(resources, i), "node", node))
+            output = json_get_string(json_at(resources, i), "probe_output");
+    return output;
+}
+
+int units_ask_node(struct session *session, json_object *resources, const char *node, uint32_t lines,
+                   json_object *programs, memories_error **error)
+{
+    const char *probed = find_probe_output(resources, node);
+    if (probed) {
+        AUTO_FREE char *copy = strdup(probed);
+        return !copy || units_parse(copy, node, programs) ? error_no_memory(error) : 0;
+    }
+    char count[16];
+    snprintf(count, sizeof count, "%u", lines);
+    const char *logs = units_log_directory(session);
+    const char *const words[] = { "sh", "-c", script_units, "sh", logs, units_prefix(session), count, NULL };
+    bool is_new = is_new_machine(session, resources, node);
+    struct buffer text = { 0 };
+    const struct node_command command = { .node = node,
+                                          .resources = resources,
+                                          .words = words,
+                                          .trust = is_new ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE,
+                                          .doing = "tell the state of its programs",
+                                          .output = &text,
+                                          .timeout_ms = TIMEOUT_MS };
+    int failed = node_command_run(session, &command, error);
+    AUTO_FREE char *output = buffer_take(&text);
+    if (failed)
+        return failed;
+    return !output || units_parse(output, node, programs) ? error_no_memory(error) : 0;
+}
+
+/* A program that asks for the status each minute would get this each time, and can do nothing about it. */
+static void warn(struct session *session, const char *node, const memories_error *problem)
+{
+    if (keeper_is_this_process() && !session->lease)
+        return;
+    const char *hint = memories_error_hint(problem);
+    session_printf(session, MEMORIES_EVENT_WARNING, "note",
+                   "the exit codes and last lines of the programs on %s are unknown: %s%s%s", node,
+                   memories_error_message(problem), hint ? "; " : "", hint ? hint : "");
+}
+
+/* {node: true} of those that are off, lost or still starting, or have just not answered a probe. New reference. */
+static json_object *find_unready(const struct session *session, json_object *resources)
+{
+    bool probes = json_get_bool(session->provider->description, "read_probes", false);
+    AUTO_JSON json_object *nodes = json_object_new_object();
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
+        bool is_silent = probes && json_get_bool(resource, "unseen", false);
+        if (node && (is_silent || !state || strcmp(state, "ready")) && json_set_bool(nodes, node, true))
+            return NULL;
+    }
+    return STEAL(nodes);
+}
+
+/* Asks `count` of `nodes`: the first one, the last one, and some between them. They all get the same packages at about
+ * the same time, and restart in this order. */
+static void ask_some(struct session *session, json_object *resources, json_object *nodes, size_t count,
+                     json_object *programs)
+{
+    size_t total = json_count(nodes);
+    count = count < total ? count : total;
+    for (size_t i = 0; i < count; i++) {
+        json_object *node = json_object_array_get_idx(nodes, i ? i * (total - 1) / (count - 1) : 0);
+        if (units_ask_node(session, resources, json_object_get_string(node), 0, programs, NULL))
+            return;
+    }
+}
+
+/* During a node's first setup systemd does not know its services yet. Adds them to what this node has told. */
+static int add_unstarted(const struct session *session, const char *node, json_object *told)
+{
+    if (json_count(told) != 1 || !json_says(json_find(told, "name", "bootstrap"), "state", "running"))
+        return 0;
+    json_object *bootstrap = json_get(json_find(record_nodes(session->record), "name", node), "bootstrap");
+    json_object *services = json_get_array(bootstrap, "services");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(services); i++) {
+        json_object *program = json_object_new_object();
+        failed = json_add(told, program) || json_set_string(program, "node", node) ||
+                 json_set_string(program, "name", json_get_string(json_at(services, i), "name")) ||
+                 json_set_string(program, "state", "waiting");
+    }
+    return failed;
+}
+
+json_object *units_ask(struct session *session, json_object *resources, json_object *status, uint32_t lines,
+                       json_object *others)
+{
+    json_object *members = json_get_array(status, "members");
+    AUTO_JSON json_object *programs = json_object_new_array(), *unready = find_unready(session, resources);
+    AUTO_JSON json_object *healthy = json_object_new_array();
+    AUTO_ERROR memories_error *problem = NULL;
+    size_t asked = 0;
+    /* After one failure no other node is asked: most likely each would take as long to fail. */
+    for (size_t i = 0; unready && !problem && asked < UNITS_NODES_MAX && i < json_count(members); i++) {
+        json_object *member = json_object_array_get_idx(members, i);
+        const char *node = json_get_string(member, "name");
+        bool is_healthy = json_get_bool(member, "healthy", true);
+        if (!node || json_get(unready, node))
+            continue;
+        if (is_healthy && json_count(members) > 1) {
+            if (json_add_string(healthy, node))
+                return NULL;
+            continue;
+        }
+        asked++;
+        AUTO_JSON json_object *told = json_object_new_array();
+        if (units_ask_node(session, resources, node, lines, told, &problem) && !is_healthy)
+            warn(session, node, problem);
+        if (!told || add_unstarted(session, node, told) || json_add_all(programs, told))
+            return NULL;
+    }
+    if (others && !problem)
+        ask_some(session, resources, healthy, UNITS_NODES_MAX - asked, others);
+    return unready ? STEAL(programs) : NULL;
+}

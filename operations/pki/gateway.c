@@ -1,0 +1,129 @@
+/* gateway.c - the certificate of a deployment's gateways, see gateway.h */
+#include "operations/pki/gateway.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/pki/certificate.h"
+
+#define REFERENCE "secret:" GATEWAY_HOLDER "/certificate"
+#define DAY_MS INT64_C(86400000)
+
+/* text may be NULL. */
+static X509 *read_first(const char *text)
+{
+    BIO *memory = text ? BIO_new_mem_buf(text, -1) : NULL;
+    X509 *certificate = memory ? PEM_read_bio_X509(memory, NULL, NULL, NULL) : NULL;
+    BIO_free(memory);
+    return certificate;
+}
+
+static bool has_all(X509 *certificate, json_object *addresses)
+{
+    for (size_t i = 0; i < json_count(addresses); i++) {
+        const char *address = json_string_at(addresses, i);
+        if (X509_check_ip_asc(certificate, address, 0) != 1 && X509_check_host(certificate, address, 0, 0, NULL) != 1)
+            return false;
+    }
+    return true;
+}
+
+static void append_own(struct buffer *list, X509 *certificate)
+{
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+    for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+        const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
+        int bytes = name->type == GEN_IPADD ? ASN1_STRING_length(name->d.iPAddress) : 0;
+        char address[INET6_ADDRSTRLEN];
+        if ((bytes == 4 || bytes == 16) && inet_ntop(bytes == 4 ? AF_INET : AF_INET6,
+                                                     ASN1_STRING_get0_data(name->d.iPAddress), address, sizeof address))
+            buffer_printf(list, "%s,", address);
+        if (name->type == GEN_DNS)
+            buffer_printf(list, "%.*s,", ASN1_STRING_length(name->d.dNSName), ASN1_STRING_get0_data(name->d.dNSName));
+    }
+    GENERAL_NAMES_free(names);
+}
+
+/* One that was made for new addresses ends later than the others, and would not be due when these are renewed. It would
+ * then end first, and `status` warns only of them. */
+static bool ends_first(const struct secrets *secrets)
+{
+    struct dates own, client;
+    return secrets_dates(secrets, REFERENCE, &own) && secrets_dates(secrets, "secret:client/certificate", &client) &&
+           own.until_ms + DAY_MS < client.until_ms;
+}
+
+int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
+                    memories_error **error)
+{
+    struct buffer list = { 0 };
+    ERR_set_mark(); /* the queue of errors belongs to the program that uses the library */
+    X509 *present = read_first(secrets_get(secrets, REFERENCE, NULL, NULL));
+    if (present && has_all(present, addresses))
+        append_own(&list, present);
+    else
+        for (size_t i = 0; i < json_count(addresses); i++)
+            buffer_printf(&list, "%s,", json_string_at(addresses, i));
+    X509_free(present);
+    ERR_pop_to_mark();
+    AUTO_FREE char *text = buffer_take(&list);
+    if (!text)
+        return error_no_memory(error);
+    return secrets_renew_holder(secrets, GATEWAY_HOLDER, text, ends_first(secrets) ? RENEW_ALL : renewal, error);
+}
+
+/* ---- The user's own ---- */
+
+const char *gateway_site_fault(const char *pem)
+{
+    static char no_passphrase[] = "";
+    BIO *first = BIO_new_mem_buf(pem, -1), *second = BIO_new_mem_buf(pem, -1);
+    X509 *certificate = first ? PEM_read_bio_X509(first, NULL, NULL, no_passphrase) : NULL;
+    EVP_PKEY *key = second ? PEM_read_bio_PrivateKey(second, NULL, NULL, no_passphrase) : NULL;
+    const char *wrong = NULL;
+    if (strstr(pem, "----------BEGIN"))
+        wrong = "a line end is missing between two of its parts";
+    else if (!certificate)
+        wrong = "it has no certificate in PEM";
+    else if (!key)
+        wrong = "it has no key, or one with a passphrase";
+    else if (X509_check_private_key(certificate, key) != 1)
+        wrong = "its key does not belong to its first certificate";
+    EVP_PKEY_free(key);
+    X509_free(certificate);
+    BIO_free(second);
+    BIO_free(first);
+    ERR_clear_error();
+    return wrong;
+}
+
+struct dates gateway_site_dates(const char *pem)
+{
+    ERR_set_mark();
+    X509 *certificate = read_first(pem);
+    struct dates dates = certificate ? dates_of(certificate) : (struct dates){ 0 };
+    X509_free(certificate);
+    ERR_pop_to_mark();
+    return dates;
+}
+
+const char *gateway_site_lacks(const char *pem, json_object *names)
+{
+    ERR_set_mark();
+    X509 *certificate = read_first(pem);
+    const char *lacking = NULL;
+    for (size_t i = 0; certificate && !lacking && i < json_count(names); i++)
+        if (X509_check_host(certificate, json_string_at(names, i), 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL) != 1)
+            lacking = json_string_at(names, i);
+    X509_free(certificate);
+    ERR_pop_to_mark();
+    return lacking;
+}

@@ -1,0 +1,509 @@
+/*
+ * pki.c - the certificate authority of a deployment, and what it signs
+ *
+ * Certificates are X.509v3 (RFC 5280) with EC P-256 keys. A node's certificate serves both sides of TLS: etcd's JSON
+ * gateway dials its own port with it, and peers dial each other. Where nodes are clients of nobody, it is a server's
+ * alone. A group's is on many nodes and opens none of them.
+ */
+#include "operations/pki/pki.h"
+
+#include <openssl/bio.h>
+#include <openssl/crypto.h>
+#include <openssl/decoder.h>
+#include <openssl/err.h>
+#include <openssl/evp.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/true_clock.h"
+#include "operations/pki/certificate.h"
+#include "operations/pki/revocation.h"
+#include "operations/pki/secrets.h"
+
+/* The authority has to outlive what it signs: it is renewed, with its key, before the remaining time is too short. */
+#define CA_DAYS 3650
+#define LEAF_DAYS 825
+/* Renewal begins a third of the lifetime before the end. One command in nine months is enough to avoid an outage. */
+#define LEAF_RENEWAL_DAYS 275
+#define DAY_MS INT64_C(86400000)
+
+static void pair_clear(struct pair *pair)
+{
+    EVP_PKEY_free(pair->key);
+    X509_free(pair->certificate);
+    *pair = (struct pair){ 0 };
+}
+
+/* The thread's queue of OpenSSL errors belongs to the program that uses the library. Errors that are added while this
+ * variable exists are removed again; earlier ones stay. */
+static void drop_own_errors(const int *marked)
+{
+    (void)marked;
+    ERR_pop_to_mark();
+}
+#define KEEP_OPENSSL_ERRORS __attribute__((cleanup(drop_own_errors), unused)) int marked = ERR_set_mark()
+
+static int openssl_error(const char *doing, const char *whose, memories_error **error)
+{
+    char words[256];
+    unsigned long code = ERR_peek_last_error();
+    ERR_error_string_n(code, words, sizeof words);
+    error_set(error, MEMORIES_FAILED, "can't %s of %s", doing, whose);
+    if (code)
+        error_cause(error, "%s", words);
+    return MEMORIES_FAILED;
+}
+
+/* ---- Files ---- */
+
+/* DIRECTORY/NAME.SUFFIX */
+static char *path_of(const struct secrets *secrets, const char *name, const char *suffix)
+{
+    return text_format("%s/%s.%s", secrets->directory, name, suffix);
+}
+
+/* The file, opened, or NULL: a missing file is not an error here. */
+static BIO *open_existing(const struct secrets *secrets, const char *name, const char *suffix)
+{
+    AUTO_FREE char *path = path_of(secrets, name, suffix);
+    return path ? BIO_new_file(path, "r") : NULL;
+}
+
+static EVP_PKEY *read_key(const struct secrets *secrets, const char *name)
+{
+    KEEP_OPENSSL_ERRORS;
+    /* PEM_read_bio_PrivateKey tries every kind of key that there is, which takes three times as long. */
+    EVP_PKEY *key = NULL;
+    BIO *file = open_existing(secrets, name, "key");
+    OSSL_DECODER_CTX *decoder =
+        file ? OSSL_DECODER_CTX_new_for_pkey(&key, "PEM", "PrivateKeyInfo", "EC", EVP_PKEY_KEYPAIR, NULL, NULL) : NULL;
+    if (decoder)
+        OSSL_DECODER_from_bio(decoder, file);
+    OSSL_DECODER_CTX_free(decoder);
+    BIO_free(file);
+    return key;
+}
+
+static X509 *read_certificate(const struct secrets *secrets, const char *name)
+{
+    KEEP_OPENSSL_ERRORS;
+    BIO *file = open_existing(secrets, name, "crt");
+    X509 *certificate = file ? PEM_read_bio_X509(file, NULL, NULL, NULL) : NULL;
+    BIO_free(file);
+    return certificate;
+}
+
+static int write_memory(const struct secrets *secrets, const char *name, const char *suffix, BIO *memory, bool sync,
+                        memories_error **error)
+{
+    AUTO_FREE char *path = path_of(secrets, name, suffix);
+    char *bytes = NULL;
+    long count = BIO_get_mem_data(memory, &bytes);
+    if (!path || count <= 0)
+        return error_no_memory(error);
+    int failed = file_write(path, bytes, (size_t)count, 0600, sync, error);
+    OPENSSL_cleanse(bytes, (size_t)count);
+    return failed;
+}
+
+static int write_key(const struct secrets *secrets, const char *name, EVP_PKEY *key, bool sync, memories_error **error)
+{
+    BIO *memory = BIO_new(BIO_s_mem());
+    int failed = memory && PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL)
+                     ? write_memory(secrets, name, "key", memory, sync, error)
+                     : openssl_error("write the key", name, error);
+    BIO_free(memory);
+    return failed;
+}
+
+static int write_certificate(const struct secrets *secrets, const char *name, X509 *certificate, bool sync,
+                             memories_error **error)
+{
+    BIO *memory = BIO_new(BIO_s_mem());
+    int failed = memory && PEM_write_bio_X509(memory, certificate)
+                     ? write_memory(secrets, name, "crt", memory, sync, error)
+                     : openssl_error("write the certificate", name, error);
+    BIO_free(memory);
+    return failed;
+}
+
+/* ---- Pairs ---- */
+
+/* The authority of a recovered deployment may be known by its certificate alone. */
+static int no_authority(const struct secrets *secrets, const char *name, memories_error **error)
+{
+    error_set(error, MEMORIES_UNSUPPORTED,
+              "%s has no certificate that fits, and the key to sign one is not on this machine", name);
+    error_where(error, "%s", secrets->directory);
+    error_hint(error,
+               "copy ca.key to that directory from the machine that deployed %s, or replace the authority, with a pause: "
+               "memories rotate %s --ca",
+               secrets->deployment, secrets->deployment);
+    return MEMORIES_UNSUPPORTED;
+}
+
+static bool is_to_renew(X509 *certificate, const struct profile *profile, enum secrets_renewal renewal)
+{
+    return renewal == RENEW_ALL || renewal == RENEW_NODES ||
+           (renewal == RENEW_WIDE && certificate_is_wide(certificate, profile));
+}
+
+/* Whether an authority that was replaced has signed it. */
+static bool is_foreign(X509 *certificate, const struct pair *issuer)
+{
+    return issuer && certificate && X509_verify(certificate, X509_get0_pubkey(issuer->certificate)) != 1;
+}
+
+/* The renewal that applies to pairs which do not belong to one node alone. */
+static enum secrets_renewal shared_renewal(enum secrets_renewal renewal)
+{
+    return renewal == RENEW_NODES ? RENEW_NOTHING : renewal;
+}
+
+/* When the first certificate ends in the row that `replaced` is the last of; 0: there is none. While another authority
+ * takes the place of one that is lost, nodes have certificates that may be unknown here: they live as long. */
+static int64_t first_until_ms(const struct secrets *secrets, const struct profile *profile, X509 *replaced)
+{
+    int64_t first_ms = replaced ? dates_of(replaced).first_until_ms : 0;
+    if (!replaced && rotation_read(secrets->directory) == ROTATION_AT_ONCE)
+        return clock_true_ms() + profile->days * DAY_MS;
+    return !replaced || first_ms ? first_ms : dates_of(replaced).until_ms;
+}
+
+/* Makes key and certificate before the first is written, so that the time with only one new file is short. */
+static int make_pair(const struct secrets *secrets, const char *name, const struct profile *profile,
+                     const struct pair *issuer, struct pair *pair, memories_error **error)
+{
+    bool sync = !issuer, is_new_key = !pair->key;
+    if (is_new_key && !(pair->key = EVP_EC_gen("P-256")))
+        return openssl_error("make the key", name, error);
+    X509 *replaced = pair->certificate;
+    pair->certificate =
+        certificate_make(pair->key, profile, issuer, replaced, first_until_ms(secrets, profile, replaced));
+    X509_free(replaced);
+    if (!pair->certificate)
+        return openssl_error("make the certificate", name, error);
+    int failed = is_new_key ? write_key(secrets, name, pair->key, sync, error) : 0;
+    return failed ? failed : write_certificate(secrets, name, pair->certificate, sync, error);
+}
+
+/* Reads key and certificate NAME, or makes them when they do not fit. An existing key is kept unless it is to be
+ * renewed. Only the authority's files (no issuer) are synced to disk: it can sign all others again after a loss of
+ * power. */
+static int obtain_pair(const struct secrets *secrets, const char *name, const struct profile *profile,
+                       const struct pair *issuer, enum secrets_renewal renewal, struct pair *pair,
+                       memories_error **error)
+{
+    bool can_sign = !issuer || issuer->key;
+    pair->key = read_key(secrets, name);
+    pair->certificate = read_certificate(secrets, name);
+    enum fitness fitness =
+        pair->key ? certificate_fitness(pair->certificate, pair->key, profile, issuer) : CERTIFICATE_UNFIT;
+    bool renews =
+        can_sign && (is_to_renew(pair->certificate, profile, renewal) || is_foreign(pair->certificate, issuer) ||
+                     revocation_has(secrets->directory, pair->certificate));
+    if (!renews && (fitness == CERTIFICATE_FIT || (fitness == CERTIFICATE_DUE && !can_sign)))
+        return 0;
+    if (!can_sign)
+        return no_authority(secrets, name, error);
+    if (renews) {
+        EVP_PKEY_free(pair->key);
+        pair->key = NULL;
+    }
+    bool is_remembered = profile->is_revocable && pair->certificate;
+    int failed = is_remembered ? revocation_remember(secrets->directory, name, pair->certificate, error) : 0;
+    return failed ? failed : make_pair(secrets, name, profile, issuer, pair, error);
+}
+
+/* ---- Who gets one ---- */
+
+static bool is_word(const char *text, size_t length, const char *word)
+{
+    return length == strlen(word) && !strncmp(text, word, length);
+}
+
+/* "DNS:node1,DNS:localhost,IP:127.0.0.1,IP:10.0.0.1". addresses: of IP or DNS, with commas between them. */
+static char *alternative_names(const char *name, const char *addresses)
+{
+    struct buffer text = { 0 };
+    buffer_printf(&text, "DNS:%s,DNS:localhost,IP:127.0.0.1", name);
+    for (const char *at = addresses; *at;) {
+        size_t length = strcspn(at, ",");
+        bool is_ip = memchr(at, ':', length) || strspn(at, "0123456789.") == length;
+        if (length && !is_word(at, length, "127.0.0.1") && !is_word(at, length, "localhost") && !is_word(at, length, name))
+            buffer_printf(&text, ",%s:%.*s", is_ip ? "IP" : "DNS", (int)length, at);
+        at += length + (at[length] == ',');
+    }
+    return buffer_take(&text);
+}
+
+static int obtain_holder(const struct secrets *secrets, const char *holder, const char *addresses,
+                         const struct pair *ca, enum secrets_renewal renewal, memories_error **error)
+{
+    const struct holder_kind *kind = holder_kind_of(holder);
+    const char *name = kind ? holder + strlen(kind->prefix) : holder;
+    if (!kind || !holder_is_name(name))
+        return error_set(error, MEMORIES_INVALID, "\"%s\" can't be the name of a node", name);
+    AUTO_FREE char *names = alternative_names(name, addresses);
+    AUTO_FREE char *file = text_format("%s/%s", kind->directory, name);
+    if (!names || !file)
+        return error_no_memory(error);
+    bool is_shared = !strcmp(kind->directory, "groups");
+    const struct profile profile = { .common_name = name,
+                                     .constraints = "critical,CA:FALSE",
+                                     .key_usage = "critical,digitalSignature",
+                                     .extended_usage = kind->extended_usage,
+                                     .alternative_names = names,
+                                     .days = LEAF_DAYS,
+                                     .renewal_days = LEAF_RENEWAL_DAYS,
+                                     .is_revocable = !is_shared };
+    struct pair pair = { 0 };
+    int failed = obtain_pair(secrets, file, &profile, ca, is_shared ? shared_renewal(renewal) : renewal, &pair, error);
+    pair_clear(&pair);
+    return failed;
+}
+
+static bool has_file(const struct secrets *secrets, const char *name, const char *suffix)
+{
+    AUTO_FREE char *path = path_of(secrets, name, suffix);
+    return path && access(path, F_OK) == 0;
+}
+
+bool secrets_have_authority(const struct secrets *secrets)
+{
+    return has_file(secrets, "ca", "crt") && has_file(secrets, "ca", "key");
+}
+
+bool secrets_lack_authority(const struct secrets *secrets)
+{
+    return has_file(secrets, "ca", "crt") && !has_file(secrets, "ca", "key");
+}
+
+/* Makes the next authority, unless an earlier run has made it. */
+static int make_next(const struct secrets *secrets, const struct profile *authority, memories_error **error)
+{
+    struct pair next = { read_key(secrets, "next"), read_certificate(secrets, "next") };
+    bool is_there = next.key && certificate_fitness(next.certificate, next.key, authority, NULL) != CERTIFICATE_UNFIT;
+    int failed = 0;
+    if (!is_there) {
+        pair_clear(&next);
+        next.certificate = read_certificate(secrets, "ca");
+        failed = make_pair(secrets, "next", authority, NULL, &next, error);
+    }
+    pair_clear(&next);
+    return failed;
+}
+
+/* Reads the authority during a rotation, in which it is not renewed. */
+static int rotate_authority(const struct secrets *secrets, enum rotation step, const struct profile *authority,
+                            struct pair *ca, memories_error **error)
+{
+    bool is_first = step == ROTATION_TRUST || step == ROTATION_AT_ONCE;
+    int failed = is_first ? make_next(secrets, authority, error) : 0;
+    if (!failed)
+        failed = rotation_settle(secrets->directory, step, error);
+    if (failed)
+        return failed;
+    ca->key = read_key(secrets, "ca");
+    ca->certificate = read_certificate(secrets, "ca");
+    return ca->certificate ? 0 : openssl_error("read the certificate", "ca", error);
+}
+
+static int obtain_all(const struct secrets *secrets, const char *const *holders, const char *const *addresses,
+                      size_t count, enum secrets_renewal renewal, struct pair *ca, memories_error **error)
+{
+    AUTO_FREE char *ca_name =
+        text_format("%.58s CA", secrets->deployment); /* a common name has at most 64 characters */
+    if (!ca_name)
+        return error_no_memory(error);
+    const struct profile authority = { .common_name = ca_name,
+                                       .constraints = "critical,CA:TRUE,pathlen:0",
+                                       .key_usage = "critical,keyCertSign,cRLSign",
+                                       .days = CA_DAYS,
+                                       .renewal_days = LEAF_DAYS };
+    const struct profile client = { .common_name = "memories-client",
+                                    .constraints = "critical,CA:FALSE",
+                                    .key_usage = "critical,digitalSignature",
+                                    .extended_usage = "clientAuth",
+                                    .days = LEAF_DAYS,
+                                    .renewal_days = LEAF_RENEWAL_DAYS };
+    struct pair client_pair = { 0 };
+    enum rotation step = rotation_read(secrets->directory);
+    int failed = 0;
+    if (step == ROTATION_AT_ONCE || (step >= ROTATION_TRUST && has_file(secrets, "ca", "key")))
+        failed = rotate_authority(secrets, step, &authority, ca, error);
+    else if (!secrets_lack_authority(secrets))
+        failed = obtain_pair(secrets, "ca", &authority, NULL, RENEW_NOTHING, ca, error);
+    else if (!(ca->certificate = read_certificate(secrets, "ca")))
+        failed = openssl_error("read the certificate", "ca", error);
+    if (!failed)
+        failed = obtain_pair(secrets, "client", &client, ca, shared_renewal(renewal), &client_pair, error);
+    pair_clear(&client_pair);
+    for (size_t i = 0; !failed && i < count; i++)
+        failed = obtain_holder(secrets, holders[i], addresses[i], ca, renewal, error);
+    return failed;
+}
+
+int secrets_renew(struct secrets *secrets, const char *const *holders, const char *const *addresses, size_t count,
+                  enum secrets_renewal renewal, memories_error **error)
+{
+    KEEP_OPENSSL_ERRORS;
+    int failed = secrets_make_directories(secrets, error);
+    struct pair ca = { 0 };
+    if (!failed)
+        failed = obtain_all(secrets, holders, addresses, count, renewal, &ca, error);
+    pair_clear(&ca);
+    secrets_forget(secrets); /* cached files may be renewed now */
+    return failed;
+}
+
+int secrets_renew_holder(struct secrets *secrets, const char *holder, const char *addresses,
+                         enum secrets_renewal renewal, memories_error **error)
+{
+    KEEP_OPENSSL_ERRORS;
+    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    int failed = ca.key && ca.certificate ? obtain_holder(secrets, holder, addresses, &ca, renewal, error)
+                                          : no_authority(secrets, holder, error);
+    pair_clear(&ca);
+    secrets_forget(secrets);
+    return failed;
+}
+
+int secrets_prepare(struct secrets *secrets, const char *const *holders, const char *const *addresses, size_t count,
+                    memories_error **error)
+{
+    return secrets_renew(secrets, holders, addresses, count, RENEW_NOTHING, error);
+}
+
+/* ---- Rotation ---- */
+
+int secrets_rotate(struct secrets *secrets, bool authority, memories_error **error)
+{
+    enum rotation step = rotation_read(secrets->directory);
+    bool has_authority = secrets_have_authority(secrets);
+    if (step == ROTATION_AT_ONCE || (step >= ROTATION_TRUST && has_authority))
+        return 0;
+    enum rotation first = !authority ? ROTATION_KEYS : has_authority ? ROTATION_TRUST : ROTATION_AT_ONCE;
+    int failed = secrets_make_directories(secrets, error);
+    if (!failed)
+        failed = rotation_clear(secrets->directory, error);
+    return failed ? failed : rotation_write(secrets->directory, first, error);
+}
+
+enum rotation secrets_rotation(const struct secrets *secrets)
+{
+    return rotation_read(secrets->directory);
+}
+
+int secrets_rotation_advance(struct secrets *secrets, memories_error **error)
+{
+    enum rotation step = rotation_read(secrets->directory);
+    if (step == ROTATION_TRUST || step == ROTATION_SIGN)
+        return rotation_write(secrets->directory, step + 1, error);
+    /* Without this, work that ends between two of the files that are removed would make yet another authority. */
+    int failed = step == ROTATION_AT_ONCE ? rotation_write(secrets->directory, ROTATION_LEAVE, error) : 0;
+    return failed ? failed : rotation_clear(secrets->directory, error);
+}
+
+size_t secrets_authorities(struct secrets *secrets)
+{
+    static const char begin[] = "-----BEGIN CERTIFICATE-----";
+    const char *text = secrets_get(secrets, "secret:ca/certificate", NULL, NULL);
+    size_t count = 0;
+    for (const char *at = text; at && (at = strstr(at, begin)); at += strlen(begin))
+        count++;
+    return count;
+}
+
+int secrets_make_shipper(struct secrets *secrets, struct shipper *shipper, memories_error **error)
+{
+    KEEP_OPENSSL_ERRORS;
+    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    int failed = ca.key && ca.certificate ? 0 : no_authority(secrets, "the shipper", error);
+    if (!failed && !shipper_make(shipper, ca.key, ca.certificate))
+        failed = openssl_error("make the certificate", "shipper", error);
+    pair_clear(&ca);
+    return failed;
+}
+
+/* ---- Revocation ---- */
+
+int secrets_prepare_revocations(struct secrets *secrets, memories_error **error)
+{
+    KEEP_OPENSSL_ERRORS;
+    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    bool is_only = secrets_authorities(secrets) == 1;
+    /* Without the authority's key the list stays as it is. */
+    int failed = ca.key && ca.certificate ? revocation_prepare(secrets->directory, &ca, is_only, error) : 0;
+    pair_clear(&ca);
+    secrets_forget(secrets);
+    return failed;
+}
+
+int secrets_revoke(struct secrets *secrets, const char *node, memories_error **error)
+{
+    KEEP_OPENSSL_ERRORS;
+    AUTO_FREE char *name = text_format("nodes/%s", node);
+    if (!name)
+        return error_no_memory(error);
+    X509 *certificate = holder_is_name(node) ? read_certificate(secrets, name) : NULL;
+    if (!certificate)
+        return 0;
+    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    int failed = ca.key && ca.certificate ? revocation_add(secrets->directory, name, certificate, &ca, error)
+                                          : openssl_error("read the key", "ca", error);
+    X509_free(certificate);
+    pair_clear(&ca);
+    secrets_forget(secrets);
+    return failed;
+}
+
+int64_t secrets_revocations_number(const struct secrets *secrets)
+{
+    KEEP_OPENSSL_ERRORS;
+    return revocation_number(secrets->directory);
+}
+
+/* ---- Validity ---- */
+
+/* The name of a certificate's file, without ".crt". New string; NULL: the reference is not to a certificate. */
+static char *certificate_name(const char *reference)
+{
+    AUTO_FREE char *file = secrets_file_of(reference);
+    char *suffix = file ? strstr(file, ".crt") : NULL;
+    if (!suffix || strcmp(suffix, ".crt"))
+        return NULL;
+    *suffix = '\0';
+    return STEAL(file);
+}
+
+bool secrets_dates(const struct secrets *secrets, const char *reference, struct dates *dates)
+{
+    KEEP_OPENSSL_ERRORS;
+    AUTO_FREE char *name = certificate_name(reference);
+    BIO *file = name ? open_existing(secrets, name, "crt") : NULL;
+    bool is_read = file && dates_read(file, dates);
+    BIO_free(file);
+    return is_read;
+}
+
+bool secrets_validity(const struct secrets *secrets, const char *reference, struct validity *validity)
+{
+    KEEP_OPENSSL_ERRORS;
+    AUTO_FREE char *name = certificate_name(reference);
+    X509 *certificate = name ? read_certificate(secrets, name) : NULL;
+    if (certificate)
+        *validity = (struct validity){ .dates = dates_of(certificate),
+                                       .is_client = X509_check_purpose(certificate, X509_PURPOSE_SSL_CLIENT, 0) == 1,
+                                       .is_revoked = revocation_has(secrets->directory, certificate) };
+    X509_free(certificate);
+    return certificate != NULL;
+}

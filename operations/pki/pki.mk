@@ -1,0 +1,13 @@
+operations_sources += \
+	%D%/certificate.c %D%/certificate.h \
+	%D%/client_links.c %D%/client_links.h \
+	%D%/dates.c %D%/dates.h \
+	%D%/gateway.c %D%/gateway.h \
+	%D%/holders.c \
+	%D%/pki.c %D%/pki.h \
+	%D%/revocation.c %D%/revocation.h \
+	%D%/rotation.c %D%/rotation.h \
+	%D%/secrets.c %D%/secrets.h \
+	%D%/shipper.c %D%/shipper.h \
+	%D%/sites.c %D%/sites.h \
+	%D%/tokens.c %D%/tokens.h

@@ -1,0 +1,165 @@
+/* sites.c - keys and certificate requests for ACME, see sites.h */
+#include "operations/pki/sites.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include <openssl/core_names.h>
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/rand.h>
+#include <openssl/x509v3.h>
+
+#include "common/base/base64.h"
+#include "common/base/hex.h"
+#include "common/product/sites.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+#include "operations/pki/secrets.h"
+
+#define COORDINATE_BYTES 32
+#define PEER_KEY_BYTES 32
+
+json_object *sites_in(json_object *spec)
+{
+    return json_get_array(json_get(spec, "load_balancer"), "sites");
+}
+
+json_object *sites_orders_in(json_object *spec)
+{
+    return json_get_array(json_get(json_get(spec, "load_balancer"), "acme"), "certificates");
+}
+
+/* ---- What is derived from a key ---- */
+
+/* RFC 7638 */
+static bool write_thumbprint(BIO *out, EVP_PKEY *key)
+{
+    unsigned char point[1 + 2 * COORDINATE_BYTES], digest[SHA256_DIGEST_LENGTH];
+    AUTO_BUFFER struct buffer jwk = { 0 }, text = { 0 };
+    if (!EVP_PKEY_get_octet_string_param(key, OSSL_PKEY_PARAM_ENCODED_PUBLIC_KEY, point, sizeof point, NULL))
+        return false;
+    buffer_add(&jwk, "{\"crv\":\"P-256\",\"kty\":\"EC\",\"x\":\"");
+    base64_encode(&jwk, point + 1, COORDINATE_BYTES, BASE64_JOSE);
+    buffer_add(&jwk, "\",\"y\":\"");
+    base64_encode(&jwk, point + 1 + COORDINATE_BYTES, COORDINATE_BYTES, BASE64_JOSE);
+    buffer_add(&jwk, "\"}");
+    const char *whole = buffer_text(&jwk);
+    if (!whole || !SHA256((const unsigned char *)whole, strlen(whole), digest))
+        return false;
+    base64_encode(&text, digest, sizeof digest, BASE64_JOSE);
+    return buffer_text(&text) && BIO_puts(out, buffer_text(&text)) > 0;
+}
+
+/* The common name is the first one that is short enough for it. */
+static bool add_names(X509_REQ *request, json_object *names)
+{
+    AUTO_BUFFER struct buffer list = { 0 };
+    const char *common = NULL;
+    for (size_t i = 0; i < json_count(names); i++) {
+        const char *name = json_string_at(names, i);
+        buffer_printf(&list, "%sDNS:%s", i ? "," : "", name);
+        if (!common && strlen(name) <= ub_common_name)
+            common = name;
+    }
+    STACK_OF(X509_EXTENSION) *extensions = NULL;
+    const char *text = buffer_text(&list);
+    X509_EXTENSION *alternatives = text ? X509V3_EXT_conf_nid(NULL, NULL, NID_subject_alt_name, text) : NULL;
+    bool are_added =
+        alternatives && X509v3_add_ext(&extensions, alternatives, -1) && X509_REQ_add_extensions(request, extensions);
+    sk_X509_EXTENSION_pop_free(extensions, X509_EXTENSION_free);
+    X509_EXTENSION_free(alternatives);
+    return are_added && (!common || X509_NAME_add_entry_by_txt(X509_REQ_get_subject_name(request), "CN", MBSTRING_ASC,
+                                                               (const unsigned char *)common, -1, -1, 0));
+}
+
+static bool write_request(BIO *out, EVP_PKEY *key, json_object *names)
+{
+    X509_REQ *request = X509_REQ_new();
+    bool is_written = request && X509_REQ_set_pubkey(request, key) && add_names(request, names) &&
+                      X509_REQ_sign(request, key, EVP_sha256()) > 0 && PEM_write_bio_X509_REQ(out, request);
+    X509_REQ_free(request);
+    return is_written;
+}
+
+/* ---- The files ---- */
+
+static char *path_of(const struct secrets *secrets, const char *reference)
+{
+    AUTO_FREE char *file = reference ? secrets_file_of(reference) : NULL;
+    return file ? text_format("%s/%s", secrets->directory, file) : NULL;
+}
+
+static int save(const char *path, BIO *memory, memories_error **error)
+{
+    char *bytes;
+    long count = BIO_get_mem_data(memory, &bytes);
+    return file_write(path, bytes, (size_t)count, 0600, true, error);
+}
+
+/* Makes a key with its request for `names`; without names, with its thumbprint. The key is written last, so that two
+ * files that exist belong together. lego reads no PKCS #8. */
+static int prepare_key(const struct secrets *secrets, const char *key_reference, const char *derived_reference,
+                       json_object *names, memories_error **error)
+{
+    AUTO_FREE char *key_path = path_of(secrets, key_reference), *derived_path = path_of(secrets, derived_reference);
+    if (!key_path || !derived_path)
+        return error_no_memory(error);
+    if (!access(key_path, F_OK) && !access(derived_path, F_OK))
+        return 0;
+    unlink(key_path);
+    ERR_set_mark();
+    EVP_PKEY *key = EVP_EC_gen("P-256");
+    BIO *pem = BIO_new(BIO_s_secmem()), *derived = BIO_new(BIO_s_mem());
+    bool is_made = key && pem && derived && PEM_write_bio_PrivateKey_traditional(pem, key, NULL, NULL, 0, NULL, NULL) &&
+                   (names ? write_request(derived, key, names) : write_thumbprint(derived, key));
+    int failed = is_made ? save(derived_path, derived, error)
+                         : error_set(error, MEMORIES_FAILED, "OpenSSL can't make %s", derived_path);
+    if (!failed)
+        failed = save(key_path, pem, error);
+    BIO_free(derived);
+    BIO_free(pem);
+    EVP_PKEY_free(key);
+    ERR_pop_to_mark();
+    return failed;
+}
+
+static int prepare_peer_key(struct secrets *secrets, memories_error **error)
+{
+    unsigned char random[PEER_KEY_BYTES];
+    char text[2 * sizeof random + 1];
+    if (RAND_bytes(random, sizeof random) != 1)
+        return error_set(error, MEMORIES_FAILED, "can't make the gateways' key: there are no random numbers");
+    hex_write(random, sizeof random, text);
+    int failed = secrets_put(secrets, SITES_PEER_KEY, text, error); /* keeps one that exists */
+    OPENSSL_cleanse(random, sizeof random);
+    OPENSSL_cleanse(text, sizeof text);
+    return failed;
+}
+
+int sites_prepare_keys(struct secrets *secrets, json_object *spec, memories_error **error)
+{
+    json_object *orders = sites_orders_in(spec);
+    if (!json_count(orders))
+        return 0;
+    AUTO_FREE char *directory = text_format("%s/" SITES_DIRECTORY, secrets->directory);
+    int failed = directory ? directory_make(directory, 0700, error) : error_no_memory(error);
+    if (!failed)
+        failed = prepare_key(secrets, SITES_ACCOUNT_KEY, SITES_THUMBPRINT, NULL, error);
+    for (size_t i = 0; !failed && i < json_count(orders); i++) {
+        const char *id = json_get_string(json_at(orders, i), "id");
+        AUTO_FREE char *key = text_format(SITES_KEY_FORMAT, id), *request = text_format(SITES_REQUEST_FORMAT, id);
+        failed = prepare_key(secrets, key, request, json_get(json_at(orders, i), "names"), error);
+    }
+    secrets_forget(secrets);
+    return failed ? failed : prepare_peer_key(secrets, error);
+}
+
+int sites_rotate_keys(struct secrets *secrets, json_object *spec, memories_error **error)
+{
+    AUTO_FREE char *directory = text_format("%s/" SITES_DIRECTORY, secrets->directory);
+    int failed = directory ? directory_remove(directory, error) : error_no_memory(error);
+    return failed ? failed : sites_prepare_keys(secrets, spec, error);
+}

@@ -1,0 +1,124 @@
+/* tokens.c - the secrets that the core generates for a spec, see tokens.h */
+#include "operations/pki/tokens.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <openssl/crypto.h>
+#include <openssl/rand.h>
+#include <openssl/sha.h>
+
+#include "common/base/buffer.h"
+#include "common/base/hex.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+
+#define RANDOM_BYTES 24
+/* By this beginning people and secret scanners know what a token is for. */
+#define PREFIX "mem_"
+#define DIGEST_DIGITS (2 * SHA256_DIGEST_LENGTH)
+#define DIGESTS_BYTES_MAX (1 << 20)
+
+json_object *tokens_of(json_object *spec)
+{
+    json_object *server = json_get_object(spec, "memories_server");
+    return json_get_array(server ? server : spec, "tokens");
+}
+
+/* ---- The digests, in the form of sha256sum ---- */
+
+/* {name: digest}, empty without the file. New reference; NULL with an error. */
+static json_object *read_digests(const char *path, memories_error **error)
+{
+    size_t bytes;
+    AUTO_JSON json_object *digests = json_object_new_object();
+    if (!path || !digests)
+        return error_null(error);
+    if (access(path, F_OK) && errno == ENOENT)
+        return STEAL(digests);
+    AUTO_FREE char *text = file_read(path, DIGESTS_BYTES_MAX, &bytes, error);
+    char *rest = text;
+    for (char *line; (line = strsep(&rest, "\n"));) {
+        const char *name = strlen(line) > DIGEST_DIGITS + 2 ? line + DIGEST_DIGITS + 2 : "";
+        if (!secret_is_name(name))
+            continue;
+        line[DIGEST_DIGITS] = '\0';
+        if (json_set_string(digests, name, line))
+            return error_null(error);
+    }
+    return text ? STEAL(digests) : NULL;
+}
+
+static int write_digests(const char *path, json_object *digests, memories_error **error)
+{
+    struct buffer text = { 0 };
+    json_each_member(digests, name, digest) {
+        buffer_printf(&text, "%s  %s\n", json_object_get_string(digest), name);
+    }
+    AUTO_FREE char *content = buffer_take(&text);
+    return content ? file_write(path, content, strlen(content), 0600, true, error) : error_no_memory(error);
+}
+
+/* ---- The tokens ---- */
+
+/* One that exists stays: `recover` has found it on a node. */
+static int make_token(struct secrets *secrets, const char *name, json_object *digests, memories_error **error)
+{
+    unsigned char random[RANDOM_BYTES], digest[SHA256_DIGEST_LENGTH];
+    char token[sizeof PREFIX + 2 * RANDOM_BYTES] = PREFIX, digits[DIGEST_DIGITS + 1];
+    AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", name);
+    if (!reference)
+        return error_no_memory(error);
+    if (RAND_bytes(random, sizeof random) != 1)
+        return error_set(error, MEMORIES_FAILED, "can't make the token %s: there are no random numbers", name);
+    hex_write(random, sizeof random, token + strlen(PREFIX));
+    int failed = secrets_put(secrets, reference, token, error);
+    OPENSSL_cleanse(random, sizeof random);
+    OPENSSL_cleanse(token, sizeof token);
+    secrets_forget(secrets); /* it may know a revoked one of this name */
+    const char *kept = failed ? NULL : secrets_get(secrets, reference, NULL, error);
+    if (!kept)
+        return MEMORIES_FAILED;
+    hex_write(SHA256((const unsigned char *)kept, strlen(kept), digest), sizeof digest, digits);
+    return json_set_string(digests, name, digits) ? error_no_memory(error) : 0;
+}
+
+int tokens_make(struct secrets *secrets, json_object *names, memories_error **error)
+{
+    const char *directory = secrets_directory(secrets);
+    AUTO_FREE char *path = text_format("%s/" DIGESTS_FILE, directory);
+    AUTO_JSON json_object *digests = read_digests(path, error);
+    int failed = digests ? directory_make(directory, 0700, error) : MEMORIES_FAILED;
+    bool is_changed = !failed && access(path, F_OK);
+    for (size_t i = 0; !failed && i < json_count(names); i++) {
+        const char *name = json_string_at(names, i);
+        if (json_get(digests, name))
+            continue;
+        failed = make_token(secrets, name, digests, error);
+        is_changed = true;
+    }
+    return failed || !is_changed ? failed : write_digests(path, digests, error);
+}
+
+int tokens_keep_only(const char *directory, json_object *names, memories_error **error)
+{
+    AUTO_FREE char *path = text_format("%s/" DIGESTS_FILE, directory);
+    AUTO_JSON json_object *digests = read_digests(path, error), *kept = json_object_new_object();
+    if (!digests)
+        return MEMORIES_FAILED;
+    bool is_changed = false;
+    json_each_member(digests, name, digest) {
+        AUTO_FREE char *file = text_format("%s/" TOKENS_DIRECTORY "/%s", directory, name);
+        bool stays = json_has_string(names, name);
+        if (!file || (stays && json_set(kept, name, json_ref(digest))))
+            return error_no_memory(error);
+        if (!stays && unlink(file) && errno != ENOENT)
+            return error_set_errno(error, errno, "can't remove %s, a token that is revoked", file);
+        is_changed |= !stays;
+    }
+    return is_changed ? write_digests(path, kept, error) : 0;
+}

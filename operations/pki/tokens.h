@@ -1,0 +1,26 @@
+/*
+ * tokens.h - the secrets that the core generates for a spec: passwords, and the tokens of a Memories Server
+ *
+ * They lie beside the certificates: tokens/NAME, and their digests in tokens.sha256. A node may get either.
+ */
+#ifndef OPERATIONS_PKI_TOKENS_H
+#define OPERATIONS_PKI_TOKENS_H
+
+#include "operations/pki/pki.h"
+
+#define SECRET_TOKEN "secret:token/"
+#define SECRET_DIGESTS "secret:tokens/digests"
+#define TOKENS_DIRECTORY "tokens"
+#define DIGESTS_FILE "tokens.sha256"
+
+/* The names of the tokens that a spec asks for; NULL: none. Borrowed. */
+json_object *tokens_of(json_object *spec);
+
+/* Makes those of these tokens that have no digest yet. One whose digest `recover` has found on a node stays, although
+ * its value is unknown: clients have it. */
+int tokens_make(struct secrets *secrets, json_object *names, memories_error **error);
+
+/* Removes all others, so that a name which comes back gets a new token. names: may be NULL. */
+int tokens_keep_only(const char *directory, json_object *names, memories_error **error);
+
+#endif

@@ -1,0 +1,201 @@
+/* config_changes.c - what differs between two configurations, see config_changes.h */
+#include "operations/preview/config_changes.h"
+
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "operations/blueprint/secret_values.h"
+#include "operations/config/care_keys.h"
+#include "operations/preview/differences.h"
+
+#define BOOTSTRAP "bootstrap"
+
+/* ---- The keys ---- */
+
+json_object *config_changes_mark_secrets(json_object *config, json_object *old_values, json_object *new_values)
+{
+    AUTO_JSON json_object *marks = json_object_new_object();
+    json_each_member(old_values, name, value) {
+        if (secret_is_name(name) && !secret_values_agree(old_values, new_values, name) &&
+            json_set_string(marks, name, "(a new value)"))
+            return NULL;
+    }
+    return marks ? secret_values_put(config, marks) : NULL;
+}
+
+static json_object *config_of(json_object *design)
+{
+    json_object *config = record_config(design);
+    return config ? json_ref(config) : json_object_new_object();
+}
+
+static json_object *shown_of(const struct session *session, json_object *config, bool reveals, memories_error **error)
+{
+    return reveals ? json_ref(config) : blueprint_redact(session->topology, session->provider, config, error);
+}
+
+json_object *config_changes(const struct session *session, json_object *before, json_object *after, bool reveals,
+                            memories_error **error)
+{
+    AUTO_JSON json_object *lines = json_object_new_array();
+    AUTO_JSON json_object *old_config = config_of(before);
+    AUTO_JSON json_object *new_config = config_of(after);
+    AUTO_JSON json_object *marked =
+        config_changes_mark_secrets(new_config, record_secrets(before), record_secrets(after));
+    if (!lines || !old_config || !marked)
+        return error_null(error);
+    if (json_equal(old_config, marked))
+        return STEAL(lines);
+    AUTO_JSON json_object *old_shown = shown_of(session, old_config, reveals, error);
+    AUTO_JSON json_object *new_shown = old_shown ? shown_of(session, new_config, reveals, error) : NULL;
+    if (!new_shown)
+        return NULL;
+    if (differences_add_keys(lines, (struct version){ old_config, old_shown }, (struct version){ marked, new_shown }))
+        return error_null(error);
+    return STEAL(lines);
+}
+
+static json_object *care_keys(const struct session *session, json_object *design)
+{
+    return care_keys_of(record_config(design), session->topology->description, session->provider->description);
+}
+
+int config_changes_care(const struct session *session, json_object *before, json_object *after)
+{
+    AUTO_JSON json_object *old_keys = care_keys(session, before), *new_keys = care_keys(session, after);
+    AUTO_JSON json_object *marked =
+        config_changes_mark_secrets(new_keys, record_secrets(before), record_secrets(after));
+    return old_keys && marked ? !json_equal(old_keys, marked) : -1;
+}
+
+bool config_changes_programs(json_object *before, json_object *after)
+{
+    AUTO_JSON json_object *old_spec = secret_values_put(record_spec(before), record_secrets(before));
+    AUTO_JSON json_object *new_spec = secret_values_put(record_spec(after), record_secrets(after));
+    AUTO_JSON json_object *old_nodes = json_index(json_get_array(old_spec, "nodes"), "name");
+    json_object *nodes = json_get_array(new_spec, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        json_object *old_node = json_get(old_nodes, json_get_string(node, "name"));
+        if (old_node && !json_equal(json_get(old_node, BOOTSTRAP), json_get(node, BOOTSTRAP)))
+            return true;
+    }
+    return !json_equal(json_get(old_spec, "services"), json_get(new_spec, "services")) ||
+           !json_same_members(json_get_object(old_spec, "pinned"), json_get_object(new_spec, "pinned"));
+}
+
+/* ---- The keys and the other lines of a plan ---- */
+
+static const char *input_of(json_object *line)
+{
+    const char *input = json_get_string(line, "input");
+    return input ? input : "";
+}
+
+/* What follows `beginning` in a path, if that ends with a whole key: "", ".a" or "[1]". Otherwise NULL. */
+static const char *rest_of(const char *path, const char *beginning)
+{
+    size_t length = strlen(beginning);
+    return !strncmp(path, beginning, length) && strchr(".[", path[length]) ? path + length : NULL;
+}
+
+/* ".command[1]" of "workload.command[1]". Dots in brackets belong to a name. */
+static const char *last_key(const char *path)
+{
+    const char *last = path;
+    int depth = 0;
+    for (const char *at = path; *at; at++) {
+        depth += (*at == '[') - (*at == ']');
+        if (*at == '.' && !depth)
+            last = at;
+    }
+    return last;
+}
+
+/* A topology copies many keys into the bootstrap, under the same name. The old value may differ: it may be a default.
+ */
+static bool repeats_key(json_object *line, json_object *keys)
+{
+    const char *name = last_key(input_of(line));
+    for (size_t i = 0; i < json_count(keys); i++) {
+        json_object *key = json_object_array_get_idx(keys, i);
+        if (!strcmp(last_key(input_of(key)), name) && json_equal(json_get(key, "after"), json_get(line, "after")))
+            return true;
+    }
+    return false;
+}
+
+/* An effect on "bootstrap.files[a]" is told as one on "workload.files[a]", if the configuration changes there. */
+static int reword_effect(json_object *line, json_object *keys)
+{
+    const char *text = json_get_string(line, "text") + strlen(BOOTSTRAP);
+    AUTO_FREE char *list = strndup(text, strcspn(text, "[:"));
+    for (size_t i = 0; list && i < json_count(keys); i++) {
+        const char *key = input_of(json_object_array_get_idx(keys, i)), *found = strstr(key, list);
+        if (!found || !rest_of(found, list))
+            continue;
+        AUTO_FREE char *reworded = text_format("%.*s%s", (int)(found - key), key, text);
+        return reworded ? json_set_string(line, "text", reworded) : MEMORIES_NO_MEMORY;
+    }
+    return list ? 0 : MEMORIES_NO_MEMORY;
+}
+
+static int relate_operation(json_object *lines, json_object *keys)
+{
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(lines); i++) {
+        json_object *line = json_object_array_get_idx(lines, i);
+        if (!rest_of(input_of(line), BOOTSTRAP))
+            continue;
+        if (json_get_bool(line, "effect", false))
+            failed = reword_effect(line, keys);
+        else if (repeats_key(line, keys))
+            failed = json_set_bool(line, "repeated", true);
+    }
+    return failed;
+}
+
+static int mark_below(json_object *keys, const char *path)
+{
+    int failed = path ? 0 : MEMORIES_NO_MEMORY;
+    for (size_t i = 0; !failed && i < json_count(keys); i++) {
+        json_object *key = json_object_array_get_idx(keys, i);
+        if (rest_of(input_of(key), path))
+            failed = json_set_bool(key, "repeated", true);
+    }
+    return failed;
+}
+
+/* The lines of a service are in the words of the file already. One that is removed needs none. */
+static int relate_service(json_object *service, json_object *keys)
+{
+    const char *name = json_get_string(service, "service");
+    json_object *lines = json_get_array(service, "changes");
+    if (!strcmp(json_get_string(service, "change"), "remove")) {
+        AUTO_FREE char *path = text_format("services[%s]", name);
+        return mark_below(keys, path);
+    }
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(lines); i++) {
+        AUTO_FREE char *path = text_format("services[%s].%s", name, input_of(json_object_array_get_idx(lines, i)));
+        failed = mark_below(keys, path);
+    }
+    return failed;
+}
+
+int config_changes_relate(json_object *details)
+{
+    json_object *keys = json_get_array(details, "config_changes"), *settings = json_get_array(details, "settings");
+    json_object *operations = json_get_array(details, "operations"), *services = json_get_array(details, "services");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(operations); i++)
+        failed = relate_operation(json_get_array(json_object_array_get_idx(operations, i), "changes"), keys);
+    for (size_t i = 0; !failed && i < json_count(services); i++)
+        failed = relate_service(json_object_array_get_idx(services, i), keys);
+    for (size_t i = 0; !failed && i < json_count(settings); i++)
+        failed = mark_below(keys, input_of(json_object_array_get_idx(settings, i)));
+    return failed;
+}

@@ -1,0 +1,289 @@
+/* plan_details.c - what an update does to the resources, see plan_details.h */
+#include "operations/preview/plan_details.h"
+
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/blueprint/secret_values.h"
+#include "operations/bootstrap/shipment.h"
+#include "operations/converge/replacement.h"
+#include "operations/preview/bootstrap_effects.h"
+#include "operations/preview/bundle_changes.h"
+#include "operations/preview/config_changes.h"
+#include "operations/preview/differences.h"
+#include "operations/preview/service_changes.h"
+
+/* ---- Values ---- */
+
+json_object *plan_details_inputs(json_object *resources)
+{
+    AUTO_JSON json_object *index = json_object_new_object();
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        if (json_set(index, json_get_string(resource, "key"), json_ref(json_get(resource, "inputs"))))
+            return NULL;
+    }
+    return STEAL(index);
+}
+
+/* Adds "changes" to the operations on resources that exist. before: the blueprint that they were created from. */
+static int add_changes(json_object *operations, json_object *provider, const struct blueprint *before,
+                       const struct blueprint *shown_before, const struct blueprint *after,
+                       const struct blueprint *shown_after)
+{
+    AUTO_JSON json_object *real_old = plan_details_inputs(before->resources);
+    AUTO_JSON json_object *shown_old = plan_details_inputs(shown_before->resources);
+    AUTO_JSON json_object *real_new = plan_details_inputs(after->resources);
+    AUTO_JSON json_object *shown_new = plan_details_inputs(shown_after->resources);
+    int failed = real_old && shown_old && real_new && shown_new ? 0 : MEMORIES_NO_MEMORY;
+    for (size_t i = 0; !failed && i < json_count(operations); i++) {
+        json_object *operation = json_object_array_get_idx(operations, i), *changes;
+        const char *key = json_get_string(operation, "key"), *kind = json_get_string(operation, "operation");
+        if ((strcmp(kind, "update") && strcmp(kind, "create")) || !json_get(real_old, key))
+            continue;
+        changes = json_object_new_array();
+        failed = json_set(operation, "changes", changes);
+        if (!failed)
+            failed = differences_add(changes, "", (struct version){ json_get(real_old, key), json_get(shown_old, key) },
+                                     (struct version){ json_get(real_new, key), json_get(shown_new, key) });
+        if (!failed && !strcmp(kind, "update"))
+            failed = bootstrap_effects_add(changes, provider, json_get_object(json_get(real_old, key), "bootstrap"),
+                                           json_get_object(json_get(real_new, key), "bootstrap"));
+    }
+    return failed;
+}
+
+/* The changed services. A new value of a secret changes a service too. */
+static json_object *changed_services(const struct blueprint *before, const struct blueprint *shown_before,
+                                     const struct blueprint *after, const struct blueprint *shown_after,
+                                     memories_error **error)
+{
+    AUTO_JSON json_object *real_old = secret_values_put(before->spec, before->secrets);
+    AUTO_JSON json_object *real_new = secret_values_put(after->spec, after->secrets);
+    return service_changes((struct version){ real_old, shown_before->spec },
+                           (struct version){ real_new, shown_after->spec }, error);
+}
+
+/* ---- What is restarted ---- */
+
+/* The running nodes that are changed or replaced, in the order of their turns. A turn begins when the whole deployment
+ * works again. */
+static json_object *restarts_of(const struct plan *plan, json_object *spec)
+{
+    AUTO_JSON json_object *restarts = json_object_new_array();
+    int64_t together = json_get_int(json_get_object(spec, "rollout"), "max_unavailable", 0);
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct plan_operation *operation = &plan->operations[i];
+        if (!operation->unit || operation->kind == OPERATION_DELETE)
+            continue;
+        json_object *restart = json_object_new_object();
+        if (json_add(restarts, restart) || json_set_string(restart, "node", operation->node) ||
+            json_set_string(restart, "key", operation->key) ||
+            json_set_int(restart, "turn", together ? (operation->unit - 1) / together + 1 : 1) ||
+            json_set_bool(restart, "replaced", operation->kind == OPERATION_CREATE))
+            return NULL;
+    }
+    return STEAL(restarts);
+}
+
+/* ---- All of it ---- */
+
+static int describe_change(struct session *session, const struct plan *plan, const struct blueprint *after,
+                           const struct blueprint *shown_after, json_object *details, memories_error **error)
+{
+    struct blueprint before = { 0 }, shown_before = { 0 };
+    AUTO_JSON json_object *losses = replacement_losses(session, after->spec, plan, error);
+    AUTO_JSON json_object *deleted = losses ? replacement_deletions(session, plan, error) : NULL;
+    int failed = deleted ? blueprint_recorded(session->record, &before, error) : MEMORIES_FAILED;
+    if (!failed)
+        failed = blueprint_show(session->topology, session->provider, session->instance, &session->environment, &before,
+                                session->context->reveals, &shown_before, error);
+    json_object *services = failed ? NULL : changed_services(&before, &shown_before, after, shown_after, error);
+    json_object *restarts = services ? restarts_of(plan, after->spec) : NULL;
+    failed = failed || !services ? MEMORIES_FAILED : 0;
+    if (!failed &&
+        (add_changes(json_get(details, "operations"), session->provider->description, &before, &shown_before, after,
+                     shown_after) ||
+         json_set(details, "data_loss", json_ref(losses)) || json_set(details, "deleted_data", json_ref(deleted)) ||
+         json_set(details, "services", json_ref(services)) || !restarts ||
+         json_set(details, "restarts", json_ref(restarts))))
+        failed = error_no_memory(error);
+    json_object_put(services);
+    json_object_put(restarts);
+    blueprint_clear(&before);
+    blueprint_clear(&shown_before);
+    return failed;
+}
+
+/* Whether an update is on record whose shipments have not reached the nodes. No resource shows that. */
+static bool lacks_shipments(json_object *record)
+{
+    if (!json_get_bool(pending_get(record, PENDING_UNTRIED), "new_programs", false) ||
+        pending_get(record, PENDING_SHIPPED))
+        return false;
+    for (size_t i = 0; i < json_count(record_nodes(record)); i++)
+        if (shipment_of(json_object_array_get_idx(record_nodes(record), i)))
+            return true;
+    return false;
+}
+
+/* A key may change what the nodes run without changing a resource: providers do not get all of a bootstrap. */
+static int describe_config(struct session *session, const struct blueprint *after, json_object *details,
+                           memories_error **error)
+{
+    AUTO_JSON json_object *design = blueprint_design(after);
+    AUTO_JSON json_object *keys =
+        design ? config_changes(session, session->record, design, session->context->reveals, error) : error_null(error);
+    if (!keys)
+        return MEMORIES_FAILED;
+    bool has_files;
+    if (bundle_changes_add(session->context, keys, &has_files))
+        return error_no_memory(error);
+    json_object *settings = json_get_array(after->check, "settings");
+    bool is_unshipped = lacks_shipments(session->record);
+    bool has_effect = has_files || is_unshipped || json_count(json_get(details, "operations")) ||
+                      json_count(json_get(details, "services")) || json_count(settings) ||
+                      (json_count(keys) && config_changes_programs(session->record, design));
+    int has_care = config_changes_care(session, session->record, design);
+    if (has_care < 0 || (has_care && !has_effect && json_set_bool(details, "only_care", true)) ||
+        (settings && json_set(details, "settings", json_ref(settings))) ||
+        json_set(details, "config_changes", json_ref(keys)) ||
+        (is_unshipped && json_set_bool(details, "unshipped", true)) ||
+        json_set_bool(details, "has_effect", has_effect || has_care) || config_changes_relate(details))
+        return error_no_memory(error);
+    return 0;
+}
+
+json_object *plan_details(struct session *session, const struct blueprint *blueprint, const struct blueprint *shown,
+                          json_object *recorded, memories_error **error)
+{
+    AUTO_JSON json_object *none = json_object_new_array();
+    if (!none)
+        return error_null(error);
+    /* An update of what the agent does leaves the resources as they are, even lost ones. */
+    const struct plan_request request = { .desired = blueprint->only_care ? none : blueprint->resources,
+                                          .recorded = blueprint->only_care ? none : recorded,
+                                          .resource_types = json_get(session->provider->description, "resource_types"),
+                                          .stopped = record_has_goal(session->record, "stopped"),
+                                          .can_update = session->provider->ops.provider.update != NULL };
+    struct plan *plan = plan_make(&request, error);
+    if (!plan)
+        return NULL;
+    AUTO_JSON json_object *details = json_object_new_object();
+    json_object *operations = plan_json(plan);
+    int failed = json_set(details, "operations", operations) || !operations ? error_no_memory(error) : 0;
+    if (!failed && recorded)
+        failed = describe_change(session, plan, blueprint, shown, details, error);
+    if (!failed && recorded)
+        failed = describe_config(session, blueprint, details, error);
+    plan_free(plan);
+    return failed ? NULL : STEAL(details);
+}
+
+/* ---- As events ---- */
+
+/* More lines than this are left to memories_plan_update. */
+#define SAID_MAX 40
+
+struct saying {
+    struct session *session;
+    size_t said;
+};
+
+static void say(struct saying *saying, const char *about, const char *name, const char *text)
+{
+    AUTO_FREE char *line = text_format("%s %s%s%s", about, name, *text ? ": " : "", text);
+    if (line && saying->said++ < SAID_MAX)
+        session_say(saying->session, MEMORIES_EVENT_PHASE, "change", line);
+}
+
+/* NULL if another line says the same. */
+static const char *text_at(json_object *changes, size_t index)
+{
+    json_object *line = json_object_array_get_idx(changes, index);
+    return json_get_bool(line, "repeated", false) ? NULL : json_get_string(line, "text");
+}
+
+/* They are few already, and must not crowd out the other changes. */
+static void say_files(struct session *session, json_object *line)
+{
+    json_object *files = json_get_array(json_get_object(line, "files"), "first");
+    for (size_t i = 0; i < json_count(files); i++) {
+        json_object *file = json_object_array_get_idx(files, i);
+        session_printf(session, MEMORIES_EVENT_PHASE, "change", "%s: %s %s", json_get_string(line, "input"),
+                       json_get_string(file, "change"), json_get_string(file, "path"));
+    }
+}
+
+static void say_keys(struct saying *saying, json_object *keys)
+{
+    for (size_t i = 0; i < json_count(keys); i++) {
+        if (!text_at(keys, i))
+            continue;
+        say(saying, "change", text_at(keys, i), "");
+        if (saying->said <= SAID_MAX)
+            say_files(saying->session, json_object_array_get_idx(keys, i));
+    }
+}
+
+static void say_changes(struct saying *saying, const char *about, const char *name, json_object *changes)
+{
+    size_t said = saying->said;
+    for (size_t i = 0; i < json_count(changes); i++)
+        if (text_at(changes, i))
+            say(saying, about, name, text_at(changes, i));
+    if (saying->said == said)
+        say(saying, about, name, "");
+}
+
+static void say_restarts(struct saying *saying, json_object *restarts)
+{
+    struct buffer text = { 0 };
+    int64_t turn = 1;
+    for (size_t i = 0; i < json_count(restarts); i++) {
+        json_object *restart = json_object_array_get_idx(restarts, i);
+        bool is_next = json_get_int(restart, "turn", 1) != turn;
+        turn = json_get_int(restart, "turn", 1);
+        buffer_printf(&text, "%s%s", !i ? "" : is_next ? ", then " : ", ", json_get_string(restart, "node"));
+    }
+    AUTO_FREE char *order = buffer_take(&text);
+    if (order && *order)
+        say(saying, "restart", order, "");
+}
+
+void plan_details_say(struct session *session, const struct blueprint *blueprint)
+{
+    struct blueprint shown = { 0 };
+    struct saying saying = { session, 0 };
+    if (!session->context->on_event)
+        return;
+    AUTO_JSON json_object *recorded = session_recorded(session, NULL);
+    bool is_shown =
+        recorded && !blueprint_show(session->topology, session->provider, session->instance, &session->environment,
+                                    blueprint, session->context->reveals, &shown, NULL);
+    AUTO_JSON json_object *details = is_shown ? plan_details(session, blueprint, &shown, recorded, NULL) : NULL;
+    json_object *operations = json_get_array(details, "operations"), *services = json_get_array(details, "services");
+    say_keys(&saying, json_get_array(details, "config_changes"));
+    for (size_t i = 0; i < json_count(operations); i++) {
+        json_object *operation = json_object_array_get_idx(operations, i);
+        say_changes(&saying, json_get_string(operation, "operation"), json_get_string(operation, "key"),
+                    json_get_array(operation, "changes"));
+    }
+    for (size_t i = 0; i < json_count(services); i++) {
+        json_object *service = json_object_array_get_idx(services, i);
+        AUTO_FREE char *about = text_format("%s service", json_get_string(service, "change"));
+        if (about)
+            say_changes(&saying, about, json_get_string(service, "service"), json_get_array(service, "changes"));
+    }
+    if (saying.said > SAID_MAX) {
+        session_printf(session, MEMORIES_EVENT_PHASE, "change", "%zu more changes", saying.said - SAID_MAX);
+    }
+    saying.said = 0;
+    say_restarts(&saying, json_get_array(details, "restarts"));
+    replacement_say(session, json_get_array(details, "data_loss"));
+    replacement_say(session, json_get_array(details, "deleted_data"));
+    blueprint_clear(&shown);
+}

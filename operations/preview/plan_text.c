@@ -1,0 +1,100 @@
+/* plan_text.c - a plan as a document for the caller */
+#include "operations/preview/plan_text.h"
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/preview/plan_details.h"
+
+/* The request of `estimate`: the operations with their new inputs, and for an update also with the present ones. */
+static json_object *estimate_request(const struct session *session, const struct blueprint *blueprint,
+                                     json_object *recorded, json_object *operations)
+{
+    AUTO_JSON json_object *request = json_object_new_object();
+    AUTO_JSON json_object *inputs = plan_details_inputs(blueprint->resources);
+    AUTO_JSON json_object *before = plan_details_inputs(recorded);
+    json_object *list = json_object_new_array();
+    int failed = json_set(request, "operations", list) || !inputs || !before || json_set_int(request, "version", 1) ||
+                 json_set_bool(request, "change", recorded != NULL) ||
+                 json_set_string(request, "deployment", session->id) ||
+                 json_set(request, "choices", json_ref(blueprint->choices));
+    for (size_t i = 0; !failed && i < json_count(operations); i++) {
+        json_object *operation = json_copy(json_object_array_get_idx(operations, i));
+        const char *key = json_get_string(operation, "key");
+        failed = json_add(list, operation) || json_set(operation, "inputs", json_ref(json_get(inputs, key))) ||
+                 (recorded && json_set(operation, "before", json_ref(json_get(before, key))));
+    }
+    return failed ? NULL : STEAL(request);
+}
+
+/* {"total", "calls", "more"}. *calls stays NULL if the provider can't tell. */
+static int estimate(struct session *session, const struct blueprint *blueprint, json_object *recorded,
+                    json_object *operations, json_object **calls, memories_error **error)
+{
+    const struct plugin *provider = session->provider;
+    bool can_tell = !recorded || json_get_bool(provider->description, "estimates_changes", false);
+    if (blueprint->only_care) {
+        *calls = json_object_new_object();
+        return !json_set_new_array(*calls, "calls") || json_set_int(*calls, "total", 0) ? error_no_memory(error) : 0;
+    }
+    if (!provider->ops.provider.estimate || !can_tell)
+        return 0;
+    AUTO_JSON json_object *request = estimate_request(session, blueprint, recorded, operations);
+    if (!request)
+        return error_no_memory(error);
+    int failed = call_instance_document(provider, &session->environment, "estimate", provider->ops.provider.estimate,
+                                        session->instance, request, calls, error);
+    json_object *lines = failed ? NULL : json_get_array(*calls, "calls");
+    int64_t total = 0;
+    for (size_t i = 0; i < json_count(lines); i++)
+        total += json_get_int(json_object_array_get_idx(lines, i), "count", 0);
+    if (!failed && lines && json_set_int(*calls, "total", total))
+        return error_no_memory(error);
+    return failed;
+}
+
+/* Adds the members of one object to another. */
+static int add_members(json_object *target, json_object *source)
+{
+    json_each_member(source, name, value) {
+        if (json_set(target, name, json_ref(value)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+/* Adds the losses that the topology expects of an update (operations/change/update_check.h) to the details of a plan.
+ */
+static int add_losses(json_object *check, json_object *details)
+{
+    return json_add_all(json_get_array(details, "data_loss"), json_get_array(check, "data_loss"));
+}
+
+char *session_plan_text(struct session *session, const struct blueprint *blueprint, json_object *recorded,
+                        memories_error **error)
+{
+    struct blueprint shown = { 0 };
+    AUTO_JSON json_object *answer = json_object_new_object();
+    AUTO_JSON json_object *calls = NULL;
+    int failed = blueprint_show(session->topology, session->provider, session->instance, &session->environment,
+                                blueprint, session->context->reveals, &shown, error);
+    AUTO_JSON json_object *details = failed ? NULL : plan_details(session, blueprint, &shown, recorded, error);
+    if (!details || estimate(session, blueprint, recorded, json_get(details, "operations"), &calls, error)) {
+        blueprint_clear(&shown);
+        return NULL;
+    }
+    char *text = NULL;
+    if (!json_set_string(answer, "deployment_id", session->id) &&
+        !json_set_string(answer, "topology", session->topology->name) &&
+        !json_set_string(answer, "provider", session->provider->name) && !add_losses(blueprint->check, details) &&
+        !add_members(answer, details) && (!calls || !json_set(answer, "calls", json_ref(calls))) &&
+        !json_add_all(json_set_new_array(answer, "notes"), blueprint->notes) &&
+        !json_add_all(json_get(answer, "notes"), json_get_array(blueprint->check, "notes")) &&
+        (!shown.spec || !json_set(answer, "spec", json_ref(shown.spec))) &&
+        (!shown.resources || !json_set(answer, "resources", json_ref(shown.resources))))
+        text = json_text(answer);
+    blueprint_clear(&shown);
+    if (!text)
+        error_no_memory(error);
+    return text;
+}

@@ -1,0 +1,159 @@
+/* service_changes.c - the services that another configuration adds, changes and removes, see service_changes.h */
+#include "operations/preview/service_changes.h"
+
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+
+typedef int name_fn(const char *name, json_object *before, json_object *after, void *user_data);
+
+/* Calls `found` for each member that differs between two objects. */
+static int each_difference(json_object *before, json_object *after, name_fn *found, void *user_data)
+{
+    int failed = 0;
+    json_each_member(after, name, value) {
+        if (!failed && !json_equal(json_get(before, name), value))
+            failed = found(name, json_get(before, name), value, user_data);
+    }
+    json_each_member(before, removed, old) {
+        if (!failed && old && !json_object_object_get_ex(after, removed, NULL))
+            failed = found(removed, old, NULL, user_data);
+    }
+    return failed;
+}
+
+struct member {
+    json_object *names; /* array */
+    const char *parent;
+};
+
+static int add_inner(const char *name, json_object *before, json_object *after, void *user_data)
+{
+    const struct member *member = user_data;
+    (void)before;
+    (void)after;
+    AUTO_FREE char *path = text_format("%s.%s", member->parent, name);
+    return path ? json_add_string(member->names, path) : MEMORIES_NO_MEMORY;
+}
+
+/* Adds only the name: the values of variables are secrets. */
+static int add_name(const char *name, json_object *before, json_object *after, void *user_data)
+{
+    bool is_object = json_object_is_type(after ? after : before, json_type_object) &&
+                     (!before || !after || json_object_is_type(before, json_type_object));
+    struct member member = { user_data, name };
+    return is_object ? each_difference(before, after, add_inner, &member) : json_add_string(user_data, name);
+}
+
+/* Whether these changes restart the service. Another number of tasks, or another login for the registry of its image,
+ * leaves the running ones alone. */
+static bool restarts(json_object *names)
+{
+    for (size_t i = 0; i < json_count(names); i++) {
+        const char *name = json_string_at(names, i);
+        if (strcmp(name, "replicas") != 0 && strncmp(name, "registry.", strlen("registry.")) != 0)
+            return true;
+    }
+    return false;
+}
+
+static int add_values(struct version before, struct version after, json_object *change)
+{
+    json_object *lines = json_object_new_array();
+    return json_set(change, "changes", lines) || differences_add(lines, "", before, after);
+}
+
+struct changes {
+    json_object *list;
+    json_object *shown_before, *shown_after; /* {name: service}, without secrets */
+};
+
+static int add_change(const char *name, json_object *before, json_object *after, void *user_data)
+{
+    const struct changes *changes = user_data;
+    json_object *change = json_object_new_object(), *names = json_object_new_array();
+    int failed = json_add(changes->list, change) || json_set(change, "inputs", names) ||
+                 json_set_string(change, "service", name) ||
+                 json_set_string(change, "change",
+                                 !before  ? "add"
+                                 : !after ? "remove"
+                                          : "change");
+    if (!failed && before && after)
+        failed = each_difference(before, after, add_name, names) ||
+                 add_values((struct version){ before, json_get(changes->shown_before, name) },
+                            (struct version){ after, json_get(changes->shown_after, name) }, change);
+    return failed || json_set_bool(change, "restarts", before && after && restarts(names));
+}
+
+/* {name: service} of a spec, each with the members that `pinned` has for it. New reference. */
+static json_object *index_services(json_object *spec, json_object *pinned)
+{
+    AUTO_JSON json_object *list = json_copy(json_get_array(spec, "services"));
+    for (size_t i = 0; i < json_count(list); i++) {
+        json_object *service = json_object_array_get_idx(list, i);
+        const char *name = json_get_string(service, "name");
+        json_object *members = name ? json_get_object(pinned, name) : NULL;
+        if (!members)
+            continue;
+        json_object_object_del(service, "image_archive"); /* the same image from another archive changes nothing */
+        json_each_member(members, key, value) {
+            if (json_set(service, key, json_ref(value)))
+                return NULL;
+        }
+    }
+    return list || !json_get_array(spec, "services") ? json_index(list, "name") : NULL;
+}
+
+json_object *service_changes(struct version before, struct version after, memories_error **error)
+{
+    AUTO_JSON json_object *old_services = index_services(before.real, json_get(before.real, "pinned"));
+    AUTO_JSON json_object *new_services = index_services(after.real, json_get(after.real, "pinned"));
+    AUTO_JSON json_object *old_shown = index_services(before.shown, json_get(before.real, "pinned"));
+    AUTO_JSON json_object *new_shown = index_services(after.shown, json_get(after.real, "pinned"));
+    AUTO_JSON json_object *list = json_object_new_array();
+    struct changes changes = { list, old_shown, new_shown };
+    if (!old_services || !new_services || !old_shown || !new_shown || !list ||
+        each_difference(old_services, new_services, add_change, &changes))
+        return error_null(error);
+    return STEAL(list);
+}
+
+/* ---- Addresses ---- */
+
+static void print_addresses(struct buffer *text, json_object *addresses)
+{
+    enum { shown = 8 };
+    size_t count = json_count(addresses);
+    for (size_t i = 0; i < count && i < shown; i++)
+        buffer_printf(text, "%s%s", i ? ", " : "", json_string_at(addresses, i));
+    if (count > shown)
+        buffer_printf(text, " and %zu more", count - shown);
+    if (!count)
+        buffer_add(text, "none");
+}
+
+void service_changes_say_addresses(struct session *session, json_object *former_result)
+{
+    AUTO_JSON json_object *former = json_index(json_get_array(former_result, "services"), "name");
+    json_object *services = json_get_array(record_result(session->record), "services");
+    for (size_t i = 0; i < json_count(services); i++) {
+        json_object *service = json_object_array_get_idx(services, i);
+        const char *name = json_get_string(service, "name");
+        json_object *before = name ? json_get_array(json_get(former, name), "addresses") : NULL;
+        json_object *after = json_get_array(service, "addresses");
+        bool keeps_all = json_has_strings(after, before);
+        if (!before || (keeps_all && json_has_strings(before, after)))
+            continue;
+        struct buffer text = { 0 };
+        buffer_printf(&text, "the addresses of service %s have changed from ", name);
+        print_addresses(&text, before);
+        buffer_add(&text, " to ");
+        print_addresses(&text, after);
+        AUTO_FREE char *line = buffer_take(&text);
+        if (line)
+            session_say(session, keeps_all ? MEMORIES_EVENT_PHASE : MEMORIES_EVENT_WARNING, "addresses", line);
+    }
+}

@@ -1,0 +1,148 @@
+/* create.c - creates and updates what the record wants, see create.h */
+#include "operations/realize/create.h"
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/config/config.h"
+#include "operations/converge/run.h"
+#include "operations/realize/old_keys.h"
+#include "operations/realize/revive.h"
+#include "operations/session/secrets.h"
+#include "operations/session/static_ips.h"
+
+static int record_design(struct session *session, const struct blueprint *blueprint, memories_error **error)
+{
+    AUTO_JSON json_object *changes = json_object_new_object();
+    if (record_set_spec(changes, json_ref(blueprint->spec)) ||
+        record_set_choices(changes, json_ref(blueprint->choices)) ||
+        record_set_resources(changes, json_ref(blueprint->resources)))
+        return error_no_memory(error);
+    return session_update(session, STEAL(changes), error);
+}
+
+/* A zone had no capacity for a node, and the provider has noted that: asked again, it may choose another zone. Returns
+ * whether it did; the new choice is then on record. */
+static bool choose_elsewhere(struct session *session)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    struct blueprint blueprint = { .secrets = json_ref(record_secrets(session->record)),
+                                   .earlier = json_ref(record_spec(session->record)) };
+    json_object *choices = record_choices(session->record);
+    memories_config config = { .config = record_config(session->record) };
+    int failed = blueprint_plan(session->context, session->topology, session->provider, &session->environment, &config,
+                                record_membership(session->record), &blueprint, &problem);
+    if (!failed)
+        failed =
+            blueprint_lower(session->provider, session->instance, &session->environment, choices, &blueprint, &problem);
+    bool chosen = !failed && !json_equal(blueprint.choices, choices);
+    if (chosen) {
+        session_say_new_notes(session, blueprint.notes);
+        chosen = !record_design(session, &blueprint, &problem) && !session_prepare_secrets(session, &problem);
+    }
+    blueprint_clear(&blueprint);
+    return chosen;
+}
+
+/* Runs the engine, and again as long as nodes that found no room can go elsewhere. nodes: as in create_all_except. */
+static int make_where_room_is(struct session *session, json_object *nodes, memories_error **error)
+{
+    const struct engine_exceptions exceptions = { .nodes = nodes, .are_not_lost = true };
+    for (;;) {
+        AUTO_ERROR memories_error *problem = NULL;
+        int failed =
+            session_run_engine_except(session, record_resources(session->record), false, &exceptions, &problem);
+        if (failed == MEMORIES_CAPACITY && problem->is_from_creation && choose_elsewhere(session)) {
+            session_say(session, MEMORIES_EVENT_PHASE, "place", "what found no capacity is created elsewhere");
+            continue;
+        }
+        return failed ? error_move(error, STEAL(problem)) : 0;
+    }
+}
+
+/* If a static address is replaced, for example with its zone, its node needs one more certificate. nodes: {name: true}
+ * of nodes that the deployment can work without changing, or NULL. */
+static int create_all_except(struct session *session, json_object *nodes, memories_error **error)
+{
+    AUTO_JSON json_object *before = static_ips_choices(session, record_choices(session->record), error);
+    int failed = before ? make_where_room_is(session, nodes, error) : MEMORIES_FAILED;
+    if (failed || !static_ips_have_changed(session, before))
+        return failed;
+    failed = session_prepare_secrets(session, error);
+    return failed ? failed : make_where_room_is(session, nodes, error);
+}
+
+int create_all(struct session *session, memories_error **error)
+{
+    return create_all_except(session, NULL, error);
+}
+
+/* ---- Before the nodes get a revocation list ---- */
+
+/* Adds the nodes that do not exist yet to `nodes` ({name: true}), except those that may start together.
+ * *has_later: there are such. */
+static int add_later_nodes(struct session *session, json_object *nodes, bool *has_later, memories_error **error)
+{
+    json_object *wanted = record_nodes(session->record);
+    AUTO_JSON json_object *recorded = session_recorded(session, error);
+    AUTO_JSON json_object *present = json_index(recorded, "node");
+    if (!recorded || !present)
+        return recorded ? error_no_memory(error) : MEMORIES_FAILED;
+    json_object *rollout = json_get_object(record_spec(session->record), "rollout");
+    int64_t missing = 0, at_once = json_get_int(rollout, "max_joining", 1);
+    for (size_t i = 0; i < json_count(wanted); i++) {
+        const char *name = json_get_string(json_object_array_get_idx(wanted, i), "name");
+        if (!json_get(present, name) && ++missing > at_once && json_set_bool(nodes, name, true))
+            return error_no_memory(error);
+    }
+    *has_later = missing > at_once;
+    return 0;
+}
+
+/* Creates the next missing nodes, and waits until they have joined; the nodes in `unaware` stay as they are. */
+static int add_next_nodes(struct session *session, json_object *unaware, bool *has_later, memories_error **error)
+{
+    AUTO_JSON json_object *left_out = json_copy(unaware);
+    int failed = left_out ? add_later_nodes(session, left_out, has_later, error) : error_no_memory(error);
+    if (!failed)
+        failed = create_all_except(session, left_out, error);
+    if (!failed && session->reason == FOR_HEAL)
+        failed = session_revive(session, error);
+    return failed ? failed : session_converge(session, error);
+}
+
+/* No working node restarts for a revocation list before the cluster is whole again: it may be needed for the majority.
+ * Only an update that removes no node does not wait for that, because its change may be what repairs the cluster. */
+static bool repairs_first(const struct session *session)
+{
+    return (!reasons[session->reason].changes_nodes || session->has_leaving) && !session->certificates_ended &&
+           old_keys_are_revoked(session);
+}
+
+/* {name: true} of the nodes whose revocation list has to wait; it may be empty. New reference. */
+static json_object *find_unaware(struct session *session, memories_error **error)
+{
+    return repairs_first(session) ? old_keys_unaware_nodes(session, error) : json_object_new_object();
+}
+
+int create_is_in_turns(struct session *session, bool *is_in_turns, memories_error **error)
+{
+    AUTO_JSON json_object *unaware = find_unaware(session, error);
+    *is_in_turns = unaware && json_object_object_length(unaware);
+    return unaware ? 0 : MEMORIES_FAILED;
+}
+
+int create_before_revoking(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *unaware = find_unaware(session, error);
+    if (!unaware || !json_object_object_length(unaware))
+        return unaware ? 0 : MEMORIES_FAILED;
+    int failed = 0;
+    size_t rounds = json_count(record_nodes(session->record));
+    for (bool has_later = true; !failed && has_later && rounds; rounds--)
+        failed = add_next_nodes(session, unaware, &has_later, error);
+    /* The nodes that stay have not got the new configuration yet, so going back would not help. */
+    if (failed && *error)
+        (*error)->is_unhealthy = false;
+    return failed;
+}

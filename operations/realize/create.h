@@ -1,0 +1,14 @@
+/* create.h - creates and updates what the record wants */
+#ifndef OPERATIONS_REALIZE_CREATE_H
+#define OPERATIONS_REALIZE_CREATE_H
+
+#include "operations/session/session.h"
+
+/* Runs the engine on all recorded resources. What finds no capacity goes to another zone, if the provider has one. */
+int create_all(struct session *session, memories_error **error);
+/* If running nodes have yet to get a revocation list: creates the missing nodes first, while those stay as they are. */
+int create_before_revoking(struct session *session, memories_error **error);
+/* Whether there are such nodes. They restart in turns, which needs waiting for the topology. */
+int create_is_in_turns(struct session *session, bool *is_in_turns, memories_error **error);
+
+#endif

@@ -1,0 +1,220 @@
+/* forget_resources.c - removes resources from the record that can't be deleted, see forget_resources.h */
+#include "operations/realize/forget_resources.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/converge/run.h"
+#include "operations/realize/remains.h"
+
+/* ---- Who may ---- */
+
+int forget_begin_change(memories_context *context, uint32_t flags, memories_error **error)
+{
+    int failed = context_begin_change(context, flags & ~MEMORIES_FORGET, error);
+    if (failed || !(flags & MEMORIES_FORGET) || !context->purpose.remark)
+        return failed;
+    error_set(error, MEMORIES_INVALID, "a program does not give up resources of its own accord");
+    error_hint(error, "leave MEMORIES_FORGET to calls without a purpose, which a person has asked for");
+    return MEMORIES_INVALID;
+}
+
+struct session *forget_find_session(memories_context *context, const char *id, uint32_t flags, memories_error **error)
+{
+    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    if (!record)
+        return NULL;
+    bool forgets = flags & MEMORIES_FORGET || (pending_get(record, PENDING_FORGETTING) && !context->purpose.remark);
+    return forgets ? session_salvage(context, record, error) : session_for_record(context, record, error);
+}
+
+bool forget_is_for_all(const struct session *session)
+{
+    return json_object_is_type(session_forgetting(session), json_type_boolean);
+}
+
+/* ---- Forgetting ---- */
+
+struct forgetting {
+    struct session *session;
+    json_object *kept; /* {key: anything} of the recorded resources that stay; NULL: none */
+    int64_t sequence;  /* of the journal's last line before the present attempt */
+};
+
+/* The resources that have yet to go. New reference. */
+static json_object *find_left(const struct forgetting *work, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = session_recorded(work->session, error);
+    AUTO_JSON json_object *left = json_object_new_array();
+    for (size_t i = 0; left && i < json_count(recorded); i++) {
+        json_object *resource = json_at(recorded, i);
+        if (!json_get(work->kept, json_get_string(resource, "key")) && json_add(left, json_ref(resource)))
+            return error_null(error);
+    }
+    return !recorded ? NULL : left ? STEAL(left) : error_null(error);
+}
+
+/* An error's text in the journal begins with where it happened, and has its hint on a further line. */
+static json_object *reason_of(json_object *line)
+{
+    const char *key = json_get_string(line, "key"), *text = json_get_string(line, "error");
+    if (!text)
+        return json_object_new_string("its deletion has not ended");
+    if (!strncmp(text, key, strlen(key)) && !strncmp(text + strlen(key), ": ", 2))
+        text += strlen(key) + 2;
+    return json_object_new_string_len(text, (int)strcspn(text, "\n"));
+}
+
+/* {key: why it has failed} of the deletions that the present attempt has begun. New reference. */
+static json_object *find_tried(const struct forgetting *work, memories_error **error)
+{
+    struct session *session = work->session;
+    AUTO_JSON json_object *lines = store_journal_from(session->store, session->id, work->sequence + 1, error);
+    AUTO_JSON json_object *tried = json_object_new_object();
+    for (size_t i = 0; tried && i < json_count(lines); i++) {
+        json_object *line = json_at(lines, i);
+        if (json_says(line, "operation", "delete") &&
+            json_set_new(tried, json_get_string(line, "key"), reason_of(line)))
+            return error_null(error);
+    }
+    return !lines ? NULL : tried ? STEAL(tried) : error_null(error);
+}
+
+/* What is left of a resource is on record before the resource goes from there. */
+static int record_remains(struct session *session, json_object *entries, memories_error **error)
+{
+    json_object *earlier = pending_get(session->record, PENDING_FORGOTTEN);
+    AUTO_JSON json_object *all = json_object_new_array(), *keys = json_index(entries, "key");
+    int failed = !all || !keys;
+    for (size_t i = 0; !failed && i < json_count(earlier); i++)
+        if (!json_get(keys, json_get_string(json_at(earlier, i), "key")))
+            failed = json_add(all, json_ref(json_at(earlier, i)));
+    if (failed || json_add_all(all, entries))
+        return error_no_memory(error);
+    return session_set_pending(session, PENDING_FORGOTTEN, STEAL(all), error);
+}
+
+static int remove_from_record(struct session *session, json_object *entries, memories_error **error)
+{
+    size_t count = json_count(entries);
+    AUTO_FREE struct journal_outcome *outcomes = calloc(count, sizeof *outcomes);
+    int failed = outcomes ? record_remains(session, entries, error) : error_no_memory(error);
+    if (failed)
+        return failed;
+    for (size_t i = 0; i < count; i++) {
+        json_object *entry = json_at(entries, i);
+        session_say(session, MEMORIES_EVENT_WARNING, "forgotten", json_get_string(entry, "message"));
+        session_audit(session, "forgotten", json_ref(entry));
+        outcomes[i] = (struct journal_outcome){ .key = json_get_string(entry, "key"), .state = "absent" };
+    }
+    return store_journal_outcome(session->store, session->id, session->lease->fence, outcomes, count, error);
+}
+
+/* Adds the remains of those of `left` that have a reason: their own in `tried`, or else `otherwise`. */
+static int add_remains(struct session *session, json_object *entries, json_object *left, json_object *tried,
+                       const char *otherwise)
+{
+    for (size_t i = 0; i < json_count(left); i++) {
+        const char *own = json_get_string(tried, json_get_string(json_at(left, i), "key"));
+        json_object *entry = own || otherwise ? remains_of(session, json_at(left, i), own ? own : otherwise) : NULL;
+        if ((own || otherwise) && (!entry || json_add(entries, entry)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+/* After an attempt has failed: gives up the resources whose own deletion has failed. Those that only waited for them
+ * get another attempt, unless the provider can't be asked at all, or even a further attempt has begun nothing. */
+static int forget_failed(const struct forgetting *work, const memories_error *problem, bool is_first, bool *is_done,
+                         memories_error **error)
+{
+    struct session *session = work->session;
+    AUTO_JSON json_object *left = find_left(work, error), *entries = json_object_new_array();
+    AUTO_JSON json_object *tried = left ? find_tried(work, error) : NULL;
+    AUTO_FREE char *reason = error_reason(problem);
+    if (!tried)
+        return MEMORIES_FAILED;
+    bool is_hopeless = problem->locks_out || session->unopened || (!is_first && !json_object_object_length(tried));
+    if (!entries || !reason || add_remains(session, entries, left, tried, is_hopeless ? reason : NULL))
+        return error_no_memory(error);
+    *is_done = json_count(entries) == json_count(left);
+    if (json_count(entries))
+        return remove_from_record(session, entries, error);
+    if (*is_done)
+        session_printf(session, MEMORIES_EVENT_WARNING, "forgotten",
+                       "objects with the marks of %s that were not on record may be left: %s", session->id, reason);
+    return 0;
+}
+
+/* ---- Attempts ---- */
+
+/* A resource that does not answer may use up the caller's time, and the others must still have theirs. */
+static void renew_time(struct session *session)
+{
+    if (session->timeout_ms)
+        session_set_timeout(session, clock_monotonic_ms() - session->began_ms + session->context->patience_ms);
+}
+
+static int begin_attempt(struct forgetting *work, memories_error **error)
+{
+    AUTO_JSON json_object *last = store_journal_list(work->session->store, work->session->id, 1, error);
+    work->sequence = json_get_int(json_at(last, 0), "sequence", 0);
+    return last ? 0 : MEMORIES_FAILED;
+}
+
+/* Without a refresh, which may be what hangs. */
+static int delete_left(const struct forgetting *work, memories_error **error)
+{
+    const struct engine_exceptions exceptions = { .keys = work->kept, .reads_nothing = true };
+    return session_run_engine_except(work->session, NULL, false, &exceptions, error);
+}
+
+static bool is_stopped(const memories_error *problem)
+{
+    for (; problem; problem = memories_error_next(problem)) {
+        int code = memories_error_code(problem);
+        if (code == MEMORIES_CANCELLED || code == MEMORIES_BUSY || code == MEMORIES_NO_MEMORY)
+            return true;
+    }
+    return false;
+}
+
+/* Each attempt after the first deletes or gives up at least one resource. first: NULL if it is like the others. */
+static int attempt_until_gone(struct forgetting *work, session_step *first, memories_error **error)
+{
+    int failed = 0;
+    for (bool is_done = false; !failed && !is_done; first = NULL) {
+        AUTO_ERROR memories_error *problem = NULL;
+        failed = begin_attempt(work, error);
+        if (failed || !(first ? first(work->session, &problem) : delete_left(work, &problem)))
+            break;
+        if (!problem || is_stopped(problem))
+            return problem ? error_move(error, STEAL(problem)) : error_no_memory(error);
+        failed = forget_failed(work, problem, first, &is_done, error);
+        renew_time(work->session);
+    }
+    return failed;
+}
+
+static int forget(struct forgetting *work, session_step *first, memories_error **error)
+{
+    session_limit_silence(work->session, true);
+    int failed = attempt_until_gone(work, first, error);
+    session_limit_silence(work->session, false);
+    return failed;
+}
+
+int forget_all(struct session *session, session_step *deletion, memories_error **error)
+{
+    return forget(&(struct forgetting){ .session = session }, deletion, error);
+}
+
+int forget_others(struct session *session, json_object *remaining, memories_error **error)
+{
+    AUTO_JSON json_object *kept = json_index(remaining, "key");
+    return kept ? forget(&(struct forgetting){ session, kept, 0 }, NULL, error) : error_no_memory(error);
+}

@@ -1,0 +1,99 @@
+/* forget_secrets.c - keys and passwords leave what a cloud tells of its machines, see forget_secrets.h */
+#include "operations/realize/forget_secrets.h"
+
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/session/topology_request.h"
+
+/* Whether the service shows a node's secrets, and the provider can end that while the nodes run, or are off. */
+static bool can_forget(const struct session *session, json_object *resource, bool stopped)
+{
+    json_object *types = json_get_object(session->provider->description, "resource_types");
+    const char *when = json_get_string(json_get_object(types, json_get_string(resource, "type")), "forgets_secrets");
+    return when && (stopped || !strcmp(when, "running")) &&
+           json_get_bool(json_get_object(resource, "outputs"), "holds_secrets", false);
+}
+
+/* The recorded nodes that are in this state. If `known` ({node: inputs}) is not NULL, only nodes that still have these
+ * inputs count: the others have not stored their new files yet. New reference; NULL: there are none, or the store can't
+ * be read now. */
+static json_object *find_nodes(struct session *session, bool stopped, const char *state, json_object *known)
+{
+    AUTO_JSON json_object *recorded = session_recorded(session, NULL);
+    AUTO_JSON json_object *nodes = json_object_new_array();
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        const char *node = json_get_string(resource, "node");
+        if (node && can_forget(session, resource, stopped) && !strcmp(json_get_string(resource, "state"), state) &&
+            (!known || json_equal(json_get(known, node), json_get(resource, "inputs"))) &&
+            json_add(nodes, json_ref(resource)))
+            return NULL;
+    }
+    return json_count(nodes) ? STEAL(nodes) : NULL;
+}
+
+/* {node: inputs}. New reference; NULL: no memory. */
+static json_object *list_inputs(json_object *nodes)
+{
+    AUTO_JSON json_object *inputs = json_object_new_object();
+    int failed = !inputs;
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *resource = json_object_array_get_idx(nodes, i);
+        failed = json_set(inputs, json_get_string(resource, "node"), json_ref(json_get(resource, "inputs")));
+    }
+    return failed ? NULL : STEAL(inputs);
+}
+
+void forget_learn(struct session *session, bool stopped)
+{
+    json_object_put(session->bootstrapped);
+    session->bootstrapped = NULL;
+    if (!session->provider->ops.provider.forget_secrets || !session->topology->ops.topology.status)
+        return;
+    AUTO_JSON json_object *nodes = find_nodes(session, stopped, "ready", NULL);
+    AUTO_JSON json_object *recorded = nodes ? session_recorded(session, NULL) : NULL;
+    AUTO_JSON json_object *status = recorded ? session_topology_status(session, recorded, NULL, NULL) : NULL;
+    AUTO_JSON json_object *inputs = status ? list_inputs(nodes) : NULL;
+    AUTO_JSON json_object *known = inputs ? json_object_new_object() : NULL;
+    json_object *members = json_get_array(status, "members");
+    for (size_t i = 0; known && i < json_count(members); i++) {
+        json_object *member = json_object_array_get_idx(members, i);
+        const char *name = json_get_string(member, "name");
+        json_object *its_inputs = name && json_get_bool(member, "bootstrapped", false) ? json_get(inputs, name) : NULL;
+        if (its_inputs && json_set(known, name, json_ref(its_inputs)))
+            return;
+    }
+    session->bootstrapped = STEAL(known);
+}
+
+static void tell_failure(struct session *session, bool stopped, const memories_error *problem)
+{
+    const char *where = memories_error_where(problem), *cause = memories_error_cause(problem);
+    const char *hint = memories_error_hint(problem);
+    AUTO_FREE char *again = stopped
+                                ? text_format("it is tried again when %s has been started, and is stopped", session->id)
+                                : text_format("try again with: memories resume %s", session->id);
+    session_printf(session, MEMORIES_EVENT_WARNING, "note",
+                   "%s%swhoever may look at machines of %s can still read the nodes' keys and passwords, "
+                   "which could not be taken out: %s%s%s; %s%s%s",
+                   where ? where : "", where ? ": " : "", session->provider->name, memories_error_message(problem),
+                   cause ? ": " : "", cause ? cause : "", hint ? hint : "", hint ? "; " : "", again ? again : "");
+}
+
+void forget_secrets(struct session *session, bool stopped)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *nodes =
+        session->bootstrapped ? find_nodes(session, stopped, stopped ? "stopped" : "ready", session->bootstrapped)
+                              : NULL;
+    if (!nodes)
+        return;
+    session_say(session, MEMORIES_EVENT_PHASE, "forget",
+                "taking the nodes' secrets out of what the cloud tells of them");
+    session_fill_engine(session);
+    if (engine_forget(&session->engine, nodes, stopped, &problem))
+        tell_failure(session, stopped, problem);
+}

@@ -1,0 +1,89 @@
+/* old_keys.c - ends the keys of nodes that leave, see old_keys.h */
+#include "operations/realize/old_keys.h"
+
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/true_clock.h"
+#include "operations/blueprint/certificates.h"
+#include "operations/context/shared.h"
+#include "operations/session/secrets.h"
+
+bool old_keys_can_be_revoked(const struct session *session)
+{
+    json_object *resources = record_resources(session->record);
+    return secrets_have_authority(session->secrets) && certificates_are_used(resources) &&
+           certificates_are_changeable(session->provider, resources);
+}
+
+bool old_keys_are_revoked(const struct session *session)
+{
+    return secrets_revocations_are_read(record_spec(session->record)) && secrets_have_authority(session->secrets);
+}
+
+int old_keys_revoke(struct session *session, json_object *nodes, memories_error **error)
+{
+    if (!old_keys_are_revoked(session))
+        return 0;
+    json_each_member(nodes, name, unused) {
+        AUTO_ERROR memories_error *problem = NULL;
+        int failed = secrets_revoke(session->secrets, name, &problem);
+        /* A full list must not keep a lost node from being replaced. old_keys_settle warns of its key. */
+        if (failed && failed != MEMORIES_QUOTA)
+            return error_move(error, STEAL(problem));
+    }
+    return shared_save_secrets(session->store, error);
+}
+
+/* A key that several nodes share does not count. Nor does that of a replaced node, if it only proves a server. */
+static bool leaves_valid_key(const struct session *session, const char *node, bool is_replaced)
+{
+    AUTO_FREE char *reference = text_format("secret:node/%s/certificate", node);
+    struct validity validity;
+    return reference && secrets_validity(session->secrets, reference, &validity) && !validity.is_revoked &&
+           validity.dates.until_ms > clock_true_ms() && (!is_replaced || validity.is_client);
+}
+
+static void warn_of_valid_keys(struct session *session, json_object *left, json_object *replaced)
+{
+    bool has_valid = false;
+    json_each_member(left, name, unused) {
+        has_valid = has_valid || leaves_valid_key(session, name, json_has_string(replaced, name));
+    }
+    if (!has_valid)
+        return;
+    session_printf(session, MEMORIES_EVENT_WARNING, "note",
+                   "whoever has a copy of a removed node's key can use it until: memories rotate %s --ca", session->id);
+}
+
+int old_keys_settle(struct session *session, json_object *left, json_object *replaced, memories_error **error)
+{
+    if (certificates_are_used(record_resources(session->record)))
+        warn_of_valid_keys(session, left, replaced);
+    if (!old_keys_are_revoked(session))
+        return 0;
+    session_say(session, MEMORIES_EVENT_PHASE, "revoke",
+                "the other nodes will get a rolling restart, to refuse the keys of those that left");
+    return session_prepare_secrets(session, error);
+}
+
+json_object *old_keys_unaware_nodes(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = session_refresh(session, error);
+    if (!recorded)
+        return NULL;
+    AUTO_JSON json_object *wanted = json_index(record_resources(session->record), "key");
+    AUTO_JSON json_object *nodes = json_object_new_object();
+    int failed = !wanted || !nodes;
+    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
+        json_object *present = json_object_array_get_idx(recorded, i);
+        const char *node = json_get_string(present, "node"), *state = json_get_string(present, "state");
+        int64_t number = certificates_list_number(json_get(wanted, json_get_string(present, "key")));
+        if (node && state && !strcmp(state, "ready") && certificates_list_number(present) != number)
+            failed = json_set_bool(nodes, node, true);
+    }
+    return failed ? error_null(error) : STEAL(nodes);
+}

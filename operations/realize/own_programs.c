@@ -1,0 +1,110 @@
+/* own_programs.c - the programs of this installation that shipments need, see own_programs.h */
+#include "operations/realize/own_programs.h"
+
+#include <errno.h>
+#include <unistd.h>
+
+#include "common/base/text.h"
+#include "common/product/architecture.h"
+#include "common/product/installation.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/bootstrap/server.h"
+#include "operations/bootstrap/shipment.h"
+#include "operations/bundle/pack.h"
+
+/* Adds the file that a server or a gateway implies: the gateway is the server's program with other options. */
+static int add_implied(json_object *files, json_object *shipment)
+{
+    if (!shipment_is_server(shipment) && !shipment_has_gateway(shipment))
+        return 0;
+    json_object *file = json_add_new_object(files);
+    return json_set_string(file, "path", SERVER_SHIPPED_PATH) || json_set_string(file, "program", SERVER_NAME);
+}
+
+static int pack_once(struct own_programs *programs, const char *path, memories_context *context, memories_error **error)
+{
+    if (json_get(programs->packed, path))
+        return 0;
+    if (!programs->intake && !(programs->intake = intake_open(context->state_dir, error)))
+        return MEMORIES_FAILED;
+    AUTO_MANIFEST struct manifest manifest = { 0 };
+    char digest[BUNDLE_DIGEST_BYTES];
+    const struct tree tree = { path, true, context->state_dir, &context->cancel, NULL, NULL };
+    if (pack_tree(&tree, programs->intake, &manifest, digest, error))
+        return MEMORIES_FAILED;
+    AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", digest);
+    return !reference || json_set_string(programs->packed, path, reference) ? error_no_memory(error) : 0;
+}
+
+/* Each comes in a package of its own name. */
+static int refuse_missing(const char *name, const char *path, memories_error **error)
+{
+    error_set(error, MEMORIES_UNSUPPORTED, MISSING_PACKAGE "a node needs", name);
+    error_cause(error, "there is no %s", path);
+    error_hint(error, MISSING_PACKAGE_HINT, name);
+    return MEMORIES_UNSUPPORTED;
+}
+
+/* name: of a file or folder of the installation. */
+static int pack_for_node(struct own_programs *programs, memories_context *context, json_object *choices,
+                         const char *node, const char *name, memories_error **error)
+{
+    const char *architecture = json_get_string(json_get(json_get(choices, "nodes"), node), "architecture");
+    AUTO_FREE char *path = architecture_path(architecture, name);
+    if (path && access(path, F_OK) && errno == ENOENT)
+        return refuse_missing(name, path, error);
+    int failed = path ? pack_once(programs, path, context, error) : error_no_memory(error);
+    if (failed)
+        return failed;
+    json_object *of_node = json_ensure_object(programs->of_nodes, node);
+    return json_set(of_node, name, json_ref(json_get(programs->packed, path))) ? error_no_memory(error) : 0;
+}
+
+int own_programs_pack(struct own_programs *programs, memories_context *context, json_object *record,
+                      memories_error **error)
+{
+    json_object *nodes = record_nodes(record), *choices = record_choices(record);
+    programs->packed = json_object_new_object();
+    programs->of_nodes = json_object_new_object();
+    int failed = programs->packed && programs->of_nodes ? 0 : error_no_memory(error);
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i), *shipment = shipment_of(node);
+        const char *name = json_get_string(node, "name");
+        AUTO_JSON json_object *files = json_object_new_array();
+        if (json_add_all(files, json_get(shipment, "files")) || add_implied(files, shipment))
+            return error_no_memory(error);
+        for (size_t k = 0; !failed && k < json_count(files); k++) {
+            const char *program = json_get_string(json_at(files, k), "program");
+            failed = program ? pack_for_node(programs, context, choices, name, program, error) : 0;
+        }
+        if (!failed && shipment_has_worker(shipment))
+            failed = pack_for_node(programs, context, choices, name, WORKER_NAME, error);
+    }
+    return failed;
+}
+
+void own_programs_close(struct own_programs *programs)
+{
+    intake_close(programs->intake);
+    json_object_put(programs->packed);
+    json_object_put(programs->of_nodes);
+}
+
+int own_programs_add(const struct own_programs *programs, const char *node, json_object *shipment)
+{
+    json_object *of_node = json_get(programs->of_nodes, node);
+    if (shipment_has_worker(shipment) && json_set_string(shipment, "directory", json_get_string(of_node, WORKER_NAME)))
+        return MEMORIES_NO_MEMORY;
+    json_object *files = json_ensure_array(shipment, "files");
+    int failed = add_implied(files, shipment);
+    for (size_t i = 0; !failed && i < json_count(files); i++) {
+        json_object *file = json_at(files, i);
+        const char *program = json_get_string(file, "program");
+        failed = program && (json_set_string(file, "source", json_get_string(of_node, program)) ||
+                             (!json_get(file, "mode") && json_set_string(file, "mode", "0755")));
+        json_object_object_del(file, "program");
+    }
+    return failed;
+}

@@ -1,0 +1,22 @@
+/* own_programs.h - the programs of this installation that shipments need: files with a `program`, and the worker */
+#ifndef OPERATIONS_REALIZE_OWN_PROGRAMS_H
+#define OPERATIONS_REALIZE_OWN_PROGRAMS_H
+
+#include "operations/session/session.h"
+
+struct own_programs {
+    struct intake *intake; /* no configuration refers to the bundles, so only this keeps them from being swept away */
+    json_object *packed;   /* {path: reference to its bundle} */
+    json_object *of_nodes; /* {node: {name of a program: reference}} */
+};
+
+/* Packs those that the shipments of a record's nodes need, for the processor of each. `programs` begins as zeroes. */
+int own_programs_pack(struct own_programs *programs, memories_context *context, json_object *record,
+                      memories_error **error);
+void own_programs_close(struct own_programs *programs);
+#define AUTO_OWN_PROGRAMS __attribute__((cleanup(own_programs_close)))
+
+/* Adds to the copy of a node's shipment those that it needs. 0 or MEMORIES_NO_MEMORY. */
+int own_programs_add(const struct own_programs *programs, const char *node, json_object *shipment);
+
+#endif

@@ -1,0 +1,165 @@
+/* power.c - switches the machines of a deployment on and off, see power.h */
+#include "operations/realize/power.h"
+
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/converge/run.h"
+
+/* ---- Nodes that are left out ---- */
+
+json_object *session_find_lost(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *resources = session_refresh(session, error);
+    AUTO_JSON json_object *lost = json_object_new_object();
+    int failed = !resources;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
+        if (node && state && (!strcmp(state, "lost") || !strcmp(state, "broken")))
+            failed = json_set_bool(lost, node, true) && error_no_memory(error);
+    }
+    return failed ? NULL : STEAL(lost);
+}
+
+int session_add_unwanted(struct session *session, json_object *nodes, memories_error **error)
+{
+    AUTO_JSON json_object *there = session_recorded(session, error);
+    AUTO_JSON json_object *names = json_index(record_resources(session->record), "node");
+    int failed = !there ? MEMORIES_FAILED : names ? 0 : error_no_memory(error);
+    for (size_t i = 0; !failed && i < json_count(there); i++) {
+        const char *node = json_get_string(json_object_array_get_idx(there, i), "node");
+        bool is_unwanted = node && !json_get(names, node);
+        failed = is_unwanted && json_set_bool(nodes, node, true) ? error_no_memory(error) : 0;
+    }
+    return failed;
+}
+
+/* ---- Switching ---- */
+
+static bool is_switchable(struct session *session, json_object *resource)
+{
+    const char *state = json_get_string(resource, "state");
+    return engine_is_machine(session->provider, resource) && state &&
+           (!strcmp(state, "ready") || !strcmp(state, "stopped")) && !json_get_string(resource, "doubt");
+}
+
+/* Adds the recorded machine unchanged and without dependencies, so that only its power changes. */
+static int add_as_it_is(json_object *desired, json_object *resource)
+{
+    static const char *const members[] = { "key", "type", "node", "inputs", NULL };
+    json_object *same = json_object_new_object();
+    return json_add(desired, same) || json_take_members(same, resource, members);
+}
+
+struct choice {
+    const char *by;     /* "node" or "key" */
+    json_object *names; /* {name: true} */
+};
+
+static bool is_chosen(json_object *resource, const struct choice *choice)
+{
+    const char *name = json_get_string(resource, choice->by);
+    return name && json_get(choice->names, name);
+}
+
+/* only: those that are switched beside `wanted`; NULL: all machines. */
+static int switch_machines(struct session *session, json_object *wanted, const struct choice *only, json_object *lost,
+                           bool stopped, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = session_refresh(session, error);
+    AUTO_JSON json_object *desired = json_object_new_array(), *keys = json_object_new_object();
+    AUTO_JSON json_object *known = json_index(wanted, "key");
+    int failed = !desired || !keys || !known || json_add_all(desired, wanted);
+    if (!recorded)
+        return MEMORIES_FAILED;
+    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        const char *key = json_get_string(resource, "key");
+        bool is_switched = is_switchable(session, resource) && (!only || is_chosen(resource, only));
+        if (!json_get(known, key))
+            failed = is_switched ? add_as_it_is(desired, resource) : json_set_bool(keys, key, true);
+    }
+    if (failed)
+        return error_no_memory(error);
+    return session_run_engine_except(session, desired, stopped,
+                                     &(struct engine_exceptions){ .nodes = lost, .keys = keys }, error);
+}
+
+int power_switch_with_others(struct session *session, json_object *wanted, json_object *lost, bool stopped,
+                             memories_error **error)
+{
+    return switch_machines(session, wanted, NULL, lost, stopped, error);
+}
+
+int power_switch_only(struct session *session, json_object *nodes, bool stopped, memories_error **error)
+{
+    return switch_machines(session, NULL, &(struct choice){ "node", nodes }, NULL, stopped, error);
+}
+
+int power_switch_keys(struct session *session, json_object *keys, bool stopped, memories_error **error)
+{
+    return switch_machines(session, NULL, &(struct choice){ "key", keys }, NULL, stopped, error);
+}
+
+static int refuse_switching(const struct session *session, json_object *machine, memories_error **error)
+{
+    const char *state = json_get_string(machine, "doubt") ? "being changed" : json_get_string(machine, "state");
+    error_set(error, MEMORIES_CONFLICT, "%s of %s can't be switched off and on: it is %s",
+              json_get_string(machine, "node"), session->id, state);
+    error_hint(error, "bring it back with: memories heal %s", session->id);
+    return MEMORIES_CONFLICT;
+}
+
+int power_require_switchable(struct session *session, json_object *nodes, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = session_refresh(session, error);
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        if (is_chosen(resource, &(struct choice){ "node", nodes }) && engine_is_machine(session->provider, resource) &&
+            !is_switchable(session, resource))
+            return refuse_switching(session, resource, error);
+    }
+    return recorded ? 0 : MEMORIES_FAILED;
+}
+
+int power_switch_all(struct session *session, json_object *lost, bool stopped, memories_error **error)
+{
+    json_object *wanted = record_resources(session->record);
+    AUTO_JSON json_object *unwanted = json_object_new_object();
+    if (session_add_unwanted(session, unwanted, error))
+        return MEMORIES_FAILED;
+    if (json_object_object_length(unwanted))
+        return power_switch_with_others(session, wanted, lost, stopped, error);
+    return session_run_engine_except(session, wanted, stopped, &(struct engine_exceptions){ .nodes = lost }, error);
+}
+
+int power_switch_others(struct session *session, bool stopped, memories_error **error)
+{
+    session_say(session, MEMORIES_EVENT_PHASE, stopped ? "stop" : "start",
+                stopped ? "switching the other nodes off" : "switching the other nodes on");
+    AUTO_JSON json_object *lost = session_find_lost(session, error);
+    return lost ? power_switch_all(session, lost, stopped, error) : MEMORIES_FAILED;
+}
+
+int power_switch_rest(struct session *session, json_object *left_out, bool stopped, memories_error **error)
+{
+    memories_error *problem = NULL;
+    session_fill_engine(session);
+    session->engine.except.nodes = left_out;
+    session->seen_ms = 0;
+    int failed = engine_switch_rest(&session->engine, stopped, &problem);
+    error_chain(error, problem);
+    return failed;
+}
+
+bool power_is_all_off(struct session *session)
+{
+    AUTO_JSON json_object *recorded = session_recorded(session, NULL);
+    for (size_t i = 0; i < json_count(recorded); i++)
+        if (engine_may_run(&session->engine, json_object_array_get_idx(recorded, i)))
+            return false;
+    return recorded != NULL;
+}

@@ -1,0 +1,23 @@
+operations_sources += \
+	%D%/action.c %D%/action.h \
+	%D%/action_order.c %D%/action_order.h \
+	%D%/create.c %D%/create.h \
+	%D%/deletion.c %D%/deletion.h \
+	%D%/forget_resources.c %D%/forget_resources.h \
+	%D%/forget_secrets.c %D%/forget_secrets.h \
+	%D%/old_keys.c %D%/old_keys.h \
+	%D%/orphans.c %D%/orphans.h \
+	%D%/own_programs.c %D%/own_programs.h \
+	%D%/power.c %D%/power.h \
+	%D%/realize.c %D%/realize.h \
+	%D%/release.c %D%/release.h \
+	%D%/remains.c %D%/remains.h \
+	%D%/renew.c %D%/renew.h \
+	%D%/reservation.c %D%/reservation.h \
+	%D%/restarts.c %D%/restarts.h \
+	%D%/revive.c %D%/revive.h \
+	%D%/ship.c %D%/ship.h \
+	%D%/ship_server.c %D%/ship_server.h \
+	%D%/switching.c %D%/switching.h \
+	%D%/turns.c %D%/turns.h \
+	%D%/unseen.c %D%/unseen.h

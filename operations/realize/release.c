@@ -1,0 +1,397 @@
+/*
+ * release.c - nodes that leave, see release.h
+ *
+ * A node leaves when it is recorded but not wanted any more, or when the record names it in membership.replacing
+ * (operations/record/pending.h): then it is deleted here and created again by the run that follows. What is left to do is read from the records each time,
+ * so after a crash the next command finishes it.
+ */
+#include "operations/realize/release.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/converge/repeat.h"
+#include "operations/converge/run.h"
+#include "operations/converge/traffic.h"
+#include "operations/realize/forget_resources.h"
+#include "operations/realize/old_keys.h"
+#include "operations/realize/power.h"
+#include "operations/session/topology_request.h"
+
+#define REUNION_MS 60000 /* how long members may take to find each other after all were restarted */
+#define REUNION_LOOK_MS 500
+
+static int add_to_set(json_object *set, const char *name)
+{
+    return json_set_bool(set, name, true);
+}
+
+/* {name: true} of an array of names. */
+static json_object *set_of(json_object *names)
+{
+    AUTO_JSON json_object *set = json_object_new_object();
+    for (size_t i = 0; set && i < json_count(names); i++)
+        if (add_to_set(set, json_object_get_string(json_object_array_get_idx(names, i))))
+            return NULL;
+    return STEAL(set);
+}
+
+static json_object *nodes_of(json_object *resources)
+{
+    AUTO_JSON json_object *set = json_object_new_object();
+    for (size_t i = 0; set && i < json_count(resources); i++) {
+        const char *node = json_get_string(json_object_array_get_idx(resources, i), "node");
+        if (node && add_to_set(set, node))
+            return NULL;
+    }
+    return STEAL(set);
+}
+
+/* {name: true} of the recorded nodes that are not in `wanted`, or are in `replaced`. */
+static json_object *find_leaving(json_object *recorded, json_object *wanted, json_object *replaced)
+{
+    AUTO_JSON json_object *leaving = json_object_new_object(), *again = set_of(replaced);
+    AUTO_JSON json_object *names = nodes_of(recorded);
+    if (!leaving || !again || !names)
+        return NULL;
+    json_object_object_foreach(names, name, unused) {
+        (void)unused;
+        if ((!json_get(wanted, name) || json_get(again, name)) && add_to_set(leaving, name))
+            return NULL;
+    }
+    return STEAL(leaving);
+}
+
+static bool is_leaving(json_object *leaving, const char *node)
+{
+    return node && json_get_bool(leaving, node, false);
+}
+
+/* The recorded resources without those of nodes that were released: these are deleted by now. */
+static json_object *present(json_object *recorded, json_object *leaving)
+{
+    AUTO_JSON json_object *list = json_object_new_array();
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        const char *node = json_get_string(resource, "node");
+        bool is_gone = node && json_get(leaving, node) && !is_leaving(leaving, node);
+        if (!is_gone && json_add(list, json_ref(resource)))
+            return NULL;
+    }
+    return STEAL(list);
+}
+
+/* The request of `release`: the nodes that exist, and those that are still to be released. */
+static json_object *request_of(struct session *session, json_object *recorded, json_object *leaving,
+                               memories_error **error)
+{
+    AUTO_JSON json_object *resources = present(recorded, leaving);
+    AUTO_JSON json_object *request =
+        resources ? session_topology_request(session, reasons[session->reason].word, resources, error) : NULL;
+    json_object *names = json_object_new_array();
+    json_object *forced = pending_get(session->record, PENDING_SURVIVOR);
+    int failed = json_set(request, "leaving", names);
+    json_object_object_foreach(leaving, name, waits) {
+        if (json_object_get_boolean(waits))
+            failed = failed || json_add_string(names, name);
+    }
+    if (!failed && forced)
+        failed = json_set(request, "force_new_cluster", json_ref(forced));
+    if (failed)
+        error_no_memory(error);
+    return failed ? NULL : STEAL(request);
+}
+
+static bool depends_on_any(json_object *resource, json_object *keys)
+{
+    json_object *needed = json_get_array(resource, "depends_on");
+    for (size_t i = 0; i < json_count(needed); i++)
+        if (json_get(keys, json_object_get_string(json_object_array_get_idx(needed, i))))
+            return true;
+    return false;
+}
+
+/* Whether the node can be deleted now: it is released, or it is lost or broken, and must not be replaced while others
+ * leave. */
+static bool goes_now(json_object *resource, json_object *leaving)
+{
+    const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
+    if (!node || !json_get(leaving, node))
+        return false;
+    return !is_leaving(leaving, node) || !strcmp(state, "lost") || !strcmp(state, "broken");
+}
+
+/* The resources are in the order in which they were created. */
+json_object *session_remaining(json_object *recorded, json_object *leaving)
+{
+    static const char *const members[] = { "key", "type", "node", "inputs", "depends_on" };
+    AUTO_JSON json_object *list = json_object_new_array();
+    AUTO_JSON json_object *gone = json_object_new_object();
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        if (goes_now(resource, leaving) || depends_on_any(resource, gone)) {
+            if (add_to_set(gone, json_get_string(resource, "key")))
+                return NULL;
+            continue;
+        }
+        json_object *kept = json_object_new_object();
+        if (json_add(list, kept))
+            return NULL;
+        for (size_t k = 0; k < ARRAY_COUNT(members); k++) {
+            json_object *value = json_get(resource, members[k]);
+            if (value && json_set(kept, members[k], json_ref(value)))
+                return NULL;
+        }
+    }
+    return STEAL(list);
+}
+
+/* Marks the nodes that the answer releases: {name: false}. Adds their number to *count. */
+static int note_released(json_object *answer, json_object *leaving, size_t *count, memories_error **error)
+{
+    json_object *released = json_get_array(answer, "released");
+    for (size_t i = 0; i < json_count(released); i++) {
+        const char *name = json_object_get_string(json_object_array_get_idx(released, i));
+        if (!is_leaving(leaving, name))
+            continue;
+        if (json_set_bool(leaving, name, false))
+            return error_no_memory(error);
+        *count += 1;
+    }
+    return 0;
+}
+
+/* {name: true} of the nodes that can be deleted now. New reference. */
+static json_object *find_going_now(json_object *recorded, json_object *leaving)
+{
+    AUTO_JSON json_object *going = json_object_new_object();
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        if (goes_now(resource, leaving) && add_to_set(going, json_get_string(resource, "node")))
+            return NULL;
+    }
+    return STEAL(going);
+}
+
+/* Deletes or gives up those of the nodes in `going` for which that was asked, with what depends on them. */
+static int forget_going(struct session *session, json_object *recorded, json_object *going, memories_error **error)
+{
+    json_object *names = session_forgetting(session);
+    AUTO_JSON json_object *released = json_object_new_object();
+    for (size_t i = 0; i < json_count(names); i++)
+        if (json_get(going, json_string_at(names, i)) && json_set_bool(released, json_string_at(names, i), false))
+            return error_no_memory(error);
+    AUTO_JSON json_object *remaining = released ? session_remaining(recorded, released) : NULL;
+    return remaining ? forget_others(session, remaining, error) : error_no_memory(error);
+}
+
+static int destroy_released(struct session *session, json_object *recorded, json_object *leaving,
+                            memories_error **error)
+{
+    AUTO_JSON json_object *going = find_going_now(recorded, leaving);
+    AUTO_JSON json_object *target = session_remaining(recorded, leaving);
+    int failed = going && target ? old_keys_revoke(session, going, error) : error_no_memory(error);
+    if (!failed && json_count(session_forgetting(session)))
+        failed = forget_going(session, recorded, going, error);
+    return failed ? failed : session_run_engine(session, target, false, error);
+}
+
+struct departure {
+    struct session *session;
+    json_object *recorded;
+    json_object *leaving;
+    json_object *request;
+};
+
+/* Updates the nodes in the request to their present state. */
+static int renew_request(const struct departure *going, memories_error **error)
+{
+    static const char *const members[] = { "nodes", "leaving" };
+    AUTO_JSON json_object *fresh = request_of(going->session, going->recorded, going->leaving, error);
+    for (size_t i = 0; i < ARRAY_COUNT(members); i++)
+        if (!fresh || json_set(going->request, members[i], json_ref(json_get(fresh, members[i]))))
+            return error_no_memory(error);
+    return 0;
+}
+
+static int take_answer(json_object *answer, void *user_data, memories_error **error)
+{
+    struct departure *going = user_data;
+    size_t count = 0;
+    int failed = note_released(answer, going->leaving, &count, error);
+    if (!failed && count)
+        failed = destroy_released(going->session, going->recorded, going->leaving, error);
+    return !failed && count ? renew_request(going, error) : failed;
+}
+
+/* Calls `release` until the answer is "done". Each node is deleted as soon as it is released, and does not wait for the
+ * others. */
+static int release_all(struct session *session, json_object *recorded, json_object *leaving, memories_error **error)
+{
+    AUTO_JSON json_object *request = request_of(session, recorded, leaving, error);
+    AUTO_JSON json_object *answer = NULL;
+    struct departure going = { session, recorded, leaving, request };
+    const struct session_steps steps = { .slot_name = "release",
+                                         .slot = session->topology->ops.topology.release,
+                                         .request = request,
+                                         .doing = "releasing nodes",
+                                         .too_late = "could not release its nodes",
+                                         .on_answer = take_answer,
+                                         .user_data = &going };
+    int failed = request ? traffic_drain(session, leaving, error) : MEMORIES_NO_MEMORY;
+    return failed ? failed : session_repeat(session, &steps, &answer, error);
+}
+
+/* Removes the replaced nodes from the record's membership. From here on they count as nodes that do not exist yet. */
+static int forget_replaced(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *changes = json_object_new_object();
+    return pending_end_replacement(changes, session->record) ? error_no_memory(error)
+                                                             : session_update(session, STEAL(changes), error);
+}
+
+static json_object *replaced_nodes(struct session *session)
+{
+    return pending_get(session->record, PENDING_REPLACING);
+}
+
+/* {name: true} of the nodes that leave, according to the records. New reference. */
+static json_object *recorded_leaving(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *recorded = session_recorded(session, error);
+    AUTO_JSON json_object *wanted = recorded ? nodes_of(record_resources(session->record)) : NULL;
+    json_object *leaving = wanted ? find_leaving(recorded, wanted, replaced_nodes(session)) : NULL;
+    if (recorded && !leaving)
+        error_no_memory(error);
+    return leaving;
+}
+
+/* The topology is not asked when it can't release nodes, nor when all nodes are replaced and lose their data. */
+static bool asks_topology(struct session *session)
+{
+    return session->topology->ops.topology.release && !pending_get(session->record, PENDING_ABANDONED);
+}
+
+int session_has_leaving(struct session *session, bool *has, memories_error **error)
+{
+    AUTO_JSON json_object *leaving = recorded_leaving(session, error);
+    *has = leaving && json_object_object_length(leaving) &&
+           (session->topology->ops.topology.release || json_count(replaced_nodes(session)));
+    return leaving ? 0 : MEMORIES_FAILED;
+}
+
+static int destroy_unasked(struct session *session, json_object *recorded, json_object *leaving, memories_error **error)
+{
+    json_object_object_foreach(leaving, name, unused) {
+        (void)unused;
+        if (json_set_bool(leaving, name, false))
+            return error_no_memory(error);
+    }
+    return destroy_released(session, recorded, leaving, error);
+}
+
+int session_release(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *replaced = json_ref(replaced_nodes(session)); /* the record changes meanwhile */
+    if (!session->topology->ops.topology.release && !json_count(replaced))
+        return 0;
+    AUTO_JSON json_object *leaving = recorded_leaving(session, error);
+    if (!leaving)
+        return MEMORIES_FAILED;
+    int failed = 0;
+    if (json_object_object_length(leaving)) {
+        /* Lost nodes need no release, so the present states are needed. */
+        AUTO_JSON json_object *recorded = session_refresh(session, error);
+        if (!recorded)
+            return MEMORIES_FAILED;
+        failed = asks_topology(session) ? release_all(session, recorded, leaving, error)
+                                        : destroy_unasked(session, recorded, leaving, error);
+        if (!failed)
+            failed = old_keys_settle(session, leaving, replaced, error);
+    }
+    return !failed && json_count(replaced) ? forget_replaced(session, error) : failed;
+}
+
+static int take_losses(json_object *answer, json_object *losses, memories_error **error)
+{
+    json_object *told = losses ? json_get_array(answer, "data_loss") : NULL;
+    for (size_t i = 0; i < json_count(told); i++) {
+        json_object *loss = json_object_array_get_idx(told, i);
+        if (json_get_string(loss, "node") && json_get_string(loss, "reason") && json_add(losses, json_ref(loss)))
+            return error_no_memory(error);
+    }
+    return 0;
+}
+
+/* Members that were all restarted a moment ago, and so found no majority yet, are asked again for a while. */
+static int ask_whether(struct session *session, json_object *request, json_object *losses, memories_error **error)
+{
+    bool waits = session->certificates_ended || session->reunites;
+    int64_t began_ms = clock_monotonic_ms(), until_ms = began_ms + (waits ? REUNION_MS : 0);
+    for (int64_t now_ms = began_ms;; now_ms = clock_monotonic_ms()) {
+        AUTO_ERROR memories_error *problem = NULL;
+        AUTO_JSON json_object *answer = NULL;
+        if (json_set_int(request, "elapsed_ms", now_ms - began_ms))
+            return error_no_memory(error);
+        int failed = call_document(session->topology, &session->environment, "release",
+                                   session->topology->ops.topology.release, request, &answer, &problem);
+        if (failed != MEMORIES_CONFLICT || now_ms >= until_ms || session_is_out_of_time(session))
+            return failed ? error_move(error, STEAL(problem)) : take_losses(answer, losses, error);
+        session_wait(session, REUNION_LOOK_MS);
+        if (atomic_load(&session->context->cancel))
+            return session_cancelled(session, error);
+    }
+}
+
+int session_release_check(struct session *session, json_object *spec, json_object *replaced,
+                          const char *force_new_cluster, bool keep_data, json_object *losses, memories_error **error)
+{
+    if (!session->topology->ops.topology.release)
+        return 0;
+    json_object *nodes = json_get_array(spec, "nodes");
+    AUTO_JSON json_object *wanted = json_object_new_object();
+    for (size_t i = 0; i < json_count(nodes); i++)
+        if (add_to_set(wanted, json_get_string(json_object_array_get_idx(nodes, i), "name")))
+            return error_no_memory(error);
+    AUTO_JSON json_object *known = session_recorded(session, error);
+    if (!known)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *leaving = find_leaving(known, wanted, replaced);
+    if (!leaving)
+        return error_no_memory(error);
+    if (!json_object_object_length(leaving))
+        return 0;
+    AUTO_JSON json_object *recorded = session_refresh(session, error);
+    if (!recorded)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *request = request_of(session, recorded, leaving, error);
+    if (!request || json_set(request, "spec", json_ref(spec)) || json_set_bool(request, "check", true) ||
+        json_set_bool(request, "keep_data", keep_data) ||
+        json_set_string(request, "force_new_cluster", force_new_cluster))
+        return request ? error_no_memory(error) : MEMORIES_NO_MEMORY;
+    return ask_whether(session, request, losses, error);
+}
+
+void session_advise_on_lost(struct session *session, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *lost = session_find_lost(session, &problem);
+    if (!lost)
+        return;
+    AUTO_JSON json_object *names = json_object_new_array();
+    json_object_object_foreach(lost, name, unused) {
+        (void)unused;
+        if (json_add_string(names, name))
+            return;
+    }
+    int failed = session_release_check(session, record_spec(session->record), names, NULL, false, NULL, &problem);
+    if (failed != MEMORIES_UNSUPPORTED || !memories_error_hint(problem))
+        return;
+    free(STEAL((*error)->hint));
+    error_cause(error, "%s", memories_error_message(problem));
+    error_hint(error, "%s", memories_error_hint(problem));
+}

@@ -1,0 +1,21 @@
+/* revive.h - restarts nodes whose programs hang: a part of memories_heal and memories_restart */
+#ifndef OPERATIONS_REALIZE_REVIVE_H
+#define OPERATIONS_REALIZE_REVIVE_H
+
+#include "operations/session/session.h"
+
+/* Switches a node off and on again if its program is halted, or has not answered for some seconds although it was
+ * started long ago. The node's data stay. This is done only if the provider knows the programs: otherwise a node that
+ * can't be reached from here may well be working. */
+int session_revive(struct session *session, memories_error **error);
+
+/* The same for what belongs to no node, such as a load balancer, if its provider says that it hangs. */
+int session_revive_others(struct session *session, memories_error **error);
+
+/* Switches these nodes ({name: true}) off and on again, and says so in an event: "restarting: node1". */
+int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error);
+
+/* The same for an array of names, with the machines as they are: it creates, updates and deletes nothing. */
+int session_restart_at_once(struct session *session, json_object *names, memories_error **error);
+
+#endif

@@ -1,0 +1,365 @@
+/* ship.c - brings the nodes their shipments, see ship.h */
+#include "operations/realize/ship.h"
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "common/product/sites.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/bootstrap/gateway.h"
+#include "operations/bootstrap/shipment.h"
+#include "operations/converge/repeat.h"
+#include "operations/converge/run.h"
+#include "operations/converge/traffic.h"
+#include "operations/node/early_offer.h"
+#include "operations/node/enter.h"
+#include "operations/node/node_command.h"
+#include "operations/node/receiver.h"
+#include "operations/node/units.h"
+#include "operations/pki/sites.h"
+#include "operations/realize/own_programs.h"
+#include "operations/realize/revive.h"
+#include "operations/record/names.h"
+#include "operations/session/balancer.h"
+#include "operations/session/sharing.h"
+#include "operations/session/topology_request.h"
+#include "operations/status/programs.h"
+
+#define POLL_MS 20
+/* A machine that boots is asked less often. */
+#define POLL_SLOWLY_AFTER_MS 3000
+#define POLL_SLOWLY_MS 500
+/* A receiver that has ended so often soon after its start will not work. */
+#define SHORT_RUNS_MAX 4
+#define TRANSFERS_MAX 10
+#define SIDE_BY_SIDE_MAX 16
+
+struct delivery {
+    struct receiver receiver;
+    const struct shipping *shipping;
+    const struct own_programs *programs;
+    json_object *resources, *entrances, *settings;
+    int64_t began_ms, answered_ms, transfers;
+    bool has_restarted;                          /* programs of the last node */
+    size_t turn;                                 /* the index of the present node */
+    struct early_offer *early[SIDE_BY_SIDE_MAX]; /* by the node's index; or NULL */
+};
+
+/* ---- One node ---- */
+
+/* Where the provider knows the programs, nobody has to wait for one that can't start. */
+static int refuse_broken_receiver(const struct delivery *delivery, memories_error **error)
+{
+    struct session *session = delivery->receiver.session;
+    AUTO_JSON json_object *programs =
+        units_are_used(session) ? NULL : programs_ask(session, delivery->resources, 0, NULL);
+    json_object *program = names_find(programs, RECEIVER_SERVICE);
+    if (json_get_int(program, "short_runs", 0) < SHORT_RUNS_MAX || json_get(program, "up_ms"))
+        return 0;
+    AUTO_FREE char *text = program_describe(program, true);
+    return error_set(error, MEMORIES_FAILED, "%s", text ? text : "the receiver keeps ending");
+}
+
+/* Whether the time limit of the wait begins again. It is one for reaching the node: the receiver limits its commands
+ * itself, and a transfer may take any time, also one that breaks. But a node that asks for ever is given up. */
+static bool has_got_on(struct delivery *delivery, json_object *answer)
+{
+    return json_get(answer, "bundles") ? delivery->transfers++ < TRANSFERS_MAX : json_get(answer, "done") != NULL;
+}
+
+static int offer(json_object **answer, void *user_data, memories_error **error)
+{
+    struct delivery *delivery = user_data;
+    AUTO_ERROR memories_error *problem = NULL;
+    struct early_offer *early = delivery->turn < SIDE_BY_SIDE_MAX ? STEAL(delivery->early[delivery->turn]) : NULL;
+    int failed = early ? early_offer_end(early, answer, &problem)
+                       : receiver_offer(&delivery->receiver, delivery->settings, answer, &problem);
+    if (failed && failed != MEMORIES_TRANSIENT) {
+        problem->is_unhealthy = failed == MEMORIES_FAILED; /* the node stays at its version, and so can the record */
+        return failed == MEMORIES_CANCELLED ? session_cancelled(delivery->receiver.session, error)
+                                            : error_move(error, STEAL(problem));
+    }
+    int64_t patience_ms = delivery->shipping->reach_within_ms;
+    if (!failed)
+        delivery->answered_ms = clock_monotonic_ms();
+    else if (patience_ms && clock_monotonic_ms() - delivery->answered_ms >= patience_ms)
+        return error_set(error, MEMORIES_FAILED, "gave up %s", memories_error_message(problem));
+    if (failed && refuse_broken_receiver(delivery, error))
+        return MEMORIES_FAILED;
+    bool is_progress = has_got_on(delivery, *answer);
+    bool is_slow = failed && clock_monotonic_ms() - delivery->began_ms > POLL_SLOWLY_AFTER_MS;
+    if (json_get(*answer, "bundles")) /* they are sent by now */
+        json_object_object_del(*answer, "message");
+    if (!*answer)
+        *answer = json_object_new_object();
+    if ((failed && json_set_string(*answer, "message", memories_error_message(problem))) ||
+        (is_progress && json_set_int(json_set_new_object(*answer, "progress"), "at_ms", clock_monotonic_ms())) ||
+        json_set_int(*answer, "poll_after_ms", is_slow ? POLL_SLOWLY_MS : POLL_MS))
+        return error_no_memory(error);
+    return 0;
+}
+
+static bool can_restart_services(const struct plugin *provider)
+{
+    return provider->ops.provider.enter && json_get_bool(provider->description, "restarts_services", false);
+}
+
+/* Whether the node keeps something for each version: among the data, or in the version's tree. */
+static bool prepares_versions(json_object *shipment)
+{
+    return json_get(shipment, "release") || json_get(shipment, "build");
+}
+
+/* Which releases may come back, and whether the data are a backup's. */
+static int add_occasion(json_object *settings, json_object *record)
+{
+    json_object *occasion = json_set_new_object(settings, "occasion");
+    json_object *bundles = json_get_array(pending_get(record, PENDING_RESTORING), "bundles");
+    int64_t number = json_get_int(pending_get(record, PENDING_ORIGIN), "number", 1);
+    return json_set_int(occasion, "release", number) ||
+           json_set_int(occasion, "oldest_release", number - STORE_RELEASES_MAX - 1) ||
+           (pending_is_restoring(record, "check") &&
+            json_set_new(occasion, "restored_bundles", bundles ? json_ref(bundles) : json_object_new_array()));
+}
+
+/* The settings for the receiver. It is not to end programs whose supervisor is on this machine: a restart that this is
+ * asked for does not count as a crash, and does not wait for the pause after one. New reference. */
+static json_object *settings_of(const struct delivery *delivery, json_object *shipment)
+{
+    const struct plugin *provider = delivery->receiver.session->provider;
+    AUTO_JSON json_object *settings = json_copy(shipment);
+    json_object *services = json_get_array(settings, "services");
+    bool is_here = can_restart_services(provider) && json_get_bool(provider->description, "local_data", false);
+    for (size_t i = 0; is_here && i < json_count(services); i++)
+        if (json_set_string(json_object_array_get_idx(services, i), "restart", "never"))
+            return NULL;
+    if (prepares_versions(shipment) && add_occasion(settings, delivery->receiver.session->record))
+        return NULL;
+    return gateway_complete_acme(settings, delivery->entrances) ? NULL : STEAL(settings);
+}
+
+/* For programs that their supervisor would not start again if the receiver ended them. */
+static int restart(struct session *session, const char *node, json_object *services, memories_error **error)
+{
+    if (json_count(services) && (!can_restart_services(session->provider) || exec_check(session, NULL))) {
+        AUTO_JSON json_object *chosen = json_object_new_object();
+        return json_set_bool(chosen, node, true) ? error_no_memory(error)
+                                                 : session_restart_nodes(session, chosen, "restarting", error);
+    }
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(services); i++) {
+        const char *service = json_string_at(services, i);
+        failed = node_command_run(
+            session, &(struct node_command){ .node = node, .restart = service, .doing = "restart a service" }, error);
+    }
+    return failed;
+}
+
+static void say_restarted(struct session *session, const char *node, json_object *services)
+{
+    for (size_t i = 0; i < json_count(services); i++)
+        session_printf(session, MEMORIES_EVENT_PHASE, "change", "start %s on %s with the new version",
+                       json_string_at(services, i), node);
+}
+
+/* node: as topologies get it. */
+static void address_to(struct receiver *receiver, json_object *node, json_object *shipment)
+{
+    receiver->node = json_get_string(node, "name");
+    receiver->address = json_get_string(json_get_object(node, "outputs"), "address");
+    receiver->port = (int)json_get_int(shipment, "port", 0);
+}
+
+static int deliver(struct delivery *delivery, json_object *node, json_object *shipment, memories_error **error)
+{
+    struct session *session = delivery->receiver.session;
+    const char *name = json_get_string(node, "name");
+    address_to(&delivery->receiver, node, shipment);
+    if (!delivery->receiver.address)
+        return error_set(error, MEMORIES_CONFLICT, "%s of %s has no address to which its files could be sent", name,
+                         session->id);
+    AUTO_JSON json_object *settings = settings_of(delivery, shipment);
+    AUTO_JSON json_object *request = json_object_new_object(), *answer = NULL;
+    AUTO_FREE char *doing = text_format("bringing %s its files", name);
+    if (!settings || !doing || own_programs_add(delivery->programs, name, settings))
+        return error_no_memory(error);
+    delivery->settings = settings;
+    delivery->began_ms = delivery->answered_ms = clock_monotonic_ms();
+    delivery->transfers = 0;
+    const struct session_steps steps = { .slot_name = "ship",
+                                         .ask = offer,
+                                         .request = request,
+                                         .doing = doing,
+                                         .too_late = "did not get its files",
+                                         .user_data = delivery };
+    int failed = session_repeat(session, &steps, &answer, error);
+    json_object *warnings = json_get_array(answer, "warnings");
+    for (size_t i = 0; i < json_count(warnings) && json_string_at(warnings, i); i++)
+        session_printf(session, MEMORIES_EVENT_WARNING, "change", "%s: %s", name, json_string_at(warnings, i));
+    delivery->has_restarted =
+        json_count(json_get_array(answer, "restarted")) || json_count(json_get_array(answer, "needs_restart"));
+    json_object *overlapped = json_get_bool(answer, "overlapped", false) ? delivery->shipping->overlapped : NULL;
+    if (overlapped && json_set_string(overlapped, name, "overlapped"))
+        return error_no_memory(error);
+    if (!failed && record_has_worked(session->record)) {
+        say_restarted(session, name, json_get_array(answer, "restarted"));
+        say_restarted(session, name, json_get_array(answer, "needs_restart"));
+    }
+    return failed ? failed : restart(session, name, json_get_array(answer, "needs_restart"), error);
+}
+
+/* ---- All of them ---- */
+
+/* {node: true} of those whose shipments are not the server's. New reference; NULL without memory. */
+static json_object *find_own_shipments(json_object *record)
+{
+    AUTO_JSON json_object *names = json_object_new_object();
+    for (size_t i = 0; i < json_count(record_nodes(record)); i++) {
+        json_object *node = json_object_array_get_idx(record_nodes(record), i), *shipment = shipment_of(node);
+        if (shipment && !shipment_is_server(shipment) && json_set_bool(names, json_get_string(node, "name"), true))
+            return NULL;
+    }
+    return STEAL(names);
+}
+
+/* It grows whenever a node is created again. */
+static int64_t sum_generations(json_object *resources)
+{
+    int64_t sum = 0;
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        sum += json_get(resource, "node") ? json_get_int(resource, "generation", 1) : 0;
+    }
+    return sum;
+}
+
+/* What makes shipments outdated while the configuration stays. It holds no secret. New reference. */
+static json_object *stamp_of(struct session *session, json_object *resources)
+{
+    if (!sites_in(record_spec(session->record)))
+        return json_object_new_int64(sum_generations(resources));
+    struct dates dates = { 0 };
+    secrets_dates(session->secrets, "secret:" SITES_HOLDER "/certificate", &dates);
+    AUTO_JSON json_object *stamp = json_object_new_object();
+    if (json_set_int(stamp, "generations", sum_generations(resources)) ||
+        json_set_int(stamp, "valid_until_ms", dates.until_ms) ||
+        json_set_string(stamp, "thumbprint", secrets_get(session->secrets, SITES_THUMBPRINT, NULL, NULL)) ||
+        json_set_new(stamp, "addresses", balancer_entrances(session, resources)))
+        return NULL;
+    return STEAL(stamp);
+}
+
+/* So a version that is broken gets to one node only, and the others go on serving. */
+static int await_turn(struct session *session, json_object *nodes, size_t index, memories_error **error)
+{
+    AUTO_JSON json_object *unchanged = json_object_new_object();
+    for (size_t i = index; i < json_count(nodes); i++)
+        if (json_set_bool(unchanged, json_get_string(json_object_array_get_idx(nodes, i), "name"), true))
+            return error_no_memory(error);
+    return session_converge_except(session, unchanged, error);
+}
+
+/* Such a shipment restarts none of the topology's programs. */
+static bool is_only_gateway(json_object *shipment)
+{
+    return shipment_has_gateway(shipment) && json_count(json_get_array(shipment, "services")) == 1;
+}
+
+static int hand_over(struct session *session, const char *node, memories_error **error)
+{
+    AUTO_JSON json_object *nodes = json_object_new_object();
+    return json_set_bool(nodes, node, true) ? error_no_memory(error) : traffic_hand_over(session, nodes, error);
+}
+
+/* For the nodes after the first. What can't begin here is done, or reported, in the node's turn. */
+static void begin_early(struct delivery *delivery, json_object *nodes, json_object *wanted)
+{
+    struct receiver receiver = delivery->receiver;
+    for (size_t i = 1; i < json_count(nodes) && i < SIDE_BY_SIDE_MAX; i++) {
+        json_object *node = json_at(nodes, i), *shipment = shipment_of(json_get(wanted, json_get_string(node, "name")));
+        AUTO_JSON json_object *settings = shipment ? settings_of(delivery, shipment) : NULL;
+        address_to(&receiver, node, shipment);
+        if (settings && receiver.address && !own_programs_add(delivery->programs, receiver.node, settings))
+            delivery->early[i] = early_offer_begin(&receiver, json_copy(settings));
+    }
+}
+
+static void end_early(struct delivery *delivery)
+{
+    for (size_t i = 0; i < SIDE_BY_SIDE_MAX; i++)
+        if (delivery->early[i])
+            early_offer_end(delivery->early[i], NULL, NULL);
+}
+
+int ship_nodes(struct session *session, const struct shipping *shipping, memories_error **error)
+{
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    AUTO_JSON json_object *request = resources ? session_topology_request(session, "ship", resources, error) : NULL;
+    if (!request)
+        return MEMORIES_FAILED;
+    __attribute__((cleanup(shipper_clear))) struct shipper shipper = { 0 };
+    AUTO_OWN_PROGRAMS struct own_programs programs = { 0 };
+    struct delivery delivery = { { .session = session, .shipper = &shipper },
+                                 shipping,
+                                 &programs,
+                                 .resources = resources,
+                                 .entrances = json_get(json_get(request, "load_balancer"), "addresses") };
+    /* The request's spec has the values of the secrets. */
+    AUTO_JSON json_object *wanted = json_index(json_get_array(json_get_object(request, "spec"), "nodes"), "name");
+    json_object *nodes = json_get_array(request, "nodes");
+    bool is_whole = true;
+    int failed = wanted ? secrets_make_shipper(session->secrets, &shipper, error) : error_no_memory(error);
+    if (!failed)
+        failed = own_programs_pack(&programs, session->context, session->record, error);
+    if (!failed && json_first_entry(programs.packed))
+        failed = sharing_note_version(session, error);
+    if (!failed && shipping->side_by_side)
+        begin_early(&delivery, nodes, wanted);
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        const char *name = json_get_string(node, "name");
+        json_object *shipment = shipment_of(json_get(wanted, name));
+        memories_error *problem = NULL;
+        delivery.turn = i;
+        bool rests = shipment && shipping->hands_over && !is_only_gateway(shipment);
+        if (rests && (failed = hand_over(session, name, error)))
+            break;
+        if (shipment && deliver(&delivery, node, shipment, &problem)) {
+            failed = shipping->excuse ? shipping->excuse(session, name, problem, error) : error_move(error, problem);
+            is_whole = false;
+        } else if (shipment && shipping->reached && json_set_bool(shipping->reached, name, true)) {
+            failed = error_no_memory(error);
+        }
+        if (!failed && (rests || (shipping->takes_turns && delivery.has_restarted)) && i + 1 < json_count(nodes))
+            failed = await_turn(session, nodes, i + 1, error);
+    }
+    end_early(&delivery);
+    if (failed || !is_whole)
+        return failed;
+    return session_set_pending(session, PENDING_SHIPPED, stamp_of(session, resources), error);
+}
+
+int ship_all(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *names = find_own_shipments(session->record);
+    if (!names || !json_object_object_length(names))
+        return names ? 0 : error_no_memory(error);
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    json_object *noted = pending_get(session->record, PENDING_SHIPPED);
+    if (!resources)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *stamp = stamp_of(session, resources);
+    bool is_done = record_has_worked(session->record) && noted && json_equal(noted, stamp);
+    json_object *nodes = pending_is_restoring(session->record, "check") ? record_nodes(session->record) : NULL;
+    for (size_t i = 0; is_done && i < json_count(nodes); i++) /* restored data may be those of another version */
+        is_done = !prepares_versions(shipment_of(json_at(nodes, i)));
+    const struct shipping shipping = { .overlapped = names,
+                                       .hands_over = traffic_can_hand_over(session) &&
+                                                     reasons[session->reason].has_new_config &&
+                                                     record_has_worked(session->record) };
+    int failed = is_done ? 0 : ship_nodes(session, &shipping, error);
+    if (!failed)
+        session->shipped = STEAL(names);
+    return failed;
+}

@@ -1,0 +1,120 @@
+/* switching.c - the steps that switch nodes on and off, see switching.h */
+#include "operations/realize/switching.h"
+
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/realize/power.h"
+#include "operations/realize/release.h"
+#include "operations/realize/reservation.h"
+
+/* Waits until members that were switched on are a majority again. Whether nodes can go was decided before. */
+static int await_reunion(struct session *session, memories_error **error)
+{
+    const char *survivor = json_object_get_string(pending_get(session->record, PENDING_SURVIVOR));
+    AUTO_ERROR memories_error *problem = NULL;
+    session->reunites = true;
+    int failed =
+        session_release_check(session, record_spec(session->record), pending_get(session->record, PENDING_REPLACING),
+                              survivor, false, NULL, &problem);
+    session->reunites = false;
+    return failed == MEMORIES_CANCELLED || failed == MEMORIES_BUSY ? error_move(error, STEAL(problem)) : 0;
+}
+
+/* {node: true} of those that are to be replaced. New reference; NULL: no memory. */
+static json_object *find_replaced(const struct session *session)
+{
+    json_object *replacing = pending_get(session->record, PENDING_REPLACING);
+    AUTO_JSON json_object *names = json_object_new_object();
+    int failed = !names;
+    for (size_t i = 0; !failed && i < json_count(replacing); i++)
+        failed = json_set_bool(names, json_string_at(replacing, i), true);
+    return failed ? NULL : STEAL(names);
+}
+
+/* The same of those whose data must not come back, as a new cluster is formed without them. */
+static json_object *given_up(const struct session *session)
+{
+    return pending_get(session->record, PENDING_SURVIVOR) ? find_replaced(session) : json_object_new_object();
+}
+
+/* That a node can't be switched on may be the very reason why it is replaced. */
+static int switch_on_for_release(struct session *session, json_object *left_off, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    if (!power_switch_with_others(session, NULL, left_off, false, &problem))
+        return 0;
+    AUTO_JSON json_object *replaced = find_replaced(session);
+    if (!replaced || json_equal(replaced, left_off) || !session_can_go_on(session, problem))
+        return error_move(error, STEAL(problem));
+    return power_switch_with_others(session, NULL, replaced, false, error);
+}
+
+int switch_on_members(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *left_off = given_up(session);
+    AUTO_JSON json_object *recorded = left_off ? session_refresh(session, error) : NULL;
+    bool is_off = false;
+    if (!left_off)
+        return error_no_memory(error);
+    if (!recorded)
+        return MEMORIES_FAILED;
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_object_array_get_idx(recorded, i);
+        const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
+        is_off = is_off || (node && state && !json_get(left_off, node) && !strcmp(state, "stopped"));
+    }
+    if (!is_off)
+        return 0;
+    int failed = switch_on_for_release(session, left_off, error);
+    return failed ? failed : await_reunion(session, error);
+}
+
+void switch_on_others(struct session *session, memories_error **error)
+{
+    AUTO_ERROR memories_error *ignored = NULL;
+    AUTO_JSON json_object *left_off = given_up(session);
+    if (*error && (*error)->needs_heal) {
+        if (!power_switch_others(session, false, &ignored))
+            session_advise_on_lost(session, error);
+    } else if (left_off && session_can_go_on(session, *error) && !pending_get(session->record, PENDING_RESTORING)) {
+        power_switch_rest(session, left_off, false, error);
+    }
+}
+
+static int make_stopped(struct session *session, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = reservation_make_for_new_nodes(session, error);
+    if (failed)
+        return failed;
+    failed = power_switch_all(session, NULL, true, &problem);
+    if (failed && problem && problem->needs_heal)
+        failed = power_switch_others(session, true, error);
+    else if (failed)
+        error_move(error, STEAL(problem));
+    return failed;
+}
+
+int switch_off_all(struct session *session, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = make_stopped(session, &problem);
+    if (!failed)
+        return 0;
+    if (!session->winds_down || !session_can_go_on(session, problem) ||
+        power_switch_rest(session, NULL, true, &problem) || !power_is_all_off(session)) {
+        error_move(error, STEAL(problem));
+        return failed;
+    }
+    const char *where = memories_error_where(problem);
+    AUTO_FREE char *reason = error_reason(problem);
+    AUTO_FREE char *text = reason ? text_format("all nodes are off, but other work is unfinished: %s%s%s",
+                                                where ? where : "", where ? ": " : "", reason)
+                                  : NULL;
+    session_say(session, MEMORIES_EVENT_WARNING, NULL, text ? text : memories_error_message(problem));
+    return 0;
+}

@@ -1,0 +1,98 @@
+/* unseen.c - an update beside a node whose state is unknown, see unseen.h */
+#include "operations/realize/unseen.h"
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/converge/run.h"
+#include "operations/session/topology_request.h"
+
+static bool is_unseen(const struct session *session, const char *key)
+{
+    return json_get_bool(session->unseen, key, false);
+}
+
+static bool must_change_nodes(struct session *session, json_object *resources)
+{
+    const struct plan_request request = { .desired = record_resources(session->record),
+                                          .recorded = resources,
+                                          .resource_types = json_get(session->provider->description, "resource_types"),
+                                          .can_update = session->provider->ops.provider.update != NULL };
+    struct plan *plan = plan_make(&request, NULL);
+    bool must = !plan;
+    for (size_t i = 0; !must && i < plan->count; i++) {
+        const struct plan_operation *operation = &plan->operations[i];
+        must = operation->node && !(operation->kind == OPERATION_START && is_unseen(session, operation->key));
+    }
+    plan_free(plan);
+    return must;
+}
+
+static size_t warn_of_unseen(struct session *session, json_object *resources)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *node = json_at(resources, i);
+        if (!session_type_is(session, node, "is_node") || !is_unseen(session, json_get_string(node, "key")))
+            continue;
+        count++;
+        session_printf(session, MEMORIES_EVENT_WARNING, "update",
+                       "%s is down or out of reach; this update changes no node, and does not wait for it",
+                       json_get_string(node, "node"));
+    }
+    return count;
+}
+
+/* A changed firewall may let connections pass that are open already. */
+static json_object *status_on_new_connections(struct session *session, json_object *resources, memories_error **error)
+{
+    struct http_client *usual = session->environment.http, *fresh = http_client_new(error);
+    if (!fresh)
+        return NULL;
+    session->environment.http = fresh;
+    json_object *status = session_topology_status(session, resources, NULL, error);
+    session->environment.http = usual;
+    http_client_free(fresh);
+    return status;
+}
+
+static int check_members(struct session *session, json_object *resources, json_object *before, memories_error **error)
+{
+    AUTO_JSON json_object *status = status_on_new_connections(session, resources, error);
+    AUTO_JSON json_object *members = status ? json_index(json_get_array(status, "members"), "name") : NULL;
+    if (!members)
+        return status ? error_no_memory(error) : memories_error_code(*error);
+    for (size_t i = 0; i < json_count(before); i++) {
+        const char *name = json_get_string(json_at(before, i), "name");
+        json_object *member = name ? json_get(members, name) : NULL;
+        if (!name || !json_get_bool(json_at(before, i), "healthy", false) || json_get_bool(member, "healthy", false))
+            continue;
+        const char *why = json_get_string(member, "message");
+        error_set(error, MEMORIES_FAILED, "%s was healthy before this update, and is not any more", name);
+        error_cause(error, "%s", why ? why : "the topology gave no reason");
+        error_hint(error, "see whether the firewall's rules let this machine and the other nodes in");
+        error_from_converge(error, true);
+        return MEMORIES_FAILED;
+    }
+    return 0;
+}
+
+int unseen_pass_by(struct session *session, json_object *former, memories_error **error)
+{
+    AUTO_JSON json_object *resources = session_refresh(session, error);
+    if (!resources)
+        return memories_error_code(*error);
+    session->passes_unseen = !must_change_nodes(session, resources) && warn_of_unseen(session, resources);
+    if (!session->passes_unseen)
+        return 0;
+    AUTO_JSON json_object *nodes = json_index(resources, "node");
+    if (!nodes)
+        return error_no_memory(error);
+    AUTO_JSON json_object *before =
+        session->reason == FOR_UPDATE ? session_topology_status(session, resources, NULL, NULL) : NULL;
+    const struct engine_exceptions except = { .nodes = nodes };
+    int failed = session_set_pending(session, PENDING_SHIPPED, json_ref(pending_get(former, PENDING_SHIPPED)), error);
+    if (!failed)
+        failed = session_run_engine_except(session, record_resources(session->record), false, &except, error);
+    return failed || !before ? failed : check_members(session, resources, json_get_array(before, "members"), error);
+}

@@ -1,0 +1,147 @@
+/* care.c - what a deployment's configuration asks of a program that looks after it, see care.h */
+#include "operations/record/care.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/product/specifiers.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "operations/config/care_keys.h"
+#include "operations/record/record.h"
+
+/* The defaults, as operations/schemas/config.json tells them. */
+#define HEAL_AFTER_S 120
+#define BACKUPS_KEPT 24
+#define PROVE_EVERY_S 86400
+#define ALERT_DURATION_S 300
+#define COPY_TIMEOUT_S 3600
+
+/* A `duration` of the schema: a number of seconds, or a number with a unit. */
+static int64_t seconds_of(json_object *object, const char *key, int64_t otherwise)
+{
+    const char *text = json_get_string(object, key);
+    if (!text)
+        return json_get_int(object, key, otherwise);
+    char *unit;
+    int64_t count = strtoll(text, &unit, 10);
+    return count * (*unit == 'd' ? 86400 : *unit == 'h' ? 3600 : *unit == 'm' ? 60 : 1);
+}
+
+static int put_healing(json_object *care, json_object *config)
+{
+    if (!json_get_bool(config, "healing", true))
+        return 0;
+    return json_set_int(json_set_new_object(care, "healing"), "after_s",
+                        seconds_of(json_get(config, "healing"), "after", HEAL_AFTER_S));
+}
+
+static int put_scaling(json_object *care, json_object *spec)
+{
+    json_object *scaling = json_get_object(spec, "scaling");
+    bool follows_load = json_get(scaling, "automatic") && json_get(scaling, "target_cpu_utilization");
+    return follows_load ? json_set_bool(care, "scaling", true) : 0;
+}
+
+/* The value of the secret that a text refers to; NULL if it refers to none. */
+static const char *secret_behind(const char *text, json_object *secrets)
+{
+    return secret_name(text) ? json_get_string(secrets, secret_name(text)) : NULL;
+}
+
+static int put_revealed(json_object *target, json_object *wish, const char *key, json_object *secrets)
+{
+    const char *text = json_get_string(wish, key), *secret = secret_behind(text, secrets);
+    return text ? json_set_string(target, key, secret ? secret : text) : 0;
+}
+
+/* A per cent sign in the program's path or in a secret means nothing, so it is doubled. */
+static int put_copy(json_object *backup, json_object *wish, json_object *secrets)
+{
+    json_object *words = json_get_array(wish, "copy");
+    if (!words)
+        return 0;
+    json_object *copy = json_set_new_array(backup, "copy");
+    int failed = json_set_int(backup, "copy_timeout_s", seconds_of(wish, "copy_timeout", COPY_TIMEOUT_S));
+    for (size_t i = 0; !failed && i < json_count(words); i++) {
+        const char *word = json_string_at(words, i);
+        const char *literal = i ? secret_behind(word, secrets) : word;
+        AUTO_FREE char *escaped = literal ? specifiers_escape(literal) : NULL;
+        failed = json_add_string(copy, literal ? escaped : word);
+    }
+    return failed;
+}
+
+static int put_backup(json_object *care, json_object *wish, json_object *secrets)
+{
+    static const char *const copied[] = { "to", "prove_isolation", NULL };
+    if (!wish)
+        return 0;
+    json_object *backup = json_set_new_object(care, "backup");
+    return json_set_int(backup, "every_s", seconds_of(wish, "every", 0)) ||
+           json_set_int(backup, "keep", json_get_int(wish, "keep", BACKUPS_KEPT)) ||
+           (json_get_bool(wish, "prove_every", true) &&
+            json_set_int(backup, "prove_every_s", seconds_of(wish, "prove_every", PROVE_EVERY_S))) ||
+           json_take_members(backup, wish, copied) || put_copy(backup, wish, secrets) ||
+           put_revealed(backup, wish, "passphrase", secrets);
+}
+
+static int put_notify(json_object *care, json_object *wish, json_object *secrets)
+{
+    static const char *const copied[] = { "mail", NULL };
+    if (!json_first_entry(wish))
+        return 0;
+    json_object *notify = json_set_new_object(care, "notify");
+    return put_revealed(notify, wish, "webhook", secrets) || json_take_members(notify, wish, copied);
+}
+
+json_object *care_alerts(json_object *spec)
+{
+    static const char *const copied[] = { "type", "threshold", "notify", NULL };
+    json_object *monitoring = json_get_object(spec, "monitoring");
+    json_object *wishes = json_get_bool(monitoring, "enabled", true) ? json_get_array(monitoring, "alerts") : NULL;
+    AUTO_JSON json_object *alerts = json_object_new_array();
+    for (size_t i = 0; i < json_count(wishes); i++) {
+        json_object *wish = json_object_array_get_idx(wishes, i);
+        AUTO_JSON json_object *alert = json_object_new_object();
+        if (!json_get_string(wish, "type")) /* the spec is a plugin's word */
+            continue;
+        if (json_take_members(alert, wish, copied) ||
+            json_set_int(alert, "duration_s", json_get_int(wish, "duration", ALERT_DURATION_S)) ||
+            json_add(alerts, STEAL(alert)))
+            return NULL;
+    }
+    return STEAL(alerts);
+}
+
+static int put_alerts(json_object *care, json_object *spec, json_object *provider)
+{
+    const char *own = json_get_string(provider, "alerts");
+    if (own && !strcmp(own, "told"))
+        return 0;
+    AUTO_JSON json_object *alerts = care_alerts(spec);
+    if (!json_count(alerts))
+        return !alerts;
+    return json_set(care, "alerts", STEAL(alerts)) || (!own && json_set_bool(care, "alerts_need_metrics", true));
+}
+
+static int put_log_keep(json_object *care, json_object *spec, json_object *provider)
+{
+    int64_t days = json_get_int(json_get(spec, "logging"), "retention_days", 0);
+    return days && json_get_bool(provider, "logs_expire", false) ? json_set_int(care, "log_keep_s", days * 86400) : 0;
+}
+
+json_object *care_of(json_object *record, json_object *topology, json_object *provider)
+{
+    AUTO_JSON json_object *keys = care_keys_of(record_config(record), topology, provider);
+    AUTO_JSON json_object *care = json_object_new_object();
+    json_object *secrets = record_secrets(record);
+    int failed = !keys || json_set_bool(care, "is_cheap", json_get_bool(provider, "cheap_read", false)) ||
+                 put_healing(care, keys) || put_scaling(care, record_spec(record)) ||
+                 put_backup(care, json_get_object(keys, "backup"), secrets) ||
+                 put_notify(care, json_get_object(keys, "notify"), secrets) ||
+                 json_take_members(care, record_choices(record), (const char *const[]){ "abandoned", NULL }) ||
+                 put_alerts(care, record_spec(record), provider) || put_log_keep(care, record_spec(record), provider);
+    return failed ? NULL : STEAL(care);
+}

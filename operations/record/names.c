@@ -1,0 +1,71 @@
+/* names.c - names of services, see names.h */
+#include "operations/record/names.h"
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/record/record.h"
+
+/* So many are listed. */
+#define SHOWN_MAX 12
+
+json_object *names_find(json_object *array, const char *name)
+{
+    return json_find(array, "name", name);
+}
+
+int names_add(json_object *names, json_object *services)
+{
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(services); i++) {
+        const char *name = json_get_string(json_object_array_get_idx(services, i), "name");
+        failed = name ? json_set_bool(names, name, true) : 0;
+    }
+    return failed;
+}
+
+int names_add_programs(json_object *names, json_object *spec)
+{
+    json_object *nodes = json_get_array(spec, "nodes");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *bootstrap = json_get_object(json_object_array_get_idx(nodes, i), "bootstrap");
+        failed = names_add(names, json_get_array(bootstrap, "services"));
+    }
+    return failed;
+}
+
+json_object *names_of_services(json_object *spec)
+{
+    json_object *services = json_get_array(spec, "services");
+    AUTO_JSON json_object *names = json_object_new_object();
+    return !names || (services ? names_add(names, services) : names_add_programs(names, spec)) ? NULL
+                                                                                               : json_keys(names);
+}
+
+json_object *names_of_hosts(json_object *record, const char *service)
+{
+    AUTO_JSON json_object *names = json_object_new_array();
+    json_object *nodes = record_nodes(record);
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
+        if ((!service || names_find(services, service)) && json_add_string(names, json_get_string(node, "name")))
+            return NULL;
+    }
+    return STEAL(names);
+}
+
+char *names_list(json_object *names)
+{
+    struct buffer list = { 0 };
+    int shown = 0;
+    json_each_member(names, name, value) {
+        if (shown < SHOWN_MAX)
+            buffer_printf(&list, "%s%s", shown ? ", " : "", name);
+        shown++;
+    }
+    if (shown > SHOWN_MAX)
+        buffer_printf(&list, " and %d more", shown - SHOWN_MAX);
+    return buffer_take(&list);
+}

@@ -1,0 +1,62 @@
+/* record.c - what the members of a deployment's record mean, see record.h */
+#include "operations/record/record.h"
+
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/record/pending.h"
+
+bool record_is_under_way(const char *status)
+{
+    static const char *const under_way[] = { "deploying", "updating", "scaling",   "healing",  "resuming",
+                                             "stopping",  "deleting", "restoring", "rotating", "restarting" };
+    for (size_t i = 0; i < ARRAY_COUNT(under_way); i++)
+        if (!strcmp(status, under_way[i]))
+            return true;
+    return false;
+}
+
+bool record_is_interrupted(json_object *record)
+{
+    const char *status = record_status(record);
+    return status && !record_is_leased(record) &&
+           (record_is_under_way(status) || !strcmp(status, "interrupted") || pending_action_name(record));
+}
+
+int record_note_client(json_object *record, const struct secrets *secrets, memories_error **error)
+{
+    json_object *files = secrets_client_files(secrets);
+    return files && record_set_client(record, files) ? error_no_memory(error) : 0;
+}
+
+json_object *design_new(json_object *config, json_object *secrets, json_object *spec)
+{
+    AUTO_JSON json_object *design = json_object_new_object();
+    if (record_set_config(design, json_ref(config)) || record_set_secrets(design, json_ref(secrets)) ||
+        record_set_spec(design, json_ref(spec)))
+        return NULL;
+    return STEAL(design);
+}
+
+json_object *choice_nodes(json_object *choices)
+{
+    return json_get_object(choices, "nodes");
+}
+
+json_object *record_nodes(json_object *record)
+{
+    return json_get_array(record_spec(record), "nodes");
+}
+
+bool record_has_goal(json_object *record, const char *goal)
+{
+    const char *recorded = record_goal(record);
+    return recorded && !strcmp(recorded, goal);
+}
+
+bool record_has_worked(json_object *record)
+{
+    return record_result(record) || record_recovered(record);
+}

@@ -1,0 +1,35 @@
+/* record.h - what the members of a deployment's record (core/store/store.h) mean */
+#ifndef OPERATIONS_RECORD_RECORD_H
+#define OPERATIONS_RECORD_RECORD_H
+
+#include <stdbool.h>
+
+#include <json-c/json.h>
+
+#include <memories/memories.h>
+
+#include "core/store/members.h"
+#include "operations/pki/pki.h"
+
+/* Whether the status means that there is, or was, work on the deployment: "deploying", "scaling". */
+bool record_is_under_way(const char *status);
+/* Whether work on the deployment was begun, and no process does it any more. */
+bool record_is_interrupted(json_object *record);
+
+/* Adds to the record which files a client needs to connect. Results have them as "client". */
+int record_note_client(json_object *record, const struct secrets *secrets, memories_error **error);
+
+/* A design: these three members of a record, which tell what an update changes. New reference; NULL: no memory. */
+json_object *design_new(json_object *config, json_object *secrets, json_object *spec);
+
+/* {name: choice}: what the provider has chosen for each node. Borrowed. */
+json_object *choice_nodes(json_object *choices);
+
+/* The nodes of the recorded spec. Borrowed. */
+json_object *record_nodes(json_object *record);
+/* goal: "running", "stopped" or "deleted". record may be NULL. */
+bool record_has_goal(json_object *record, const char *goal);
+/* Whether the deployment has ever worked as a whole, so that its nodes may hold data. */
+bool record_has_worked(json_object *record);
+
+#endif

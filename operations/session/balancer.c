@@ -1,0 +1,104 @@
+/* balancer.c - a deployment's load balancer on record, see balancer.h */
+#include "operations/session/balancer.h"
+
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/bootstrap/gateway.h"
+
+json_object *balancer_of(json_object *record)
+{
+    return json_get_object(record_spec(record), "load_balancer");
+}
+
+static json_object *choice_of(json_object *record)
+{
+    return json_get_object(record_choices(record), "load_balancer");
+}
+
+/* Whether clients find the real ports at the nodes' own addresses. */
+static bool is_on_nodes(json_object *record)
+{
+    return json_get_bool(balancer_of(record), "direct", false) || json_get_bool(balancer_of(record), "shared", false);
+}
+
+bool balancer_is_provided(const struct session *session)
+{
+    return json_get_bool(session->provider->description, "load_balancer", false) && !is_on_nodes(session->record);
+}
+
+int64_t balancer_drain_s(json_object *record)
+{
+    return gateway_drain_s(record_spec(record), record_choices(record));
+}
+
+const char *balancer_address(const struct session *session, json_object *resources)
+{
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *state = json_get_string(resource, "state");
+        if (session_type_is(session, resource, "is_balancer") && state && strcmp(state, "lost"))
+            return json_get_string(json_get(resource, "outputs"), "address");
+    }
+    return NULL;
+}
+
+json_object *balancer_entrances(const struct session *session, json_object *resources)
+{
+    AUTO_JSON json_object *hosts = json_object_new_array();
+    const char *address = balancer_address(session, resources);
+    if (balancer_is_provided(session))
+        return address && json_add_string(hosts, address) ? NULL : STEAL(hosts);
+    json_object *members = json_get_array(balancer_of(session->record), "nodes");
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_at(resources, i);
+        address = json_get_string(json_get(resource, "outputs"), "address");
+        if (address && session_type_is(session, resource, "is_node") &&
+            json_has_string(members, json_get_string(resource, "node")) && json_add_string(hosts, address))
+            return NULL;
+    }
+    return STEAL(hosts);
+}
+
+int balancer_entrance_port(const struct session *session, json_object *port)
+{
+    bool is_real = balancer_is_provided(session) || is_on_nodes(session->record);
+    return (int)json_get_int(port, is_real ? "port" : "node_port", 0);
+}
+
+char *balancer_endpoint(const char *scheme, const char *host, int port)
+{
+    bool is_ipv6 = strchr(host, ':');
+    return text_format("%s%s%s%s%s:%d", scheme ? scheme : "", scheme ? "://" : "", is_ipv6 ? "[" : "", host,
+                       is_ipv6 ? "]" : "", port);
+}
+
+json_object *balancer_site_urls(json_object *record)
+{
+    json_object *sites = json_get_array(balancer_of(record), "sites");
+    AUTO_JSON json_object *urls = json_object_new_array();
+    for (size_t i = 0; i < json_count(sites); i++) {
+        json_object *names = json_get_array(json_at(sites, i), "names");
+        const char *path = json_get_string(json_at(sites, i), "path");
+        for (size_t k = 0; k < json_count(names); k++) {
+            AUTO_FREE char *url = text_format("https://%s%s", json_string_at(names, k), path ? path : "");
+            if (!url || (*json_string_at(names, k) != '*' && json_add_string(urls, url)))
+                return NULL;
+        }
+    }
+    return STEAL(urls);
+}
+
+int balancer_tell(const struct session *session, json_object *record, json_object *resources, json_object *request)
+{
+    if (!balancer_of(record))
+        return 0;
+    const char *address = balancer_address(session, resources);
+    json_object *told = json_set_new_object(request, "load_balancer");
+    return json_set_int(told, "drain_s", balancer_drain_s(record)) ||
+           json_set_new(told, "addresses", balancer_entrances(session, resources)) ||
+           (address && json_set_string(told, "address", address)) ||
+           json_take_members(told, choice_of(record), (const char *const[]){ "proxy_from", NULL });
+}

@@ -1,0 +1,39 @@
+/* discover.c - the objects that a provider finds by their tags, see discover.h */
+#include "operations/session/discover.h"
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+
+static json_object *new_request(const char *deployment, json_object *resources)
+{
+    AUTO_JSON json_object *request = json_object_new_object();
+    if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", deployment) ||
+        (resources && json_set(request, "resources", json_ref(resources))))
+        return NULL;
+    return STEAL(request);
+}
+
+json_object *provider_discover(const struct plugin *provider, void *instance,
+                               const struct call_environment *environment, json_object *resources,
+                               memories_error **error)
+{
+    if (!provider->ops.provider.discover) {
+        error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't find objects that are not on record", provider->name);
+        error_hint(error,
+                   "bring memories' state directory back from a backup, or remove the deployment by other means");
+        return NULL;
+    }
+    AUTO_JSON json_object *request = new_request(environment->deployment, resources);
+    json_object *answer = NULL;
+    if (!request)
+        error_no_memory(error);
+    else if (!call_instance_question(provider, environment, "discover", provider->ops.provider.discover, instance,
+                                     request, &answer, error) &&
+             !json_get_array(answer, "resources"))
+        error_set(error, MEMORIES_INTERNAL, "provider %s: discover gave no resources", provider->name);
+    if (json_get_array(answer, "resources"))
+        return answer;
+    json_object_put(answer);
+    return NULL;
+}

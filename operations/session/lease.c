@@ -1,0 +1,131 @@
+/* lease.c - a session takes the lease of its deployment, see session.h */
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/context/shared.h"
+#include "operations/session/session.h"
+
+#define BUSY_LOOK_MS 100 /* the pause between two looks whether another process still works on the deployment */
+/* How long a call waits at least for work that a program does of its own accord. */
+#define GIVE_WAY_MS (10 * 60 * 1000)
+
+/* Stops the work: after the lease is lost, the store would refuse every write. */
+static void end_work(enum lease_end end, void *user_data)
+{
+    struct session *session = user_data;
+    if (end == LEASE_LOST) {
+        atomic_store(&session->lease_lost, 1);
+        context_release_cancel(session->context);
+    }
+    memories_cancel(session->context);
+}
+
+bool session_has_lost_lease(struct session *session)
+{
+    if (!store_has_lost_lease(session->store))
+        return false;
+    end_work(LEASE_LOST, session);
+    return true;
+}
+
+static int keep_lease(struct session *session, memories_error **error)
+{
+    session->keeper =
+        lease_keeper_new(session->store, session->lease, store_lease_ms(session->store), end_work, session, error);
+    return session->keeper ? 0 : MEMORIES_NO_MEMORY;
+}
+
+/* Work with a purpose gives way to work without one (memories_context_set_purpose). Returns whether the holder of
+ * the lease does. */
+static bool claim_way(struct session *session, json_object *holder, bool is_first)
+{
+    if (session->context->purpose.remark || !json_get(holder, "reason"))
+        return false;
+    bool interrupts = session->reason == FOR_STOP || session->reason == FOR_DELETE;
+    if (is_first)
+        session_printf(session, MEMORIES_EVENT_WARNING, "wait", "%s the %s, which is %s",
+                       interrupts ? "interrupting" : "waiting for", json_get_string(holder, "program"),
+                       json_get_string(holder, "reason"));
+    if (interrupts) /* each time: a request ends with the lease, and the program may have taken another one */
+        store_lease_interrupt(session->store, session->id, NULL);
+    return true;
+}
+
+static int take_lease(struct session *session, memories_error **error)
+{
+    struct lease_purpose any_revision = { .remark = session->context->purpose.remark };
+    struct lease_purpose *purpose = session->is_on_behalf ? &any_revision : &session->context->purpose;
+    int64_t began_ms = clock_monotonic_ms();
+    for (bool has_claimed = false;;) {
+        AUTO_ERROR memories_error *problem = NULL;
+        int failed = store_lease_take_for(session->store, session->id, purpose, store_lease_ms(session->store),
+                                          &session->lease, &problem);
+        int64_t patience_ms = purpose->revision ? 0 : session->context->busy_patience_ms;
+        if (claim_way(session, error_holder_of(problem), !has_claimed)) {
+            has_claimed = true;
+            patience_ms = patience_ms > GIVE_WAY_MS ? patience_ms : GIVE_WAY_MS;
+        }
+        int64_t left_ms = began_ms + patience_ms - clock_monotonic_ms();
+        if (failed != MEMORIES_BUSY || left_ms <= 0 || session_is_out_of_time(session))
+            return failed ? error_move(error, STEAL(problem)) : 0;
+        if (atomic_load(&session->context->cancel))
+            return error_set(error, MEMORIES_CANCELLED, "stopped on request, before anything was done to %s",
+                             session->id);
+        session_wait(session, left_ms < BUSY_LOOK_MS ? left_ms : BUSY_LOOK_MS);
+    }
+}
+
+/* If an interrupted deployment has the same name, the error says so: somebody may have run the command again. */
+static int explain_conflict(struct session *session, json_object *record, memories_error *problem,
+                            memories_error **error)
+{
+    const char *name = record_name(record);
+    AUTO_JSON json_object *other = name ? context_find_record(session->context, name, NULL) : NULL;
+    if (!other || !record_is_interrupted(other))
+        return error_move(error, problem);
+    error_set(error, MEMORIES_CONFLICT, "%s", memories_error_message(problem));
+    error_hint(error, "it was interrupted: finish it with memories resume %s, or remove it with memories delete %s",
+               name, name);
+    memories_error_free(problem);
+    return MEMORIES_CONFLICT;
+}
+
+int session_begin(struct session *session, json_object *record, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = shared_place_new(session->context, record, &session->store, &problem);
+    if (!failed)
+        failed =
+            store_deployment_begin(session->store, record, store_lease_ms(session->store), &session->lease, &problem);
+    if (failed == MEMORIES_CONFLICT)
+        return explain_conflict(session, record, STEAL(problem), error);
+    if (failed)
+        return error_move(error, STEAL(problem));
+    session->admission.is_new = true;
+    session_use_record(session, json_ref(record));
+    failed = keep_lease(session, error);
+    if (failed)
+        store_deployment_delete(session->store, session->id, session->lease->fence, NULL);
+    return failed;
+}
+
+int session_lock(struct session *session, memories_error **error)
+{
+    int failed = take_lease(session, error);
+    if (!failed)
+        failed = keep_lease(session, error);
+    if (failed)
+        return failed;
+    if (session->context->purpose.remark)
+        session_audit(session, "remark", json_ref(session->context->purpose.remark));
+    json_object *record = store_deployment_find(session->store, session->id, error);
+    if (!record)
+        return MEMORIES_NOT_FOUND;
+    json_object *config = record_config(record);
+    bool is_stale = session->follows_record && !json_object_equal(config, record_config(session->record));
+    session_use_record(session, record);
+    if ((failed = shared_refuse_moving(record, error)) || (failed = shared_load_secrets(session->store, error)))
+        return failed;
+    secrets_forget(session->secrets); /* the former holder may have replaced them */
+    return is_stale ? session_use_config(session, config, error) : 0;
+}

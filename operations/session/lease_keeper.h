@@ -1,0 +1,21 @@
+/* lease_keeper.h - a thread that renews the lease of a deployment while there is work on it */
+#ifndef OPERATIONS_SESSION_LEASE_KEEPER_H
+#define OPERATIONS_SESSION_LEASE_KEEPER_H
+
+#include "core/store/store.h"
+
+struct lease_keeper;
+
+enum lease_end {
+    LEASE_LOST,        /* another process has the lease: the store refuses every write of this one */
+    LEASE_INTERRUPTED, /* somebody has asked this process to stop (memories_interrupt) */
+};
+/* Called from the keeper's thread, at most once for each kind of end. */
+typedef void lease_end_fn(enum lease_end end, void *user_data);
+
+/* Renews the lease, which was taken for ttl_ms, until lease_keeper_free is called. Lease and store are borrowed. */
+struct lease_keeper *lease_keeper_new(struct store *store, const struct lease *lease, int64_t ttl_ms,
+                                      lease_end_fn *on_end, void *user_data, memories_error **error);
+void lease_keeper_free(struct lease_keeper *keeper);
+
+#endif

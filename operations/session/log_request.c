@@ -1,0 +1,23 @@
+/* log_request.c - which log lines plugins are asked for, see log_request.h */
+#include "operations/session/log_request.h"
+
+#include "core/base/json.h"
+
+int log_request_write(const struct log_request *wanted, json_object *request)
+{
+    int failed = json_set_int(request, "lines", wanted->lines);
+    if (wanted->console)
+        failed |= json_set_bool(request, "console", true) | json_set_bool(request, "brief", wanted->brief);
+    if (!wanted->timestamps)
+        return failed;
+    failed |= json_set_bool(request, "timestamps", true);
+    if (wanted->service)
+        failed |= json_set_string(request, "service", wanted->service);
+    if (wanted->one_task)
+        failed |= json_set_bool(request, "one_task", true);
+    if (wanted->since_ms)
+        failed |= json_set_int(request, "since_ms", wanted->since_ms);
+    if (wanted->until_ms)
+        failed |= json_set_int(request, "until_ms", wanted->until_ms);
+    return failed;
+}

@@ -1,0 +1,103 @@
+/* login.c - asks the provider for the way into a node, see login.h */
+#include "operations/session/login.h"
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "core/loader/document.h"
+#include "operations/bootstrap/shipment.h"
+
+/* For so long after its creation a machine counts as new. */
+#define NEW_FOR_MS (15 * 60 * 1000)
+
+extern const char schema_enter[];
+
+const char **exec_argv(json_object *command)
+{
+    const char **words = calloc(json_count(command) + 1, sizeof *words);
+    for (size_t i = 0; words && i < json_count(command); i++)
+        words[i] = json_string_at(command, i);
+    return words;
+}
+
+/* A provider that does not tell how its way fails uses ssh, unless its nodes are on this machine. */
+static void read_failures(struct login *login, const struct plugin *provider)
+{
+    json_object *told = json_get_object(login->answer, "failures");
+    bool is_ssh = !told && !json_get_bool(provider->description, "local_data", false);
+    login->exit_code = is_ssh ? 255 : (int)json_get_int(told, "exit_code", 0);
+    login->denied = is_ssh ? "Permission denied (" : json_get_string(told, "denied");
+    login->untrusted = is_ssh ? "Host key verification failed" : json_get_string(told, "untrusted");
+    login->hint =
+        is_ssh ? "port 22 has to be open, and ssh has to get in without a question" : json_get_string(told, "hint");
+}
+
+int login_ask(struct login *login, struct session *session, const struct login_request *asked, memories_error **error)
+{
+    static pthread_mutex_t schema_lock = PTHREAD_MUTEX_INITIALIZER;
+    const struct plugin *provider = session->provider;
+    if (!provider->ops.provider.enter) {
+        error_set(error, MEMORIES_UNSUPPORTED, "provider %s %s can't run programs on its nodes", provider->name,
+                  provider->version);
+        error_hint(error,
+                   "its plugin lacks the slot `enter` (since 1.2): ask for a newer one, or log in by other means");
+        return MEMORIES_UNSUPPORTED;
+    }
+    AUTO_JSON json_object *request = json_object_new_object();
+    if (json_set_int(request, "version", 1) || json_set(request, "resource", json_ref(asked->node)) ||
+        json_set(request, "command", json_ref(asked->words)) ||
+        json_set_bool(request, "terminal", asked->has_terminal) ||
+        json_set_bool(request, "unattended", asked->is_unattended) ||
+        json_set_bool(request, "new_machine", asked->is_new_machine) ||
+        (asked->service && json_set_string(request, "service", asked->service)) ||
+        (asked->restart && json_set_string(request, "restart", asked->restart)))
+        return error_no_memory(error);
+    int failed = call_instance_document(provider, &session->environment, "enter", provider->ops.provider.enter,
+                                        session->instance, request, &login->answer, error);
+    if (failed)
+        return failed;
+    json_object *command = json_get_array(login->answer, "command");
+    if (!json_count(command))
+        return error_set(error, MEMORIES_INTERNAL, "provider %s: enter gave no command", provider->name);
+    pthread_mutex_lock(&schema_lock);
+    failed = document_check(schema_enter, login->answer, provider, "enter", error);
+    pthread_mutex_unlock(&schema_lock);
+    if (failed)
+        return failed;
+    read_failures(login, provider);
+    login->arguments = exec_argv(command);
+    return login->arguments ? 0 : error_no_memory(error);
+}
+
+int login_add_words(json_object *words, bool is_shipped, const char *const *command)
+{
+    int failed = is_shipped && (json_add_string(words, "sh") || json_add_string(words, "-c") ||
+                                json_add_string(words, WITH_SHIPPED_VARIABLES) || json_add_string(words, "sh"));
+    for (; !failed && *command; command++)
+        failed = json_add_string(words, *command);
+    return failed;
+}
+
+bool login_is_new_machine(const struct session *session, json_object *node)
+{
+    bool is_young = json_get_int(json_get_object(node, "outputs"), "created_ms", 0) > clock_now_ms() - NEW_FOR_MS;
+    return session->reason != FOR_NOTHING && session->lease && (is_young || session->reason == FOR_DEPLOY);
+}
+
+int login_for_topology(struct session *session, json_object *node, json_object *planned,
+                       const struct memories_command *command, struct login *login, memories_error **error)
+{
+    json_object *services = json_get_array(json_get_object(planned, "bootstrap"), "services");
+    if (session->unopened)
+        return error_set(error, MEMORIES_UNSUPPORTED, "%s", memories_error_message(session->unopened));
+    if (!json_says(node, "state", "ready"))
+        return error_set(error, MEMORIES_TRANSIENT, "%s does not run", command->node);
+    if (planned && command->service && !json_find(services, "name", command->service))
+        return error_set(error, MEMORIES_NOT_FOUND, "%s has no service \"%s\"", command->node, command->service);
+    AUTO_JSON json_object *words = json_object_new_array();
+    if (login_add_words(words, !planned || shipment_of(planned), command->words))
+        return error_no_memory(error);
+    const struct login_request request = { node, words, command->service, .is_unattended = true,
+                                           .is_new_machine = login_is_new_machine(session, node) };
+    return login_ask(login, session, &request, error);
+}

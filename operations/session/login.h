@@ -1,0 +1,28 @@
+/* login.h - asks the provider for the way into a node (slot `enter`) */
+#ifndef OPERATIONS_SESSION_LOGIN_H
+#define OPERATIONS_SESSION_LOGIN_H
+
+#include "core/loader/run.h"
+#include "operations/session/session.h"
+
+/* See "Enter" in docs/documents.md. */
+struct login_request {
+    json_object *node, *words;
+    const char *service, *restart;
+    bool has_terminal, is_unattended, is_new_machine;
+};
+
+/* Safe from any thread. The caller has to call login_close in any case. */
+int login_ask(struct login *login, struct session *session, const struct login_request *asked, memories_error **error);
+/* The log_in of a call_environment. */
+int login_for_topology(struct session *session, json_object *node, json_object *planned,
+                       const struct memories_command *command, struct login *login, memories_error **error);
+/* Adds a command's words. is_shipped: its variables may be in a shipment. 0 or non-zero. */
+int login_add_words(json_object *words, bool is_shipped, const char *const *command);
+/* Whether this session works on the deployment, and the node is so new that its host key can't be known yet. */
+bool login_is_new_machine(const struct session *session, json_object *node);
+/* The words as child.h needs them. The caller frees the list; its words live as long as the array. NULL without memory.
+ */
+const char **exec_argv(json_object *command);
+
+#endif

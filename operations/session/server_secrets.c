@@ -1,0 +1,143 @@
+/* server_secrets.c - the tokens and the gateways' certificate, see server_secrets.h */
+#include "operations/session/server_secrets.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+#include "common/base/text.h"
+#include "common/product/sites.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/context/shared.h"
+#include "operations/pki/gateway.h"
+#include "operations/pki/sites.h"
+#include "operations/pki/tokens.h"
+#include "operations/session/balancer.h"
+
+/* Clients refuse certificates that are much longer. */
+#define CERTIFIED_NODES_MAX 100
+
+/* ---- The certificate ---- */
+
+/* Others' providers may tell a host name. */
+static int add_address(json_object *addresses, const char *address)
+{
+    struct in6_addr parsed;
+    bool is_ip = address && (inet_pton(AF_INET, address, &parsed) == 1 || inet_pton(AF_INET6, address, &parsed) == 1);
+    return is_ip && !json_has_string(addresses, address) ? json_add_string(addresses, address) : 0;
+}
+
+/* A balancer may have a DNS name. */
+static bool is_host(const char *text)
+{
+    return *text && !text[strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.:-")];
+}
+
+/* Of the first nodes of the spec. New reference; NULL without memory. */
+static json_object *list_addresses(json_object *nodes, json_object *resources)
+{
+    AUTO_JSON json_object *addresses = json_object_new_array(), *outputs = json_object_new_object();
+    int failed = !addresses || !outputs;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i), *its = json_get(resource, "outputs");
+        if (json_get_string(resource, "node") && json_get(its, "address"))
+            failed = json_set(outputs, json_get_string(resource, "node"), json_ref(its));
+    }
+    for (size_t i = 0; !failed && i < json_count(nodes) && i < CERTIFIED_NODES_MAX; i++) {
+        json_object *its = json_get(outputs, json_get_string(json_object_array_get_idx(nodes, i), "name"));
+        failed = add_address(addresses, json_get_string(its, "address")) ||
+                 add_address(addresses, json_get_string(its, "private_address"));
+    }
+    return failed ? NULL : STEAL(addresses);
+}
+
+/* Another certificate would replace a swarm's tasks, which these commands promise to leave alone. */
+static bool keeps_addresses(const struct session *session)
+{
+    bool restarts_service = pending_get(session->record, PENDING_RESTART) && !pending_restarts_nodes(session->record);
+    return json_get(record_spec(session->record), "services") && (session->reason == FOR_SCALE || restarts_service);
+}
+
+int server_secrets_certify(struct session *session, enum secrets_renewal renewal, memories_error **error)
+{
+    if (!json_get(record_spec(session->record), "memories_server") || !secrets_have_authority(session->secrets))
+        return 0;
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    if (!resources)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *addresses =
+        list_addresses(keeps_addresses(session) ? NULL : record_nodes(session->record), resources);
+    const char *balancer = balancer_address(session, resources);
+    if (!addresses || (balancer && is_host(balancer) && json_add_string(addresses, balancer)))
+        return error_no_memory(error);
+    int failed = gateway_prepare(session->secrets, addresses, renewal, error);
+    return failed ? failed : shared_save_secrets(session->store, error);
+}
+
+/* ---- The tokens ---- */
+
+int server_secrets_drop_revoked(struct session *session, memories_error **error)
+{
+    int failed = tokens_keep_only(secrets_directory(session->secrets), tokens_of(record_spec(session->record)), error);
+    return failed ? failed : shared_save_secrets(session->store, error);
+}
+
+/* ---- The values ---- */
+
+/* What is not on this machine is left out. */
+static int add_value(json_object *values, struct secrets *secrets, const char *key, const char *reference)
+{
+    const char *text = secrets_get(secrets, reference, NULL, NULL);
+    return text ? json_set_string(values, key, text) : 0;
+}
+
+static int add_pem(json_object *values, struct secrets *secrets, const char *key, const char *holder)
+{
+    AUTO_FREE char *first = text_format("secret:%s/certificate", holder),
+                   *second = text_format("secret:%s/key", holder);
+    if (!first || !second)
+        return MEMORIES_NO_MEMORY;
+    const char *certificate = secrets_get(secrets, first, NULL, NULL);
+    const char *private_key = secrets_get(secrets, second, NULL, NULL);
+    if (!certificate || !private_key)
+        return 0;
+    AUTO_FREE char *pem = text_format("%s%s", certificate, private_key);
+    return !pem || json_set_string(values, key, pem);
+}
+
+static int add_sites(json_object *values, struct secrets *secrets, json_object *orders)
+{
+    static const char *const shared[] = { SITES_ACCOUNT_KEY, SITES_THUMBPRINT, SITES_PEER_KEY };
+    int failed = add_pem(values, secrets, SITES_DEFAULT_CERTIFICATE, SITES_HOLDER);
+    for (size_t i = 0; !failed && i < ARRAY_COUNT(shared); i++)
+        failed = add_value(values, secrets, shared[i], shared[i]);
+    for (size_t i = 0; !failed && i < json_count(orders); i++) {
+        const char *id = json_get_string(json_at(orders, i), "id");
+        AUTO_FREE char *key = text_format(SITES_KEY_FORMAT, id), *request = text_format(SITES_REQUEST_FORMAT, id);
+        failed =
+            !key || !request || add_value(values, secrets, key, key) || add_value(values, secrets, request, request);
+    }
+    return failed;
+}
+
+json_object *server_secrets_values(struct session *session, json_object *record)
+{
+    json_object *recorded = record_secrets(record), *tokens = tokens_of(record_spec(record));
+    struct secrets *secrets = session->secrets;
+    AUTO_JSON json_object *values = recorded ? json_copy(recorded) : json_object_new_object();
+    if (sites_in(record_spec(record)) && add_sites(values, secrets, sites_orders_in(record_spec(record))))
+        return NULL;
+    if (!values || !tokens)
+        return STEAL(values);
+    int failed = add_value(values, secrets, SECRET_DIGESTS, SECRET_DIGESTS) ||
+                 add_value(values, secrets, "secret:gateway/authority", "secret:ca/certificate") ||
+                 add_value(values, secrets, "secret:gateway/certificate", "secret:" GATEWAY_HOLDER "/certificate") ||
+                 add_value(values, secrets, "secret:gateway/key", "secret:" GATEWAY_HOLDER "/key") ||
+                 add_pem(values, secrets, "secret:gateway/pem", GATEWAY_HOLDER);
+    for (size_t i = 0; !failed && i < json_count(tokens); i++) {
+        AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", json_string_at(tokens, i));
+        failed = !reference || add_value(values, secrets, reference, reference);
+    }
+    return failed ? NULL : STEAL(values);
+}

@@ -1,0 +1,15 @@
+operations_sources += \
+	%D%/balancer.c %D%/balancer.h \
+	%D%/discover.c %D%/discover.h \
+	%D%/lease.c \
+	%D%/lease_keeper.c %D%/lease_keeper.h \
+	%D%/lineages.c %D%/lineages.h \
+	%D%/log_request.c %D%/log_request.h \
+	%D%/login.c %D%/login.h \
+	%D%/secrets.c %D%/secrets.h \
+	%D%/server_secrets.c %D%/server_secrets.h \
+	%D%/session.c %D%/session.h \
+	%D%/sharing.h \
+	%D%/static_ips.c %D%/static_ips.h \
+	%D%/topology_request.c %D%/topology_request.h \
+	%D%/verdict.c %D%/verdict.h

@@ -1,0 +1,174 @@
+/* topology_request.c - what a topology is told about a deployment's nodes */
+#include "operations/session/topology_request.h"
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/blueprint/secret_values.h"
+#include "operations/context/packing.h"
+#include "operations/session/balancer.h"
+#include "operations/session/lineages.h"
+#include "operations/session/secrets.h"
+#include "operations/session/server_secrets.h"
+
+static const char *role_of(json_object *spec_nodes_by_name, const char *name)
+{
+    return json_get_string(json_get_object(spec_nodes_by_name, name), "role");
+}
+
+static json_object *topology_node(const struct session *session, json_object *resource, json_object *by_name)
+{
+    const char *name = json_get_string(resource, "node");
+    AUTO_JSON json_object *node = json_object_new_object();
+    json_object *outputs = json_get(resource, "outputs");
+    bool is_unseen = json_get(resource, "unseen") || json_get(resource, "unread") ||
+                     json_get_bool(session->unseen, json_get_string(resource, "key"), false);
+    if (json_set_string(node, "name", name) || json_set_string(node, "role", role_of(by_name, name)) ||
+        json_set_string(node, "state", json_get_string(resource, "state")) ||
+        json_set_string(node, "key", json_get_string(resource, "key")) ||
+        (is_unseen && json_set_bool(node, "unseen", true)) ||
+        json_set(node, "outputs", outputs ? json_ref(outputs) : json_object_new_object()))
+        return NULL;
+    return STEAL(node);
+}
+
+/* First the nodes in the order of the spec, then those that the spec does not have any more. */
+static json_object *topology_nodes(struct session *session, json_object *spec, json_object *resources)
+{
+    json_object *spec_nodes = json_get_array(spec, "nodes");
+    AUTO_JSON json_object *by_name = json_index(spec_nodes, "name");
+    AUTO_JSON json_object *there = json_object_new_array();
+    AUTO_JSON json_object *nodes = json_object_new_array();
+    for (size_t i = 0; there && i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        if (json_get_string(resource, "node") && session_type_is(session, resource, "is_node") &&
+            json_add(there, json_ref(resource)))
+            return NULL;
+    }
+    AUTO_JSON json_object *by_node = json_index(there, "node");
+    if (!by_name || !there || !nodes || !by_node)
+        return NULL;
+    for (size_t i = 0; i < json_count(spec_nodes); i++) {
+        json_object *resource = json_get(by_node, json_get_string(json_object_array_get_idx(spec_nodes, i), "name"));
+        if (resource && json_add(nodes, topology_node(session, resource, by_name)))
+            return NULL;
+    }
+    for (size_t i = 0; i < json_count(there); i++) {
+        json_object *resource = json_object_array_get_idx(there, i);
+        if (!json_get(by_name, json_get_string(resource, "node")) &&
+            json_add(nodes, topology_node(session, resource, by_name)))
+            return NULL;
+    }
+    return STEAL(nodes);
+}
+
+json_object *session_topology_request_of(struct session *session, json_object *record, const char *reason,
+                                         json_object *resources, memories_error **error)
+{
+    json_object *spec = record_spec(record), *mtu = json_get(record_choices(record), "mtu");
+    AUTO_JSON json_object *request = json_object_new_object();
+    json_object *nodes = topology_nodes(session, spec, resources);
+    AUTO_JSON json_object *values = server_secrets_values(session, record);
+    AUTO_JSON json_object *whole = values ? secret_values_put(spec, values) : NULL;
+    if (!nodes || json_set(request, "nodes", nodes) || json_set_int(request, "version", 1) ||
+        json_set_string(request, "deployment", session->id) || json_set_string(request, "reason", reason) ||
+        json_set_int(request, "elapsed_ms", clock_monotonic_ms() - session->began_ms) || !whole ||
+        json_set(request, "spec", json_ref(whole)) || (mtu && json_set(request, "mtu", json_ref(mtu))) ||
+        balancer_tell(session, record, resources, request) || packing_tell_files(session->context, request))
+        return error_null(error);
+    return lineages_tell(session, request, error) ? NULL : STEAL(request);
+}
+
+json_object *session_topology_request(struct session *session, const char *reason, json_object *resources,
+                                      memories_error **error)
+{
+    AUTO_JSON json_object *known = resources ? json_ref(resources) : session_recorded(session, error);
+    return known ? session_topology_request_of(session, session->record, reason, known, error) : NULL;
+}
+
+json_object *session_refreshed_request(struct session *session, const char *reason, memories_error **error)
+{
+    AUTO_JSON json_object *resources = session_refresh(session, error);
+    return resources ? session_topology_request(session, reason, resources, error) : NULL;
+}
+
+/* ---- The status ---- */
+
+/* The status of a deployment without nodes: none is created yet, or all are deleted. */
+static json_object *without_nodes(memories_error **error)
+{
+    AUTO_JSON json_object *answer = json_object_new_object();
+    if (!json_set_string(answer, "status", "unavailable") &&
+        !json_set_string(answer, "message", "it has no nodes now") &&
+        !json_set(answer, "members", json_object_new_array()) && !json_set(answer, "services", json_object_new_array()))
+        return STEAL(answer);
+    return error_null(error);
+}
+
+/* Adds "up_ms" to each node in the topology's request: how long its youngest program has been running. */
+static int add_uptimes(json_object *programs, json_object *request)
+{
+    AUTO_JSON json_object *by_node = json_object_new_object();
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        const char *node = json_get_string(program, "node");
+        int64_t up_ms = json_get_int(program, "up_ms", -1);
+        if (up_ms >= 0 && up_ms < json_get_int(by_node, node, INT64_MAX) && json_set_int(by_node, node, up_ms))
+            return MEMORIES_NO_MEMORY;
+    }
+    json_object *nodes = json_get_array(request, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i),
+                    *up_ms = json_get(by_node, json_get_string(node, "name"));
+        if (up_ms && json_set(node, "up_ms", json_ref(up_ms)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
+                                     memories_error **error)
+{
+    return session_topology_verify(session, resources, programs, false, error);
+}
+
+json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
+                                     bool verifies, memories_error **error)
+{
+    AUTO_JSON json_object *request = resources ? session_topology_request(session, "status", resources, error) : NULL;
+    json_object *answer = NULL;
+    if (!request)
+        return NULL;
+    if ((programs ? add_uptimes(programs, request) : json_set_bool(request, "brief", true)) ||
+        (verifies && json_set_bool(request, "verify", true)))
+        return error_null(error);
+    if (!session->topology->ops.topology.status) {
+        error_set(error, MEMORIES_UNSUPPORTED, "topology %s has no status", session->topology->name);
+        return NULL;
+    }
+    if (!json_count(json_get_array(request, "nodes")))
+        return without_nodes(error);
+    AUTO_ERROR memories_error *problem = NULL;
+    if (call_document(session->topology, &session->environment, "status", session->topology->ops.topology.status,
+                      request, &answer, &problem)) {
+        if (!session_refuse_lost_secrets(session, error))
+            error_move(error, STEAL(problem));
+        return NULL;
+    }
+    if (answer && json_object_is_type(answer, json_type_object))
+        return answer;
+    json_object_put(answer);
+    error_set(error, MEMORIES_INTERNAL, "topology %s: status gave no document", session->topology->name);
+    return NULL;
+}
+
+json_object *session_topology_glance(struct session *session, json_object *resources)
+{
+    AUTO_JSON json_object *programs = json_object_new_array();
+    int64_t deadline_ms = session->environment.deadline_ms;
+    session->environment.deadline_ms = clock_monotonic_ms();
+    json_object *status = session_topology_status(session, resources, programs, NULL);
+    session->environment.deadline_ms = deadline_ms;
+    return status;
+}

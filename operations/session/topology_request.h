@@ -1,0 +1,27 @@
+/* topology_request.h - what a topology is told about the nodes of a deployment */
+#ifndef OPERATIONS_SESSION_TOPOLOGY_REQUEST_H
+#define OPERATIONS_SESSION_TOPOLOGY_REQUEST_H
+
+#include "operations/session/session.h"
+
+/* The request for `status`, `converge` and `release` of a topology: the nodes, with their states from `resources`, or
+ * if that is NULL from the store. New reference. */
+json_object *session_topology_request(struct session *session, const char *reason, json_object *resources,
+                                      memories_error **error);
+/* The same with the states that the provider tells now. */
+json_object *session_refreshed_request(struct session *session, const char *reason, memories_error **error);
+/* The same for a record that was read later than the session's. */
+json_object *session_topology_request_of(struct session *session, json_object *record, const char *reason,
+                                         json_object *resources, memories_error **error);
+
+/* The answer of the topology's slot `status` (docs/documents.md). programs: as programs_ask returns them; NULL if the
+ * caller does not judge its health. New reference. */
+json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
+                                     memories_error **error);
+/* The same; verifies: the topology is asked to compare the copies of its data. */
+json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
+                                     bool verifies, memories_error **error);
+/* The same within the few seconds that requests get after a time limit. NULL: it has failed. */
+json_object *session_topology_glance(struct session *session, json_object *resources);
+
+#endif

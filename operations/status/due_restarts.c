@@ -1,0 +1,68 @@
+/* due_restarts.c - restarts that are due, in a status, see due_restarts.h */
+#include "operations/status/due_restarts.h"
+
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+
+/* {node: the first of its programs for which a restart is due, or null}. New reference. */
+static json_object *find_due(json_object *programs)
+{
+    AUTO_JSON json_object *nodes = json_object_new_object();
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        const char *node = json_get_string(program, "node");
+        bool is_due = json_get_string(program, "restart_due");
+        if (!json_get(nodes, node) && json_set(nodes, node, is_due ? json_ref(program) : NULL))
+            return NULL;
+    }
+    return STEAL(nodes);
+}
+
+/* Returns for how many nodes a restart is due. */
+static size_t append_reasons(struct buffer *text, json_object *nodes)
+{
+    size_t count = 0;
+    json_each_member(nodes, node, program) {
+        if (!program)
+            continue;
+        buffer_printf(text, "%s%s ", count++ ? ", " : "", node);
+        if (!strcmp(json_get_string(program, "restart_due"), "node"))
+            buffer_add(text, "(an update needs a reboot)");
+        else
+            buffer_printf(text, "(%s runs files that were replaced)", json_get_string(program, "name"));
+    }
+    return count;
+}
+
+static void append_node_options(struct buffer *text, json_object *nodes)
+{
+    json_each_member(nodes, node, program) {
+        if (program)
+            buffer_printf(text, " --node %s", node);
+    }
+}
+
+int due_restarts_warn(json_object *status, const char *id, json_object *programs)
+{
+    AUTO_JSON json_object *nodes = find_due(programs);
+    if (!nodes)
+        return MEMORIES_NO_MEMORY;
+    size_t asked = (size_t)json_object_object_length(nodes), total = json_count(json_get_array(status, "members"));
+    struct buffer text = { 0 };
+    buffer_add(&text, "a restart is due on ");
+    size_t due = append_reasons(&text, nodes);
+    if (asked < total)
+        buffer_printf(&text, ", and probably on others: %zu of %zu nodes were asked", asked, total);
+    buffer_printf(&text, "; run: memories restart %s", id);
+    if (asked == total && due < total)
+        append_node_options(&text, nodes);
+    AUTO_FREE char *warning = buffer_take(&text);
+    if (!warning)
+        return MEMORIES_NO_MEMORY;
+    if (due && !json_get_array(status, "warnings") && json_set(status, "warnings", json_object_new_array()))
+        return MEMORIES_NO_MEMORY;
+    return due ? json_add_string(json_get_array(status, "warnings"), warning) : 0;
+}

@@ -1,0 +1,299 @@
+/* gateways.c - the state of the nodes' gateways, see gateways.h */
+#include "operations/status/gateways.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "common/base/text.h"
+#include "common/product/gateway.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/true_clock.h"
+#include "operations/bootstrap/shipment.h"
+#include "operations/record/names.h"
+#include "operations/session/balancer.h"
+#include "operations/session/verdict.h"
+#include "operations/status/members.h"
+#include "operations/status/site_status.h"
+
+#define ANSWER_MS 3000
+#define ANSWER_BYTES_MAX 262144
+/* Beside `drain_s`: how long a balancer may take to find that a new gateway serves. */
+#define NOTICE_MS 30000
+
+/* ---- What the resources say ---- */
+
+static int take_resource(const struct session *session, json_object *entries, json_object *resource)
+{
+    json_object *outputs = json_get(resource, "outputs");
+    bool is_node = session_type_is(session, resource, "is_node"), is_ready = json_says(resource, "state", "ready");
+    const char *node = json_get_string(is_node ? resource : json_get(resource, "inputs"), "node");
+    json_object *entry = node ? json_get(entries, node) : NULL;
+    if (entry && is_node && is_ready)
+        return json_set_string(entry, "address", json_get_string(outputs, "address"));
+    if (!entry || !is_ready || !session_type_is(session, resource, "is_member"))
+        return 0;
+    const char *health = json_get_bool(resource, "unseen", false) ? NULL : json_get_string(outputs, "health");
+    return json_set_string(entry, "health", health ? health : "unknown") ||
+           json_set_string(entry, "reason", json_get_string(outputs, "reason"));
+}
+
+static json_object *list_entries(const struct session *session, json_object *names, json_object *resources)
+{
+    AUTO_JSON json_object *list = json_object_new_array();
+    int failed = !list;
+    for (size_t i = 0; !failed && i < json_count(names); i++) {
+        json_object *entry = json_object_new_object();
+        failed = json_add(list, entry) || json_set(entry, "node", json_ref(json_object_array_get_idx(names, i))) ||
+                 json_set(entry, "address", NULL) || json_set(entry, "health", NULL) ||
+                 json_set(entry, "reason", NULL) || json_set_string(entry, "gateway", "down");
+    }
+    AUTO_JSON json_object *by_node = failed ? NULL : json_index(list, "node");
+    for (size_t i = 0; by_node && !failed && i < json_count(resources); i++)
+        failed = take_resource(session, by_node, json_object_array_get_idx(resources, i));
+    return failed || !by_node ? NULL : STEAL(list);
+}
+
+/* ---- What the gateways say ---- */
+
+struct questions {
+    struct memories_http_request *items;
+    const struct memories_http_request **pointers;
+    size_t count;
+};
+
+static void questions_clear(struct questions *questions)
+{
+    for (size_t i = 0; i < questions->count; i++)
+        free((char *)questions->items[i].url);
+    free(questions->items);
+    free(questions->pointers);
+}
+
+/* One for each entry that has an address. With connect_to they go through no proxy. */
+static int questions_make(struct questions *questions, json_object *entries, int port)
+{
+    questions->items = calloc(json_count(entries) + 1, sizeof *questions->items);
+    questions->pointers = calloc(json_count(entries) + 1, sizeof *questions->pointers);
+    if (!questions->items || !questions->pointers)
+        return MEMORIES_NO_MEMORY;
+    for (size_t i = 0; i < json_count(entries); i++) {
+        const char *address = json_get_string(json_object_array_get_idx(entries, i), "address");
+        if (!address)
+            continue;
+        bool is_ipv6 = strchr(address, ':');
+        char *url =
+            text_format("http://%s%s%s:%d" GATEWAY_STATUS_PATH, is_ipv6 ? "[" : "", address, is_ipv6 ? "]" : "", port);
+        if (!url)
+            return MEMORIES_NO_MEMORY;
+        struct memories_http_request *request = &questions->items[questions->count];
+        *request = (struct memories_http_request){ .size = sizeof *request,
+                                                   .method = "GET",
+                                                   .url = url,
+                                                   .connect_to = address,
+                                                   .timeout_ms = ANSWER_MS,
+                                                   .max_response_bytes = ANSWER_BYTES_MAX };
+        questions->pointers[questions->count++] = request;
+    }
+    return 0;
+}
+
+static int take_silence(json_object *entry, const struct memories_http_response *response)
+{
+    const char *port = response->status || response->sent         ? "open"
+                       : response->error_code == MEMORIES_TIMEOUT ? "filtered"
+                                                                  : "closed";
+    return json_set_string(entry, "check_port", port) ||
+           json_set_string(entry, "message", response->status ? "another program has its port" : response->error);
+}
+
+static int take_answer(json_object *entry, const struct memories_http_response *response)
+{
+    AUTO_JSON json_object *body =
+        response->status == 200 && response->body ? json_parse(response->body, "", NULL) : NULL;
+    const char *state = json_get_string(body, "state");
+    if (!state)
+        return take_silence(entry, response);
+    return json_set_string(entry, "gateway", state) ||
+           json_set_int(entry, "since_ms", json_get_int(body, "since_ms", 0)) ||
+           json_set_string(entry, "message", json_get_string(body, "message")) ||
+           json_set(entry, "certificates", json_ref(json_get_array(body, "certificates"))) ||
+           json_set(entry, "routes", json_ref(json_get_array(body, "routes")));
+}
+
+json_object *gateways_ask(struct session *session, json_object *names, json_object *resources, memories_error **error)
+{
+    AUTO_JSON json_object *entries = list_entries(session, names, resources);
+    __attribute__((cleanup(questions_clear))) struct questions questions = { 0 };
+    __attribute__((cleanup(http_responses_free))) struct http_responses responses = { 0 };
+    if (!entries ||
+        questions_make(&questions, entries, (int)json_get_int(balancer_of(session->record), "check_port", 0)))
+        return error_null(error);
+    if (questions.count && http_send(session->environment.http, questions.pointers, questions.count, NULL,
+                                     session->environment.cancel, &responses, error))
+        return NULL;
+    for (size_t i = 0, next = 0; i < json_count(entries); i++) {
+        json_object *entry = json_object_array_get_idx(entries, i);
+        if (json_get(entry, "address") && take_answer(entry, &responses.items[next++]))
+            return error_null(error);
+    }
+    return STEAL(entries);
+}
+
+/* A route without targets is that of a service which is to have no tasks, or whose lack of them the topology tells. */
+char *gateway_fault(json_object *entry)
+{
+    const char *node = json_get_string(entry, "node"), *message = json_get_string(entry, "message");
+    json_object *routes = json_get_array(entry, "routes");
+    if (message && !json_says(entry, "gateway", "down"))
+        return text_format("the gateway of %s says: %s", node, message);
+    for (size_t i = 0; i < json_count(routes); i++) {
+        json_object *route = json_object_array_get_idx(routes, i);
+        if (!json_get_int(route, "targets", 0) || json_get_int(route, "working", 0))
+            continue;
+        const char *site = json_get_string(route, "site");
+        return site ? text_format("no program passes the check of %s at the gateway of %s", site, node)
+                    : text_format("no program passes the check of port %d at the gateway of %s",
+                                  (int)json_get_int(route, "port", 0), node);
+    }
+    return NULL;
+}
+
+/* That this machine gets no connection may be its own fault, unless no network lies between it and the nodes. */
+bool gateway_is_down(const struct session *session, json_object *entry)
+{
+    return json_says(entry, "gateway", "down") &&
+           (json_says(entry, "check_port", "open") || json_says(entry, "health", "unhealthy") ||
+            json_get_bool(session->provider->description, "cheap_read", false));
+}
+
+/* ---- The status ---- */
+
+static int add_port(const struct session *session, json_object *list, json_object *port, json_object *hosts)
+{
+    json_object *entry = json_add_new_object(list);
+    int failed = json_take_members(entry, port, (const char *const[]){ "port", "to", "node_port", NULL });
+    if (json_get_bool(port, "sites", false)) { /* they answer only by name, and port 80 redirects */
+        json_object *urls =
+            json_get_int(port, "port", 0) == 443 ? balancer_site_urls(session->record) : json_object_new_array();
+        return json_set_new(entry, "endpoints", urls) || failed ||
+               json_set_string(entry, "endpoint", json_string_at(urls, 0));
+    }
+    json_object *endpoints = json_set_new_array(entry, "endpoints");
+    for (size_t i = 0; !failed && i < json_count(hosts); i++) {
+        AUTO_FREE char *endpoint = balancer_endpoint(json_get_string(port, "scheme"), json_string_at(hosts, i),
+                                                     balancer_entrance_port(session, port));
+        failed = !endpoint || json_add_string(endpoints, endpoint);
+    }
+    return failed ||
+           json_set_string(entry, "endpoint", balancer_is_provided(session) ? json_string_at(endpoints, 0) : NULL);
+}
+
+static int add_ports(const struct session *session, json_object *resources, json_object *report)
+{
+    json_object *ports = json_get_array(balancer_of(session->record), "ports");
+    json_object *list = json_set_new_array(report, "ports");
+    AUTO_JSON json_object *hosts = balancer_entrances(session, resources);
+    int failed = !list || !hosts;
+    for (size_t i = 0; !failed && i < json_count(ports); i++)
+        failed = add_port(session, list, json_at(ports, i), hosts);
+    return failed;
+}
+
+static bool takes_requests(const struct session *session, json_object *entry)
+{
+    bool is_told = balancer_is_provided(session) && !json_says(entry, "health", "unknown");
+    return is_told ? json_says(entry, "health", "healthy") : json_says(entry, "gateway", "serving");
+}
+
+/* Why a gateway takes no requests, although others may. A new string; NULL if it does, or is about to. */
+static char *find_lapse(const struct session *session, json_object *entry)
+{
+    const char *node = json_get_string(entry, "node"), *message = json_get_string(entry, "message");
+    const char *reason = json_get_string(entry, "reason");
+    if (json_says(entry, "gateway", "down"))
+        return json_says(entry, "health", "healthy") && !gateway_is_down(session, entry)
+                   ? NULL
+                   : text_format("the gateway of %s is down%s%s", node, message ? ": " : "", message ? message : "");
+    if (record_is_leased(session->record))
+        return NULL;
+    if (!json_says(entry, "gateway", "serving"))
+        return text_format("the gateway of %s is %s; let it serve with: memories resume %s", node,
+                           json_get_string(entry, "gateway"), session->id);
+    bool is_due = json_get_int(entry, "since_ms", 0) > balancer_drain_s(session->record) * 1000 + NOTICE_MS;
+    return is_due && json_says(entry, "health", "unhealthy")
+               ? text_format("its load balancer sends no requests to %s%s%s", node, reason ? ": " : "",
+                             reason ? reason : "")
+               : NULL;
+}
+
+/* A new string; NULL if the balancer itself works, as far as its provider tells. */
+static char *find_balancer_trouble(const struct session *session, json_object *resources)
+{
+    if (balancer_is_provided(session) && !balancer_address(session, resources))
+        return text_format("its load balancer does not exist; create it with: memories start %s", session->id);
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        bool is_balancer = session_type_is(session, resource, "is_balancer");
+        if (is_balancer && json_says(resource, "state", "stopped"))
+            return text_format("its load balancer is off; start it with: memories start %s", session->id);
+        if (resource_hang(resource))
+            return text_format("%s%s; restart it with: memories heal %s",
+                               is_balancer ? "its load balancer hangs: " : "", resource_hang(resource), session->id);
+    }
+    return NULL;
+}
+
+/* A new string; NULL if the address works, by way of each gateway. */
+static char *find_trouble(const struct session *session, json_object *resources, json_object *entries)
+{
+    char *trouble = find_balancer_trouble(session, resources);
+    bool is_served = false;
+    for (size_t i = 0; !trouble && i < json_count(entries); i++) {
+        json_object *entry = json_object_array_get_idx(entries, i);
+        trouble = gateway_fault(entry);
+        trouble = trouble ? trouble : find_lapse(session, entry);
+        is_served |= takes_requests(session, entry);
+    }
+    return trouble || is_served ? trouble : strdup("no member of its load balancer is healthy");
+}
+
+/* A shipped gateway is a program of its node, and is restarted with that. Others are the topology's business. */
+static int blame_members(const struct session *session, json_object *entries, json_object *status)
+{
+    for (size_t i = 0; i < json_count(entries); i++) {
+        json_object *entry = json_object_array_get_idx(entries, i);
+        const char *node = json_get_string(entry, "node");
+        if (!gateway_is_down(session, entry) ||
+            !shipment_has_gateway(shipment_of(names_find(record_nodes(session->record), node))))
+            continue;
+        json_object *member = names_find(json_get_array(status, "members"), node);
+        if (member && json_get_bool(member, "healthy", true) &&
+            (verdict_blame(member, "its gateway is down") ||
+             (json_get_bool(member, "bootstrapped", false) && json_set_bool(member, "reached", true))))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+int gateways_report(struct session *session, json_object *resources, json_object *status, memories_error **error)
+{
+    json_object *balancer = balancer_of(session->record);
+    if (!balancer)
+        return 0;
+    json_object *members = gateways_ask(session, json_get(balancer, "nodes"), resources, error);
+    if (!members)
+        return MEMORIES_FAILED;
+    const char *address = balancer_address(session, resources);
+    json_object *report = json_set_new_object(status, "load_balancer");
+    if (json_set(report, "members", members) || json_set_string(report, "address", address) ||
+        json_set_bool(report, "internal", json_get_bool(balancer, "internal", false)) ||
+        add_ports(session, resources, report))
+        return error_no_memory(error);
+    AUTO_FREE char *trouble = json_says(status, "status", "running") ? find_trouble(session, resources, members) : NULL;
+    return (trouble && verdict_lower(status, "degraded", trouble)) || blame_members(session, members, status) ||
+                   site_status_report(json_get(balancer, "sites"), members, clock_true_ms(), status)
+               ? error_no_memory(error)
+               : 0;
+}

@@ -1,0 +1,55 @@
+/* inspect.c - the status of a deployment */
+#include "operations/status/inspect.h"
+
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/data/survey.h"
+#include "operations/session/topology_request.h"
+#include "operations/status/alerts.h"
+#include "operations/status/members.h"
+#include "operations/status/programs.h"
+
+json_object *inspect_status(struct session *session, json_object *resources, memories_error **error)
+{
+    return inspect_status_with(session, resources, 0, error);
+}
+
+static unsigned survey_flags_of(unsigned flags)
+{
+    return (flags & INSPECT_FOR_BACKUP ? SURVEY_LOG_IN : 0) | (flags & INSPECT_AFTER_WORK ? SURVEY_AFTER_WORK : 0);
+}
+
+json_object *inspect_status_with(struct session *session, json_object *resources, unsigned flags,
+                                 memories_error **error)
+{
+    AUTO_JSON json_object *report = NULL;
+    AUTO_JSON json_object *programs = programs_ask(session, resources, 0, &report);
+    AUTO_JSON json_object *answer =
+        session_topology_verify(session, resources, programs, flags & INSPECT_VERIFY, error);
+    AUTO_JSON json_object *status = answer ? json_object_new_object() : NULL;
+    if (!answer)
+        return NULL;
+    int failed = json_set_string(status, "deployment_id", session->id);
+    json_each_member(answer, key, value) {
+        failed =
+            failed || (strcmp(key, "environment") && strcmp(key, "exec") && json_set(status, key, json_ref(value)));
+    }
+    json_object *leader = NULL; /* the result of a change calls it "leader_node" */
+    if (json_object_object_get_ex(answer, "leader", &leader))
+        failed = failed || json_object_object_add(status, "leader_node", json_object_get(leader));
+    json_object *silent = json_get_array(report, "silent");
+    if (failed || alerts_put(status, json_get_array(report, "alerts")) ||
+        alerts_put_silent(status, record_spec(session->record), silent) ||
+        members_doubt(session, resources, silent, status))
+        failed = error_no_memory(error);
+    else
+        failed = programs_judge_status(session, resources, programs, status, error);
+    if (!failed && flags & INSPECT_UNITS)
+        failed = programs_judge_units(session, resources, status, error);
+    if (!failed)
+        failed = survey_take(session, resources, status, survey_flags_of(flags), error);
+    return failed ? NULL : STEAL(status);
+}

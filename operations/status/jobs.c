@@ -1,0 +1,89 @@
+/* jobs.c - the last results and next times of a workload's jobs, see jobs.h */
+#include "operations/status/jobs.h"
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/bootstrap/shipment.h"
+#include "operations/node/receiver.h"
+
+#define ANSWER_MS 5000
+
+/* {job: what the node knows of it}. New reference. */
+static json_object *ask_node(struct session *session, json_object *resource, json_object *shipment,
+                             memories_error **error)
+{
+    __attribute__((cleanup(shipper_clear))) struct shipper shipper = { 0 };
+    const struct receiver receiver = { .session = session,
+                                       .node = json_get_string(resource, "node"),
+                                       .address = json_get_string(json_get(resource, "outputs"), "address"),
+                                       .port = (int)json_get_int(shipment, "port", 0),
+                                       .shipper = &shipper,
+                                       .timeout_ms = ANSWER_MS };
+    json_object *answer = NULL;
+    if (receiver.address && !secrets_make_shipper(session->secrets, &shipper, error))
+        receiver_order(&receiver, "jobs", &answer, error);
+    return answer;
+}
+
+static int set_time(json_object *object, const char *key, int64_t time_ms)
+{
+    char text[CLOCK_TEXT_BYTES];
+    if (time_ms <= 0)
+        return 0;
+    clock_format(time_ms, false, text);
+    return json_set_string(object, key, text);
+}
+
+static int warn(json_object *status, const char *text)
+{
+    return !text || json_add_string(json_ensure_array(status, "warnings"), text);
+}
+
+static int add_last(json_object *status, json_object *job, json_object *told)
+{
+    static const char *const members[] = { "result", "message", "exit_code", "duration_ms", NULL };
+    json_object *last = json_set_new_object(job, "last");
+    const char *message = json_get_string(told, "message");
+    int failed =
+        json_take_members(last, told, members) || set_time(last, "started", json_get_int(told, "started_ms", 0));
+    if (failed || !message)
+        return failed;
+    AUTO_FREE char *warning =
+        text_format("job %s %.200s; for its output run: memories logs %s --service " RECEIVER_SERVICE,
+                    json_get_string(job, "name"), message, json_get_string(status, "deployment_id"));
+    return warn(status, warning) || json_set_string(job, "warning", warning);
+}
+
+/* told: may be NULL. */
+static int add_job(json_object *status, json_object *planned, json_object *told)
+{
+    json_object *job = json_add_new_object(json_ensure_array(status, "jobs")), *last = json_get_object(told, "last");
+    const char *state = json_get_string(told, "state");
+    return json_take_members(job, planned, (const char *const[]){ "name", "at", NULL }) ||
+           json_set_string(job, "time_zone", json_get_string(json_get(planned, "schedule"), "time_zone")) ||
+           json_set_string(job, "state", state ? state : "unknown") ||
+           set_time(job, "running_since", json_get_int(told, "started_ms", 0)) ||
+           set_time(job, "next", json_get_int(told, "next_ms", 0)) || (last && add_last(status, job, last));
+}
+
+int jobs_report(struct session *session, json_object *resources, json_object *status, memories_error **error)
+{
+    json_object *node = json_at(record_nodes(session->record), 0), *jobs = json_get_array(shipment_of(node), "jobs");
+    if (!json_count(jobs))
+        return 0;
+    json_object *resource = json_find(resources, "node", json_get_string(node, "name"));
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *told =
+        json_says(resource, "state", "ready") ? ask_node(session, resource, shipment_of(node), &problem) : NULL;
+    if (problem && memories_error_code(problem) == MEMORIES_CANCELLED)
+        return error_move(error, STEAL(problem));
+    AUTO_FREE char *warning =
+        problem ? text_format("the state of the jobs is unknown: %s", memories_error_message(problem)) : NULL;
+    int failed = problem && warn(status, warning);
+    for (size_t i = 0; !failed && i < json_count(jobs); i++)
+        failed = add_job(status, json_at(jobs, i), json_get(told, json_get_string(json_at(jobs, i), "name")));
+    return failed ? error_no_memory(error) : 0;
+}

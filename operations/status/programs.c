@@ -1,0 +1,292 @@
+/* programs.c - the state of the programs on the nodes, see programs.h */
+#include "operations/status/programs.h"
+
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/context/keeper.h"
+#include "operations/node/units.h"
+#include "operations/session/topology_request.h"
+#include "operations/session/verdict.h"
+#include "operations/status/due_restarts.h"
+#include "operations/status/members.h"
+
+/* The last lines of this many programs are shown, and this many lines of each. */
+#define SHOWN_MAX 3
+#define LINES_SHOWN 10
+
+json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **whole)
+{
+    const struct plugin *provider = session->provider;
+    AUTO_JSON json_object *request = json_object_new_object();
+    AUTO_JSON json_object *answer = NULL;
+    if (json_set_int(request, "version", 1) || json_set_int(request, "lines", lines) ||
+        json_set(request, "resources", json_ref(resources)))
+        return NULL;
+    /* a provider that fails to answer counts like one that has no answer: nothing depends on this alone */
+    if (provider->ops.provider.programs)
+        call_instance_document(provider, &session->environment, "programs", provider->ops.provider.programs,
+                               session->instance, request, &answer, NULL);
+    json_object *programs = json_get_array(answer, "programs");
+    if (whole)
+        *whole = json_ref(answer);
+    return programs ? json_ref(programs) : json_object_new_array();
+}
+
+static bool is_in_state(json_object *program, const char *state)
+{
+    const char *its = json_get_string(program, "state");
+    return its && !strcmp(its, state);
+}
+
+bool program_is_in_trouble(json_object *program)
+{
+    if (is_in_state(program, "running") || json_get_bool(program, "launcher", false))
+        return json_get_int(program, "short_runs", 0) > 1;
+    if (is_in_state(program, "waiting"))
+        return json_get_string(program, "exit");
+    return is_in_state(program, "failed") || is_in_state(program, "halted");
+}
+
+bool programs_all_run(struct session *session, json_object *resources)
+{
+    AUTO_JSON json_object *programs = programs_ask(session, resources, 0, NULL);
+    AUTO_JSON json_object *by_node = json_index(programs, "node");
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        if (program_is_in_trouble(program) || !is_in_state(program, "running"))
+            return false;
+    }
+    for (size_t i = 0; i < json_count(resources); i++) {
+        const char *node = json_get_string(json_object_array_get_idx(resources, i), "node");
+        if (node && !json_get(by_node, node))
+            return false;
+    }
+    return json_count(programs) > 0;
+}
+
+bool program_is_finished(json_object *program)
+{
+    return is_in_state(program, "exited");
+}
+
+bool program_is_waiting(json_object *program)
+{
+    return is_in_state(program, "waiting");
+}
+
+char *program_describe(json_object *program, bool with_count)
+{
+    const char *name = json_get_string(program, "name"), *node = json_get_string(program, "node");
+    const char *exit = json_get_string(program, "exit");
+    struct buffer text = { 0 };
+    buffer_printf(&text, "%s on %s ", name ? name : "a program", node ? node : "a node");
+    if (is_in_state(program, "halted")) {
+        buffer_add(&text, "does nothing: a signal has halted it");
+        return buffer_take(&text);
+    }
+    if (program_is_waiting(program) && !program_is_in_trouble(program)) {
+        buffer_printf(&text, "has not started: it waits for %s",
+                      json_get_bool(program, "launcher", false) ? "its files, or for a command that comes before it"
+                                                                : "its node's setup, or for its start delay");
+        return buffer_take(&text);
+    }
+    buffer_add(&text, is_in_state(program, "failed")               ? "has ended for good"
+                      : json_get_int(program, "short_runs", 0) > 1 ? "keeps ending"
+                      : program_is_in_trouble(program)             ? "has ended"
+                                                                   : "runs");
+    int64_t starts = json_get_int(program, "restarts", 0) + 1;
+    bool counts = with_count && starts > 1;
+    if (exit || counts)
+        buffer_printf(&text, " (%s%s", exit ? exit : "", exit && counts ? ", " : "");
+    if (counts)
+        buffer_printf(&text, "started %lld times", (long long)starts);
+    buffer_add(&text, exit || counts ? ")" : "");
+    return buffer_take(&text);
+}
+
+/* New reference; NULL without memory. */
+static json_object *find_all(json_object *programs, bool (*is_wanted)(json_object *program))
+{
+    AUTO_JSON json_object *found = json_object_new_array();
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        if (is_wanted(program) && json_add(found, json_ref(program)))
+            return NULL;
+    }
+    return STEAL(found);
+}
+
+/* Adds the last lines to the first of `programs`. Only their nodes are asked. */
+static int add_last_lines(struct session *session, json_object *resources, json_object *programs)
+{
+    if (units_are_used(session)) /* they have come with their lines */
+        return 0;
+    AUTO_JSON json_object *nodes = json_object_new_object();
+    AUTO_JSON json_object *asked = json_object_new_array();
+    for (size_t i = 0; i < json_count(programs) && i < SHOWN_MAX; i++)
+        if (json_set_bool(nodes, json_get_string(json_object_array_get_idx(programs, i), "node"), true))
+            return MEMORIES_NO_MEMORY;
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *node = json_get_string(resource, "node");
+        if (node && json_get(nodes, node) && json_add(asked, json_ref(resource)))
+            return MEMORIES_NO_MEMORY;
+    }
+    AUTO_JSON json_object *answers = json_count(asked) ? programs_ask(session, asked, LINES_SHOWN, NULL) : NULL;
+    for (size_t i = 0; i < json_count(programs) && i < SHOWN_MAX; i++) {
+        json_object *program = json_object_array_get_idx(programs, i);
+        for (size_t j = 0; j < json_count(answers); j++) {
+            json_object *answer = json_object_array_get_idx(answers, j);
+            if (json_equal(json_get(answer, "node"), json_get(program, "node")) &&
+                json_equal(json_get(answer, "name"), json_get(program, "name")) &&
+                json_set_string(program, "last_lines", json_get_string(answer, "last_lines")))
+                return MEMORIES_NO_MEMORY;
+        }
+    }
+    return 0;
+}
+
+/* ---- In a status ---- */
+
+static bool only_waits(json_object *program)
+{
+    return program_is_waiting(program) && !program_is_in_trouble(program);
+}
+
+static int blame_members(json_object *status, json_object *troubled)
+{
+    AUTO_JSON json_object *by_node = json_object_new_object();
+    for (size_t i = json_count(troubled);
+         i-- > 0;) { /* from the end, so that the first program of each node is what remains */
+        json_object *program = json_object_array_get_idx(troubled, i);
+        if (json_set(by_node, json_get_string(program, "node"), json_ref(program)))
+            return MEMORIES_NO_MEMORY;
+    }
+    json_object *members = json_get_array(status, "members");
+    for (size_t i = 0; i < json_count(members); i++) {
+        json_object *member = json_object_array_get_idx(members, i);
+        const char *name = json_get_string(member, "name");
+        json_object *program = name ? json_get(by_node, name) : NULL;
+        AUTO_FREE char *why = program ? program_describe(program, true) : NULL;
+        if (program && verdict_blame(member, why))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+int programs_judge_status(struct session *session, json_object *resources, json_object *programs, json_object *status,
+                          memories_error **error)
+{
+    AUTO_JSON json_object *troubled = find_all(programs, program_is_in_trouble);
+    AUTO_JSON json_object *waiting = find_all(programs, only_waits);
+    if (!troubled || !waiting || json_add_all(troubled, waiting))
+        return error_no_memory(error);
+    if (blame_members(status, troubled) || members_add_programs(status, programs))
+        return error_no_memory(error);
+    if (!json_count(troubled))
+        return 0;
+    json_object *first = json_object_array_get_idx(troubled, 0);
+    bool is_starting = only_waits(first) && json_get_int(first, "up_ms", 0) < PROGRAM_STARTING_MS;
+    AUTO_FREE char *why = program_describe(first, true);
+    int failed = add_last_lines(session, resources, troubled) || json_set(status, "programs", json_ref(troubled)) ||
+                 verdict_lower(status, is_starting ? "starting" : "degraded", why);
+    return failed ? error_no_memory(error) : 0;
+}
+
+json_object *programs_refresh(struct session *session, memories_error **error)
+{
+    return units_refresh(session, LINES_SHOWN, error);
+}
+
+int programs_judge_units(struct session *session, json_object *resources, json_object *status, memories_error **error)
+{
+    if (!units_are_used(session))
+        return 0;
+    AUTO_JSON json_object *asked = json_object_new_array();
+    /* Healthy members only tell whether a restart is due. That is for a person, and not worth logins each minute. */
+    json_object *others = keeper_is_this_process() ? NULL : asked;
+    AUTO_JSON json_object *programs = asked ? units_ask(session, resources, status, LINES_SHOWN, others) : NULL;
+    if (!programs || json_add_all(asked, programs) || due_restarts_warn(status, session->id, asked))
+        return error_no_memory(error);
+    return programs_judge_status(session, resources, programs, status, error);
+}
+
+/* ---- In an error ---- */
+
+json_object *programs_of_failed_units(struct session *session, const memories_error *problem, uint32_t lines)
+{
+    if (!problem || !problem->is_from_converge || !units_are_used(session))
+        return NULL;
+    AUTO_JSON json_object *resources = session_recorded(session, NULL);
+    AUTO_JSON json_object *status = session_topology_status(session, resources, NULL, NULL);
+    return status ? units_ask(session, resources, status, lines, NULL) : NULL;
+}
+
+/* message: the error's message, which may have said the same already. */
+static void print_program(struct buffer *text, json_object *program, const char *message)
+{
+    AUTO_FREE char *title = program_describe(program, true);
+    const char *lines = json_get_string(program, "last_lines");
+    bool is_said = title && !strcmp(title, message);
+    buffer_printf(text, "%s%s%s\n", is_said || !title ? "" : title, is_said || !title ? "" : "; ",
+                  lines ? "its last lines:" : "it has written nothing");
+    while (lines && *lines) {
+        size_t length = strcspn(lines, "\n");
+        buffer_printf(text, "  %.*s\n", (int)length, lines);
+        lines += length + (lines[length] == '\n');
+    }
+}
+
+static char *print_programs(json_object *programs, const char *message)
+{
+    struct buffer text = { 0 };
+    for (size_t i = 0; i < json_count(programs) && i < SHOWN_MAX; i++)
+        print_program(&text, json_object_array_get_idx(programs, i), message);
+    if (text.length)
+        buffer_truncate(&text, text.length - 1);
+    return buffer_take(&text);
+}
+
+/* Whether a program may be the reason for this error. Others have other reasons, such as a wrong configuration. */
+static bool may_be_a_program(int code)
+{
+    return code == MEMORIES_TIMEOUT || code == MEMORIES_FAILED || code == MEMORIES_TRANSIENT;
+}
+
+static bool are_on_one_node(json_object *programs)
+{
+    AUTO_JSON json_object *by_node = json_index(programs, "node");
+    return by_node && json_object_object_length(by_node) == 1;
+}
+
+static bool is_of_user(json_object *program)
+{
+    return !text_begins_with(json_get_string(program, "name"), "memories-");
+}
+
+void programs_explain(struct session *session, memories_error **error)
+{
+    int code = memories_error_code(*error);
+    if (!may_be_a_program(code))
+        return;
+    AUTO_JSON json_object *resources = session_recorded(session, NULL);
+    AUTO_JSON json_object *programs = programs_of_failed_units(session, *error, LINES_SHOWN);
+    if (!programs && resources)
+        programs = programs_ask(session, resources, 0, NULL);
+    AUTO_JSON json_object *shown = find_all(programs, program_is_in_trouble);
+    /* all programs run, and yet the topology waited too long: the last lines of a few may still help */
+    bool are_few = json_count(programs) <= SHOWN_MAX;
+    if (shown && !json_count(shown) && code == MEMORIES_TIMEOUT && (are_few || are_on_one_node(programs))) {
+        json_object_put(shown);
+        shown = are_few ? json_ref(programs) : find_all(programs, is_of_user);
+    }
+    if (!json_count(shown) || add_last_lines(session, resources, shown))
+        return;
+    AUTO_FREE char *text = print_programs(shown, memories_error_message(*error));
+    if (text)
+        error_output(error, "%s", text);
+}

@@ -1,0 +1,51 @@
+/*
+ * programs.h - the state of the programs on the nodes
+ *
+ * A node can be ready while its program keeps ending. Providers that know the programs have the slot `programs`. Nodes
+ * with a systemd of their own can be asked themselves (operations/node/units.h). Otherwise no program is ever in
+ * trouble.
+ */
+#ifndef OPERATIONS_STATUS_PROGRAMS_H
+#define OPERATIONS_STATUS_PROGRAMS_H
+
+#include "operations/session/session.h"
+
+/* A program that does not answer so soon after its start may yet do so. */
+#define PROGRAM_STARTING_MS 20000
+
+/* An array as in docs/documents.md; empty if the provider can't tell. lines: how many of the last lines of each program
+ * are wanted. whole (may be NULL): the provider's answer, which also has alerts, or NULL; a new reference, too.
+ * New reference; NULL without memory. */
+json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **whole);
+
+/* Whether the provider tells of programs on every node, and each of them runs and is not in trouble. */
+bool programs_all_run(struct session *session, json_object *resources);
+
+/* Whether it has ended with an error, is waiting to be started again, has ended several times soon after its start, or
+ * is halted. */
+bool program_is_in_trouble(json_object *program);
+/* Whether it has ended well, and is not started again. */
+bool program_is_finished(json_object *program);
+/* It will be started, for the first time or again. Its launcher may run meanwhile. */
+bool program_is_waiting(json_object *program);
+/* "workload on node1 keeps ending (exit 1)"; with_count: "(exit 1, started 7 times)". New string. */
+char *program_describe(json_object *program, bool with_count);
+
+/* Adds the programs that are in trouble or have not started to a status document, as "programs". Their members are not
+ * healthy then, and the whole is not running. */
+int programs_judge_status(struct session *session, json_object *resources, json_object *programs, json_object *status,
+                          memories_error **error);
+
+/* The same with what the nodes' own systemd knows. */
+int programs_judge_units(struct session *session, json_object *resources, json_object *status, memories_error **error);
+/* After work that has failed with `problem`: the programs of the nodes that are not healthy, as their own systemd knows
+ * them. New reference; NULL if they are not the cause, or can't be asked in this way. */
+json_object *programs_of_failed_units(struct session *session, const memories_error *problem, uint32_t lines);
+
+/* To be called when work on the deployment has failed: adds the last lines of the programs that may be the reason. */
+void programs_explain(struct session *session, memories_error **error);
+
+/* session_refresh, for resources that programs_judge_units will get. */
+json_object *programs_refresh(struct session *session, memories_error **error);
+
+#endif

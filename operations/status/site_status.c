@@ -1,0 +1,140 @@
+/* site_status.c - merges what the gateways say of their certificates, see site_status.h */
+#include "operations/status/site_status.h"
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/session/verdict.h"
+
+/* A renewal is due when a third of the life is left, or earlier. At a sixth it is overdue. */
+#define OVERDUE_DIVISOR 6
+#define LAST_DATE_S INT64_C(253402300799)
+
+/* Clients may meet any gateway, so the worst counts. */
+struct finding {
+    json_object *first_to_end; /* of the gateways' certificates for the site's names */
+    json_object *troubled;     /* among those with a problem, the one that has failed most often */
+    const char *lacking_node;  /* its gateway has none yet */
+    int64_t next_try_ms;
+};
+
+enum site_state { SITE_VALID, SITE_WAITING, SITE_FAILING, SITE_EXPIRED, SITE_UNKNOWN };
+static const char *const state_names[] = { "valid", "waiting", "failing", "expired", "unknown" };
+
+/* 0 if the gateway has told no such time. */
+static int64_t time_ms(json_object *certificate, const char *key)
+{
+    int64_t seconds = json_get_int(certificate, key, 0);
+    return seconds > 0 && seconds <= LAST_DATE_S ? seconds * 1000 : 0;
+}
+
+static bool shares_name(json_object *site, json_object *certificate)
+{
+    json_object *names = json_get_array(site, "names");
+    for (size_t i = 0; i < json_count(names); i++)
+        if (json_has_string(json_get_array(certificate, "names"), json_string_at(names, i)))
+            return true;
+    return false;
+}
+
+static void consider(struct finding *finding, json_object *certificate, const char *node)
+{
+    int64_t end_ms = time_ms(certificate, "not_after"), next_try_ms = time_ms(certificate, "next_try");
+    if (!end_ms)
+        finding->lacking_node = node;
+    else if (!finding->first_to_end || end_ms < time_ms(finding->first_to_end, "not_after"))
+        finding->first_to_end = certificate;
+    if (next_try_ms && (!finding->next_try_ms || next_try_ms < finding->next_try_ms))
+        finding->next_try_ms = next_try_ms;
+    if (json_get_string(certificate, "problem") &&
+        json_get_int(certificate, "failures", 0) > json_get_int(finding->troubled, "failures", -1))
+        finding->troubled = certificate;
+}
+
+static struct finding examine(json_object *site, json_object *gateways)
+{
+    struct finding finding = { 0 };
+    for (size_t i = 0; i < json_count(gateways); i++) {
+        json_object *gateway = json_at(gateways, i), *certificates = json_get_array(gateway, "certificates");
+        for (size_t k = 0; k < json_count(certificates); k++)
+            if (shares_name(site, json_at(certificates, k)))
+                consider(&finding, json_at(certificates, k), json_get_string(gateway, "node"));
+    }
+    return finding;
+}
+
+static enum site_state judge(const struct finding *finding, int64_t now_ms)
+{
+    json_object *first = finding->first_to_end;
+    int64_t end_ms = time_ms(first, "not_after"), life_ms = end_ms - time_ms(first, "not_before");
+    if (first && end_ms <= now_ms)
+        return SITE_EXPIRED;
+    if (finding->lacking_node || !first)
+        return finding->lacking_node ? SITE_WAITING : SITE_UNKNOWN;
+    if (json_get_bool(first, "own", false)) /* given_secrets_report warns of its end */
+        return SITE_VALID;
+    return finding->troubled || end_ms - now_ms < life_ms / OVERDUE_DIVISOR ? SITE_FAILING : SITE_VALID;
+}
+
+/* Of a site that is not valid. A new string. */
+static char *describe(json_object *entry, enum site_state state, const struct finding *finding)
+{
+    const char *name = json_get_string(entry, "name"), *until = json_get_string(entry, "valid_until");
+    const char *problem = json_get_string(entry, "problem");
+    const char *colon = problem ? ": " : "", *why = problem ? problem : "";
+    switch (state) {
+    case SITE_EXPIRED:
+        return text_format("the certificate of %s has expired at %s%s%s", name, until, colon, why);
+    case SITE_FAILING:
+        return text_format("the certificate of %s ends at %s, and its renewal %s%s", name, until,
+                           problem ? "fails: " : "is overdue", why);
+    case SITE_WAITING:
+        return text_format("%s has no certificate yet%s%s%s%s", name, until ? " on " : "",
+                           until ? finding->lacking_node : "", colon, why);
+    default:
+        return text_format("the certificate of %s is unknown: no gateway has told of it", name);
+    }
+}
+
+static int set_time(json_object *entry, const char *key, int64_t ms)
+{
+    char text[CLOCK_TEXT_BYTES];
+    clock_format(ms, false, text);
+    return json_set_string(entry, key, ms ? text : NULL);
+}
+
+static int add_site(json_object *status, json_object *site, const struct finding *finding, int64_t now_ms)
+{
+    enum site_state state = judge(finding, now_ms);
+    json_object *entry = json_add_new_object(json_ensure_array(status, "sites")), *names = json_get(site, "names");
+    const char *path = json_get_string(site, "path");
+    AUTO_FREE char *name = text_format("%s%s", json_string_at(names, 0), path ? path : "");
+    if (!name || json_set_string(entry, "name", name) || json_set(entry, "names", json_ref(names)) ||
+        json_set_bool(entry, "own", json_get_bool(finding->first_to_end, "own", json_get(site, "certificate"))) ||
+        json_set_string(entry, "status", state_names[state]) ||
+        set_time(entry, "valid_until", time_ms(finding->first_to_end, "not_after")) ||
+        set_time(entry, "next_try", finding->next_try_ms) ||
+        json_set_string(entry, "cause", json_get_string(finding->troubled, "cause")) ||
+        json_set_string(entry, "problem", json_get_string(finding->troubled, "problem")))
+        return MEMORIES_NO_MEMORY;
+    if (state == SITE_VALID || (state == SITE_UNKNOWN && !json_says(status, "status", "running")))
+        return json_set(entry, "warning", NULL);
+    AUTO_FREE char *warning = describe(entry, state, finding);
+    if (!warning || json_set_string(entry, "warning", warning))
+        return MEMORIES_NO_MEMORY;
+    return state == SITE_EXPIRED ? verdict_lower(status, "degraded", warning)
+                                 : json_add_string(json_ensure_array(status, "warnings"), warning);
+}
+
+int site_status_report(json_object *sites, json_object *gateways, int64_t now_ms, json_object *status)
+{
+    for (size_t i = 0; i < json_count(sites); i++) {
+        const struct finding finding = examine(json_at(sites, i), gateways);
+        if (add_site(status, json_at(sites, i), &finding, now_ms))
+            return MEMORIES_NO_MEMORY;
+    }
+    for (size_t i = 0; i < json_count(gateways); i++)
+        json_object_object_del(json_at(gateways, i), "certificates");
+    return 0;
+}
