@@ -5,6 +5,7 @@ operations_sources =
 operations_strings = $(operations_schemas:.json=.json.c) $(node_scripts:.sh=.sh.c) $(install_scripts:.sh=.sh.c)
 include operations/schemas/schemas.mk
 include operations/api/api.mk
+include operations/api/state/state.mk
 include operations/archive/archive.mk
 include operations/backup/backup.mk
 include operations/blueprint/blueprint.mk
@@ -15,15 +16,19 @@ include operations/config/config.mk
 include operations/context/context.mk
 include operations/converge/converge.mk
 include operations/data/data.mk
+include operations/log/log.mk
 include operations/logs/logs.mk
 include operations/node/node.mk
+include operations/packing/packing.mk
 include operations/pki/pki.mk
+include operations/place/place.mk
 include operations/preview/preview.mk
 include operations/realize/realize.mk
 include operations/record/record.mk
 include operations/session/session.mk
+include operations/shared/shared.mk
 include operations/status/status.mk
-include remote/remote.mk
+include operations/team/team.mk
 include sdk/compose/compose.mk
 include sdk/decorators/decorators.mk
 include sdk/inspect/inspect.mk

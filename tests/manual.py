@@ -6,7 +6,7 @@ from pathlib import Path
 
 TOP = Path(__file__).resolve().parent.parent
 DOCS = TOP / "docs"
-PRODUCT = ["agent", "cli", "common", "core", "node", "operations", "plugins", "remote", "sdk", "server"]
+PRODUCT = ["agent", "cli", "common", "core", "node", "operations", "plugins", "sdk", "server"]
 
 # What a reader searches for, and a page that has it in a heading or in the first sentence below one.
 WORDS = {

@@ -11,9 +11,9 @@ rule() {
     failed=1
 }
 
-product=$(find include common core operations remote plugins server node cli agent sdk -name '*.[ch]' ! -name '*.json.c' ! -name '*.py.c' ! -name '*.sh.c')
+product=$(find include common core operations plugins server node cli agent sdk -name '*.[ch]' ! -name '*.json.c' ! -name '*.py.c' ! -name '*.sh.c')
 sources="$product $(find bench tests examples -name '*.[ch]')"
-texts="$sources $(find scripts docs tests bench examples agent cli common core operations remote plugins sdk server node -type f \( -name '*.sh' -o -name '*.mk' \
+texts="$sources $(find scripts docs tests bench examples agent cli common core operations plugins sdk server node -type f \( -name '*.sh' -o -name '*.mk' \
     -o -name '*.md' -o -name '*.py' -o -name '*.[1-8]' \))
     $(find . -maxdepth 1 -name '*.md' -o -maxdepth 1 -name '*.sh') Makefile.am configure.ac"
 unsafe='strcpy|stpcpy|sprintf|vsprintf|gets|strtok|system|popen|tmpnam|mktemp|alloca|rand|srand|asctime|ctime|gmtime|localtime'
@@ -50,7 +50,7 @@ upward_includes() {
     rule "set-id programs must not obey their caller's environment: secure_getenv" \
         "$(grep -nE '\bgetenv\(' $product | grep -vE '"(TERM|NO_COLOR|COLORTERM|CLICOLOR|MEMORIES_CRASH_[A-Z]*|MEMORIES_NODE_NAME)"|^cli/terminal/screen\.c:')"
     rule "a folder uses only those below it in docs/architecture.md" "$(
-        for top in common core operations remote agent node server/worker; do includes $top | upward_includes $top; done
+        for top in common core operations agent node server/worker; do includes $top | upward_includes $top; done
         includes server | grep -v '^server/worker/' | upward_includes server)"
     # The library, the plugins and the command don't link common/service.
     base='common/(base|product)'
@@ -59,7 +59,6 @@ upward_includes() {
     rule "the kernel uses only common/" "$(foreign_includes core "core|$base")"
     rule "the operations use no program and no plugin" \
         "$(foreign_includes operations "operations|core|$base|node/memories_server\.py\.c")"
-    rule "remote/ uses only the core" "$(foreign_includes remote "remote|operations|core|$base")"
     rule "plugins use neither the core nor a program" "$(foreign_includes plugins "plugins|sdk/kit|$base" | grep -vE '^plugins/(providers/ssh|topologies/postgres)/')"
     rule "the provider ssh uses only installed headers and its own" "$(foreign_includes plugins/providers/ssh '[a-z_]*\.h')"
     rule "the topology postgres uses only installed headers and its own" "$(foreign_includes plugins/topologies/postgres '[a-z_]*\.h')"
@@ -79,6 +78,6 @@ upward_includes() {
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
     rule "a record's members have accessors: core/store/members.h" \
-        "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|operations|remote|sdk/inspect|sdk/logs|sdk/loops|sdk/recover|sdk/run|sdk/trial|sdk/uses)/' | grep -v '^core/store/')"
+        "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|operations|sdk/inspect|sdk/logs|sdk/loops|sdk/recover|sdk/run|sdk/trial|sdk/uses)/' | grep -v '^core/store/')"
 }
 exit $failed

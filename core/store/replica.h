@@ -2,7 +2,7 @@
  * replica.h - a store in memory that follows the log of one shared deployment
  *
  * It has the tables of any store, and all of store.h works on it. Its transactions are *pending* until the log has
- * confirmed them. This file has what SQLite does for that; remote/state/replica.c decides when.
+ * confirmed them. This file has what SQLite does for that; operations/shared/replica.c decides when.
  */
 #ifndef CORE_STORE_REPLICA_H
 #define CORE_STORE_REPLICA_H

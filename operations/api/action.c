@@ -7,12 +7,13 @@
 #include "operations/backup/restore_record.h"
 #include "operations/change/admit.h"
 #include "operations/realize/action_order.h"
+#include "operations/record/find.h"
 #include "operations/session/secrets.h"
 
 char *memories_actions(memories_context *context, const char *id, memories_error **error)
 {
     context_begin(context);
-    AUTO_JSON json_object *record = context_find_record(context, id, error), *list = json_object_new_object();
+    AUTO_JSON json_object *record = find_record(context, id, error), *list = json_object_new_object();
     const struct plugin *topology =
         record ? context_topology(context, record_topology(record), record_config(record), error) : NULL;
     if (!topology || json_set_string(list, "deployment_id", record_id(record)) ||

@@ -3,6 +3,7 @@ operations_sources += \
 	%D%/backup.c \
 	%D%/backup_open.c \
 	%D%/care.c \
+	%D%/context.c \
 	%D%/defragment.c \
 	%D%/deploy.c \
 	%D%/exec.c \

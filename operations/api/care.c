@@ -1,6 +1,6 @@
 /* care.c - the calls for programs that look after deployments: records, wishes, purposes and remarks */
 #include "operations/record/care.h"
-#include "operations/context/shared.h"
+#include "operations/shared/shared.h"
 
 #include <string.h>
 
@@ -11,6 +11,7 @@
 #include "core/store/memo.h"
 #include "operations/api/outcome.h"
 #include "operations/context/context.h"
+#include "operations/record/find.h"
 #include "operations/record/record.h"
 #include "operations/record/warnings.h"
 
@@ -29,7 +30,7 @@ static json_object *entry_of(json_object *record)
 /* A lease may end without a change of the store, so the text is kept only while there is none. */
 static char *list_records(memories_context *context, memories_error **error)
 {
-    AUTO_JSON json_object *records = context_list_records(context, error);
+    AUTO_JSON json_object *records = find_all_records(context, error);
     if (!records)
         return NULL;
     AUTO_JSON json_object *entries = json_object_new_array();
@@ -58,7 +59,7 @@ char *memories_records(memories_context *context, memories_error **error)
 char *memories_care(memories_context *context, const char *id, memories_error **error)
 {
     context_begin(context);
-    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    AUTO_JSON json_object *record = find_record(context, id, error);
     json_object *config = record_config(record);
     const struct plugin *topology = record ? context_topology(context, record_topology(record), config, error) : NULL;
     const struct plugin *provider = topology ? context_provider(context, record_provider(record), config, error) : NULL;
@@ -112,10 +113,10 @@ int memories_remark(memories_context *context, const char *id, const char *progr
     context_begin(context);
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *remark = remark_new(program, text, "text", &problem);
-    AUTO_JSON json_object *record = remark ? context_find_record(context, id, &problem) : NULL;
+    AUTO_JSON json_object *record = remark ? find_record(context, id, &problem) : NULL;
     if (!record)
         return error_move(error, STEAL(problem));
-    return store_audit_add(context_store_of(context, record_id(record)), record_id(record), "remark", remark, error);
+    return store_audit_add(find_store(context, record_id(record)), record_id(record), "remark", remark, error);
 }
 
 /* *warnings: a new array; it stays NULL if there are none. */
@@ -143,7 +144,7 @@ int memories_care_warn(memories_context *context, const char *id, const char *co
     if (failed || json_object_equal(warnings, former))
         return failed;
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *record = context_find_record(context, id, &problem);
+    AUTO_JSON json_object *record = find_record(context, id, &problem);
     if (!record)
         return error_move(error, STEAL(problem));
     if (strcmp(record_id(record), id) != 0)

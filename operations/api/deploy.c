@@ -17,14 +17,14 @@
 #include "operations/bootstrap/architecture.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/config/config.h"
-#include "operations/context/packing.h"
-#include "operations/context/shared.h"
 #include "operations/logs/kept_logs.h"
+#include "operations/packing/packing.h"
 #include "operations/preview/plan_text.h"
 #include "operations/realize/deletion.h"
 #include "operations/realize/realize.h"
-#include "operations/session/sharing.h"
+#include "operations/shared/shared.h"
 #include "operations/status/unattended.h"
+#include "operations/team/sharing.h"
 
 /* Deployments of the same second get a counter at the end of their ids, up to this number. */
 #define SAME_SECOND_MAX 1000

@@ -11,8 +11,9 @@
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
 #include "operations/blueprint/blueprint.h"
-#include "operations/context/packing.h"
-#include "operations/context/sources.h"
+#include "operations/packing/packing.h"
+#include "operations/packing/sources.h"
+#include "operations/record/find.h"
 #include "operations/record/pending.h"
 
 #define PREFIX "secret:"
@@ -49,14 +50,14 @@ static json_object *hide_secrets(memories_context *context, json_object *record,
     int failed = texts ? 0 : error_no_memory(error);
     for (size_t i = 0; !failed && i < json_count(texts);
          i++) /* these texts are parts of `config`, and are replaced there */
-        failed = hide(context_store_of(context, id), id, json_object_array_get_idx(texts, i), error);
+        failed = hide(find_store(context, id), id, json_object_array_get_idx(texts, i), error);
     return failed ? NULL : STEAL(config);
 }
 
 memories_config *memories_export(memories_context *context, const char *id, memories_error **error)
 {
     context_begin(context);
-    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    AUTO_JSON json_object *record = find_record(context, id, error);
     json_object *config = record ? hide_secrets(context, record, error) : NULL;
     if (!config)
         return NULL;
@@ -148,7 +149,7 @@ static json_object *values_of(struct filling *filling, const char *id)
     if (known || !context_store(filling->context, filling->error))
         return known;
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *record = context_find_record(filling->context, id, &problem);
+    AUTO_JSON json_object *record = find_record(filling->context, id, &problem);
     AUTO_JSON json_object *index = json_object_new_object();
     bool is_gone =
         record ? strcmp(record_id(record), id) != 0
@@ -157,7 +158,7 @@ static json_object *values_of(struct filling *filling, const char *id)
         error_move(filling->error, STEAL(problem));
         return NULL;
     }
-    if (!is_gone && add_record(context_store_of(filling->context, id), record, index, filling->error))
+    if (!is_gone && add_record(find_store(filling->context, id), record, index, filling->error))
         return NULL;
     if (json_set(filling->known, id, json_ref(index)))
         return error_null(filling->error);

@@ -15,6 +15,7 @@
 #include "operations/realize/forget_resources.h"
 #include "operations/realize/forget_secrets.h"
 #include "operations/realize/realize.h"
+#include "operations/record/find.h"
 
 struct change {
     enum reason reason;
@@ -126,7 +127,7 @@ static struct session *open_session(memories_context *context, const char *id, c
         return NULL;
     AUTO_ERROR memories_error *problem = NULL;
     struct session *session = forget_find_session(context, id, flags, &problem);
-    AUTO_JSON json_object *record = !session && deletes ? context_find_record(context, id, NULL) : NULL;
+    AUTO_JSON json_object *record = !session && deletes ? find_record(context, id, NULL) : NULL;
     if (record && memories_error_code(problem) != MEMORIES_CANCELLED)
         deletion_offer_way_out(record_id(record), &problem);
     error_move(error, STEAL(problem));

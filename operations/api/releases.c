@@ -7,14 +7,14 @@
 #include "operations/change/admit.h"
 #include "operations/change/rollback.h"
 #include "operations/change/way_back.h"
-#include "operations/context/packing.h"
+#include "operations/packing/packing.h"
+#include "operations/record/find.h"
 
 char *memories_releases(memories_context *context, const char *id, memories_error **error)
 {
     context_begin(context);
-    AUTO_JSON json_object *record = context_find_record(context, id, error);
-    AUTO_JSON json_object *list =
-        record ? releases_list(context_store_of(context, record_id(record)), record, error) : NULL;
+    AUTO_JSON json_object *record = find_record(context, id, error);
+    AUTO_JSON json_object *list = record ? releases_list(find_store(context, record_id(record)), record, error) : NULL;
     return json_result(list, error);
 }
 

@@ -9,12 +9,12 @@
 #include "operations/backup/restore_record.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/change/admit.h"
-#include "operations/context/shared.h"
 #include "operations/converge/copies.h"
 #include "operations/pki/sites.h"
 #include "operations/realize/power.h"
 #include "operations/realize/realize.h"
 #include "operations/session/secrets.h"
+#include "operations/shared/shared.h"
 #include "operations/status/inspect.h"
 
 /* Refuses if not all nodes can get new certificates: the others would not accept them any more. */

@@ -11,6 +11,7 @@
 #include "operations/change/change.h"
 #include "operations/change/update.h"
 #include "operations/config/config.h"
+#include "operations/record/find.h"
 
 static json_object *groups_of(json_object *record)
 {
@@ -92,7 +93,7 @@ static memories_deployment *scale_locked(struct session *session, json_object *o
 memories_deployment *scale_nodes(memories_context *context, const char *id, const struct memories_group_size *sizes,
                                  size_t count, uint32_t flags, memories_error **error)
 {
-    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    AUTO_JSON json_object *record = find_record(context, id, error);
     if (!record)
         return NULL;
     if (!count) {

@@ -16,8 +16,9 @@
 #include "operations/blueprint/uses.h"
 #include "operations/change/admit.h"
 #include "operations/context/keeper.h"
+#include "operations/context/unwell.h"
 #include "operations/logs/service_tail.h"
-#include "operations/record/unwell.h"
+#include "operations/record/find.h"
 #include "operations/status/addresses.h"
 #include "operations/status/gateways.h"
 #include "operations/status/inspect.h"
@@ -173,7 +174,7 @@ static json_object *list_entry(memories_context *context, json_object *record)
 memories_deployment_list *memories_list(memories_context *context, memories_error **error)
 {
     context_begin(context);
-    AUTO_JSON json_object *records = context_list_records(context, error);
+    AUTO_JSON json_object *records = find_all_records(context, error);
     if (!records)
         return NULL;
     AUTO_JSON json_object *list = json_object_new_array();
@@ -233,8 +234,7 @@ memories_cluster_status *memories_verify(memories_context *context, const char *
 char *memories_secret(memories_context *context, const char *id, const char *name, memories_error **error)
 {
     context_begin(context);
-    AUTO_JSON json_object *record =
-        argument_given(name, "name", error) ? NULL : context_find_record(context, id, error);
+    AUTO_JSON json_object *record = argument_given(name, "name", error) ? NULL : find_record(context, id, error);
     const char *value = record ? secret_values_get(record_spec(record), record_secrets(record), name) : NULL;
     char *copy = value ? strdup(value) : NULL;
     if (value && !copy)

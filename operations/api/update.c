@@ -12,9 +12,10 @@
 #include "operations/change/rollback.h"
 #include "operations/change/update.h"
 #include "operations/config/environments.h"
-#include "operations/context/packing.h"
+#include "operations/packing/packing.h"
 #include "operations/preview/service_changes.h"
-#include "operations/session/sharing.h"
+#include "operations/record/find.h"
+#include "operations/team/sharing.h"
 
 static int check_fixed(json_object *record, const memories_config *config, memories_error **error)
 {
@@ -45,7 +46,7 @@ static int check_fixed(json_object *record, const memories_config *config, memor
 static struct session *open_update(memories_context *context, const char *id, const memories_config *config,
                                    json_object **wanted, memories_error **error)
 {
-    AUTO_JSON json_object *record = config ? context_find_record(context, id, error) : NULL;
+    AUTO_JSON json_object *record = config ? find_record(context, id, error) : NULL;
     *wanted = record && !check_fixed(record, config, error) ? export_settle(context, config, record, error) : NULL;
     return *wanted ? session_for_config(context, record, *wanted, error) : NULL;
 }

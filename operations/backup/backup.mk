@@ -6,6 +6,10 @@ operations_sources += \
 	%D%/exchange.c %D%/exchange.h \
 	%D%/hooks.c %D%/hooks.h \
 	%D%/offsite.h \
+	%D%/offsite_download.c \
+	%D%/offsite_object.c %D%/offsite_object.h \
+	%D%/offsite_passphrase.c %D%/offsite_passphrase.h \
+	%D%/offsite_upload.c \
 	%D%/restoration.c %D%/restoration.h \
 	%D%/restore_live.c \
 	%D%/restore_local.c %D%/restore_local.h \

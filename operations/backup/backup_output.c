@@ -15,7 +15,7 @@
 #include "operations/archive/glance.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/bootstrap/shipment.h"
-#include "operations/context/shared.h"
+#include "operations/shared/shared.h"
 
 static json_object *make_header(const struct backup_output *output, bool is_sealed, memories_error **error)
 {

@@ -1,4 +1,4 @@
-/* offsite.h - backups at a URL, which pass through a file in the state directory. remote/backups implements this. */
+/* offsite.h - backups at a URL, which pass through a file in the state directory */
 #ifndef OPERATIONS_BACKUP_OFFSITE_H
 #define OPERATIONS_BACKUP_OFFSITE_H
 

@@ -12,7 +12,7 @@
 #include "operations/backup/restore_record.h"
 #include "operations/node/node_data.h"
 #include "operations/session/lineages.h"
-#include "operations/session/sharing.h"
+#include "operations/team/sharing.h"
 
 bool restore_is_live(const struct plugin *topology)
 {

@@ -17,9 +17,9 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/archive/source.h"
-#include "operations/context/shared.h"
-#include "operations/session/sharing.h"
 #include "operations/session/topology_request.h"
+#include "operations/shared/shared.h"
+#include "operations/team/sharing.h"
 
 int restore_refuse_pending(const struct session *session, memories_error **error)
 {

@@ -29,7 +29,7 @@ struct blueprint {
     json_object *resources; /* array of resources, the answer of the provider's `lower` */
     json_object
         *check; /* what the topology says of the update to this design (operations/change/update_check.h); or NULL */
-    json_object *machine; /* for `prepare`: who works on a shared deployment (operations/session/sharing.h); or NULL */
+    json_object *machine; /* for `prepare`: who works on a shared deployment (operations/team/sharing.h); or NULL */
     /* Borrowed. The caller sets the names of the nodes that get new machines, and of those among them whose former
      * machines are given up; or NULL. */
     json_object *replaced, *given_up;

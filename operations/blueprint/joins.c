@@ -7,6 +7,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/uses.h"
+#include "operations/record/find.h"
 
 static json_object *wanted_joins(json_object *config)
 {
@@ -51,7 +52,7 @@ int joins_add(json_object *request, memories_context *context, json_object *conf
     for (size_t i = 0; i < json_count(wanted); i++) {
         AUTO_ERROR memories_error *problem = NULL;
         const char *name = json_string_at(wanted, i);
-        AUTO_JSON json_object *record = name ? context_find_record(context, name, &problem) : NULL;
+        AUTO_JSON json_object *record = name ? find_record(context, name, &problem) : NULL;
         int code = memories_error_code(problem);
         if (problem && code != MEMORIES_NOT_FOUND && code != MEMORIES_INVALID)
             return error_move(error, STEAL(problem));

@@ -5,6 +5,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
+#include "operations/record/find.h"
 
 json_object *uses_names(const struct plugin *topology, json_object *config)
 {
@@ -38,8 +39,8 @@ static bool is_gone(const struct blueprint *blueprint, const char *user)
     if (!blueprint->others)
         return false;
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *record = context_find_record(blueprint->others, user, &problem);
-    struct store *store = record ? NULL : context_store_of_deleted(blueprint->others, user, NULL);
+    AUTO_JSON json_object *record = find_record(blueprint->others, user, &problem);
+    struct store *store = record ? NULL : find_store_of_deleted(blueprint->others, user, NULL);
     AUTO_JSON json_object *trail = store ? store_audit_list(store, user, STORE_ALL, NULL) : NULL;
     return memories_error_code(problem) == MEMORIES_NOT_FOUND && json_count(trail);
 }

@@ -14,7 +14,7 @@
 #include "core/base/json.h"
 #include "operations/converge/run.h"
 #include "operations/realize/release.h"
-#include "operations/session/sharing.h"
+#include "operations/team/sharing.h"
 
 /* Counts how often a value contains one of the CIDRs. */
 static size_t count_mentions(json_object *value, json_object *blocks)

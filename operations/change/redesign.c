@@ -14,7 +14,6 @@
 #include "operations/change/membership.h"
 #include "operations/change/update_check.h"
 #include "operations/config/config.h"
-#include "operations/context/shared.h"
 #include "operations/converge/copies.h"
 #include "operations/converge/replacement.h"
 #include "operations/preview/plan_details.h"
@@ -24,7 +23,8 @@
 #include "operations/realize/renew.h"
 #include "operations/session/lineages.h"
 #include "operations/session/secrets.h"
-#include "operations/session/sharing.h"
+#include "operations/shared/shared.h"
+#include "operations/team/sharing.h"
 
 static size_t node_count(json_object *choices)
 {

@@ -42,9 +42,9 @@ struct memories_context {
     atomic_int cancel; /* set by memories_cancel, from any thread; cleared when a call begins */
     atomic_int holds_cancel, cancel_held; /* see context_hold_cancel */
     json_object *isolated; /* {"local": true}: names of plugins that run in processes of their own; or NULL */
-    struct packing *packing; /* of the present call, if it takes a configuration (packing.h); otherwise NULL */
+    struct packing *packing; /* of the present call, if it takes a configuration (operations/packing); otherwise NULL */
     struct store *store;     /* this machine's own */
-    struct state *shared;    /* see shared.h; NULL until it is used */
+    struct state *shared;    /* see operations/shared/shared.h; NULL until it is used */
     char *state_address;     /* in place of MEMORIES_STATE, or NULL; "": no shared state, whatever else is set */
     char *state_passphrase;  /* in place of MEMORIES_STATE_PASSPHRASE, or NULL */
     uint64_t calls;          /* how many public calls have begun */
@@ -71,14 +71,6 @@ void context_release_cancel(memories_context *context);
 struct store *context_store(memories_context *context, memories_error **error);
 /* The same for the HTTP client. */
 struct http_client *context_http(memories_context *context, memories_error **error);
-/* The record of a deployment, found by its id, its name, or the beginning of its id. New reference. */
-json_object *context_find_record(memories_context *context, const char *id, memories_error **error);
-/* The brief records of all deployments, shared ones too, the oldest first. New reference. */
-json_object *context_list_records(memories_context *context, memories_error **error);
-/* The store of a deployment that one of these two has found, by its whole id. For any other id, this machine's. */
-struct store *context_store_of(memories_context *context, const char *id);
-/* The store that may have the audit trail of a deployment without a record. NULL with an error. */
-struct store *context_store_of_deleted(memories_context *context, const char *id_or_name, memories_error **error);
 
 /* config: the deployment's configuration, which may ask for isolation; NULL: there is none. */
 const struct plugin *context_topology(memories_context *context, const char *name, json_object *config,

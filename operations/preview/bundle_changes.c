@@ -6,8 +6,8 @@
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/context/packing.h"
-#include "operations/context/shared.h"
+#include "operations/packing/packing.h"
+#include "operations/shared/shared.h"
 
 enum change { ADDED, CHANGED, REMOVED, CHANGE_COUNT };
 static const char *const change_names[CHANGE_COUNT] = { "added", "changed", "removed" };

@@ -6,12 +6,12 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/restore_record.h"
-#include "operations/context/packing.h"
+#include "operations/context/unwell.h"
 #include "operations/converge/run.h"
+#include "operations/packing/packing.h"
 #include "operations/realize/forget_resources.h"
 #include "operations/realize/orphans.h"
 #include "operations/realize/power.h"
-#include "operations/record/unwell.h"
 #include "operations/record/warnings.h"
 
 #define KEYS_NAMED_MAX 20

@@ -10,6 +10,7 @@
 #include "core/base/json.h"
 #include "operations/converge/run.h"
 #include "operations/realize/remains.h"
+#include "operations/record/find.h"
 
 /* ---- Who may ---- */
 
@@ -25,7 +26,7 @@ int forget_begin_change(memories_context *context, uint32_t flags, memories_erro
 
 struct session *forget_find_session(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
-    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    AUTO_JSON json_object *record = find_record(context, id, error);
     if (!record)
         return NULL;
     bool forgets = flags & MEMORIES_FORGET || (pending_get(record, PENDING_FORGETTING) && !context->purpose.remark);

@@ -9,8 +9,8 @@
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
 #include "operations/blueprint/certificates.h"
-#include "operations/context/shared.h"
 #include "operations/session/secrets.h"
+#include "operations/shared/shared.h"
 
 bool old_keys_can_be_revoked(const struct session *session)
 {

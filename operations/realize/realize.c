@@ -10,7 +10,7 @@
 #include "operations/backup/hooks.h"
 #include "operations/backup/restoration.h"
 #include "operations/blueprint/uses.h"
-#include "operations/context/shared.h"
+#include "operations/context/unwell.h"
 #include "operations/converge/copies.h"
 #include "operations/converge/run.h"
 #include "operations/converge/traffic.h"
@@ -30,9 +30,9 @@
 #include "operations/realize/ship_server.h"
 #include "operations/realize/switching.h"
 #include "operations/realize/unseen.h"
-#include "operations/record/unwell.h"
 #include "operations/session/secrets.h"
 #include "operations/session/server_secrets.h"
+#include "operations/shared/shared.h"
 #include "operations/status/programs.h"
 
 /* ---- Steps that have no file of their own ---- */

@@ -22,9 +22,9 @@
 #include "operations/realize/revive.h"
 #include "operations/record/names.h"
 #include "operations/session/balancer.h"
-#include "operations/session/sharing.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
+#include "operations/team/sharing.h"
 
 #define POLL_MS 20
 /* A machine that boots is asked less often. */

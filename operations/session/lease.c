@@ -2,8 +2,9 @@
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/context/shared.h"
+#include "operations/record/find.h"
 #include "operations/session/session.h"
+#include "operations/shared/shared.h"
 
 #define BUSY_LOOK_MS 100 /* the pause between two looks whether another process still works on the deployment */
 /* How long a call waits at least for work that a program does of its own accord. */
@@ -80,7 +81,7 @@ static int explain_conflict(struct session *session, json_object *record, memori
                             memories_error **error)
 {
     const char *name = record_name(record);
-    AUTO_JSON json_object *other = name ? context_find_record(session->context, name, NULL) : NULL;
+    AUTO_JSON json_object *other = name ? find_record(session->context, name, NULL) : NULL;
     if (!other || !record_is_interrupted(other))
         return error_move(error, problem);
     error_set(error, MEMORIES_CONFLICT, "%s", memories_error_message(problem));

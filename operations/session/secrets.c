@@ -8,9 +8,9 @@
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
 #include "operations/blueprint/certificates.h"
-#include "operations/context/shared.h"
 #include "operations/session/server_secrets.h"
 #include "operations/session/static_ips.h"
+#include "operations/shared/shared.h"
 
 /* Whether there is a client's certificate, or one can be signed. */
 static bool has_client(struct session *session)

@@ -9,11 +9,11 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/context/shared.h"
 #include "operations/pki/gateway.h"
 #include "operations/pki/sites.h"
 #include "operations/pki/tokens.h"
 #include "operations/session/balancer.h"
+#include "operations/shared/shared.h"
 
 /* Clients refuse certificates that are much longer. */
 #define CERTIFIED_NODES_MAX 100

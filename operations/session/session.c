@@ -14,10 +14,11 @@
 #include "core/engine/adopt.h"
 #include "operations/blueprint/joins.h"
 #include "operations/context/keeper.h"
-#include "operations/context/packing.h"
-#include "operations/context/shared.h"
-#include "operations/context/sources.h"
+#include "operations/packing/packing.h"
+#include "operations/packing/sources.h"
+#include "operations/record/find.h"
 #include "operations/session/login.h"
+#include "operations/shared/shared.h"
 
 #define WARNINGS_MAX 4096 /* that are remembered */
 #define SILENCE_MS 60000  /* how long a provider may block in `open` or `discover`, if that is limited */
@@ -189,7 +190,7 @@ static int open_secrets(struct session *session, memories_error **error)
 
 static int open_services(struct session *session, memories_error **error)
 {
-    session->store = context_store(session->context, error) ? context_store_of(session->context, session->id) : NULL;
+    session->store = context_store(session->context, error) ? find_store(session->context, session->id) : NULL;
     struct http_client *http = session->store ? context_http(session->context, error) : NULL;
     if (!http || open_secrets(session, error))
         return MEMORIES_FAILED;
@@ -268,7 +269,7 @@ struct session *session_for_record(memories_context *context, json_object *recor
 
 struct session *session_find(memories_context *context, const char *id, memories_error **error)
 {
-    AUTO_JSON json_object *record = context_find_record(context, id, error);
+    AUTO_JSON json_object *record = find_record(context, id, error);
     return record ? session_for_record(context, record, error) : NULL;
 }
 

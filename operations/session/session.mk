@@ -9,7 +9,6 @@ operations_sources += \
 	%D%/secrets.c %D%/secrets.h \
 	%D%/server_secrets.c %D%/server_secrets.h \
 	%D%/session.c %D%/session.h \
-	%D%/sharing.h \
 	%D%/static_ips.c %D%/static_ips.h \
 	%D%/topology_request.c %D%/topology_request.h \
 	%D%/verdict.c %D%/verdict.h

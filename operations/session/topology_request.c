@@ -6,7 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/secret_values.h"
-#include "operations/context/packing.h"
+#include "operations/packing/packing.h"
 #include "operations/session/balancer.h"
 #include "operations/session/lineages.h"
 #include "operations/session/secrets.h"

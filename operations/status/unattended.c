@@ -12,7 +12,7 @@
 #include "operations/context/keeper.h"
 #include "operations/record/care.h"
 #include "operations/record/warnings.h"
-#include "operations/session/sharing.h"
+#include "operations/team/sharing.h"
 
 #define WARNING "no agent runs to act on %s; start one with: memories agent --install"
 

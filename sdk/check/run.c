@@ -9,7 +9,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/loader/name.h"
-#include "remote/place/address.h"
+#include "operations/place/address.h"
 #include "sdk/check/case_process.h"
 #include "sdk/check/leftovers.h"
 #include "sdk/check/outcome.h"

@@ -8,6 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/context/context.h"
+#include "operations/record/find.h"
 
 /* ---- All of it ---- */
 
@@ -60,11 +61,11 @@ static int add_journal(struct store *store, const char *id, int64_t last, json_o
 static struct store *find_trail(memories_context *context, const char *id, json_object **record,
                                 memories_error **problem)
 {
-    *record = context_find_record(context, id, problem);
+    *record = find_record(context, id, problem);
     if (*record)
-        return context_store_of(context, record_id(*record));
+        return find_store(context, record_id(*record));
     bool is_absent = memories_error_code(*problem) == MEMORIES_NOT_FOUND;
-    struct store *store = is_absent ? context_store_of_deleted(context, id, NULL) : NULL;
+    struct store *store = is_absent ? find_store_of_deleted(context, id, NULL) : NULL;
     return store ? store : context_store(context, NULL);
 }
 

@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "operations/api/result.h"
 #include "operations/api/show.h"
+#include "operations/record/find.h"
 
 /* The pause between two looks. It is longer if each look calls a cloud. */
 #define LOOK_EVERY_MS 500
@@ -33,7 +34,7 @@ static int check_status(const char *status, memories_error **error)
 /* The answer for a deployment that does not exist any more: only its audit trail is left. */
 static memories_deployment *gone(memories_context *context, const char *id_or_name, memories_error **error)
 {
-    struct store *store = context_store_of_deleted(context, id_or_name, error);
+    struct store *store = find_store_of_deleted(context, id_or_name, error);
     AUTO_FREE char *id = store ? store_audit_find_deleted(store, id_or_name) : NULL;
     if (store && !id)
         error_no_memory(error);

@@ -24,9 +24,10 @@
 #include "operations/blueprint/uses.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/config/environments.h"
-#include "operations/context/packing.h"
-#include "operations/context/shared.h"
+#include "operations/packing/packing.h"
+#include "operations/record/find.h"
 #include "operations/session/discover.h"
+#include "operations/shared/shared.h"
 
 /* ---- What there is ---- */
 
@@ -41,7 +42,7 @@ static char *topology_of(const char *id, const char *provider)
 static json_object *new_entry(memories_context *context, const char *id, const char *provider)
 {
     AUTO_JSON json_object *entry = json_object_new_object();
-    AUTO_JSON json_object *record = context_find_record(context, id, NULL);
+    AUTO_JSON json_object *record = find_record(context, id, NULL);
     AUTO_FREE char *topology = topology_of(id, provider);
     bool recorded = record && !strcmp(record_id(record), id);
     json_object *resources = json_object_new_array();
@@ -95,7 +96,7 @@ static json_object *discover_all(memories_context *context, const memories_confi
 {
     struct provider_questions questions;
     /* If the records can't be read, everything would seem to be without one. */
-    AUTO_JSON json_object *records = context_list_records(context, error);
+    AUTO_JSON json_object *records = find_all_records(context, error);
     if (!records || context_open_provider(context, config, &questions, error))
         return NULL;
     AUTO_JSON json_object *answer =
@@ -149,7 +150,7 @@ static int refuse_wrong(memories_context *context, const char *id, const memorie
                         memories_error **error)
 {
     struct store *store = context_store(context, error);
-    AUTO_JSON json_object *record = store ? context_find_record(context, id, NULL) : NULL;
+    AUTO_JSON json_object *record = store ? find_record(context, id, NULL) : NULL;
     AUTO_FREE char *prefix = text_format("%s-%s-", config->topology, config->provider);
     if (!store)
         return MEMORIES_FAILED;

@@ -7,7 +7,8 @@
 #include "operations/blueprint/uses.h"
 #include "operations/change/admit.h"
 #include "operations/change/care_change.h"
-#include "operations/session/sharing.h"
+#include "operations/record/find.h"
+#include "operations/team/sharing.h"
 
 /* ---- The user's addresses ---- */
 
@@ -84,7 +85,7 @@ static int change(struct session *other, const char *user, json_object *blocks, 
 static memories_error *admit(struct session *session, const char *id, json_object *blocks)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *record = context_find_record(session->context, id, &problem);
+    AUTO_JSON json_object *record = find_record(session->context, id, &problem);
     if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND)
         return STEAL(problem);
     if (!record && json_count(blocks) && store_is_shared(session->store))

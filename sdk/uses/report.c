@@ -8,6 +8,7 @@
 #include "core/base/secret.h"
 #include "operations/blueprint/uses.h"
 #include "operations/pki/tokens.h"
+#include "operations/record/find.h"
 #include "operations/session/session.h"
 
 /* ---- What has changed ---- */
@@ -91,7 +92,7 @@ static int judge(struct session *session, size_t index, json_object *entry)
 {
     AUTO_ERROR memories_error *problem = NULL;
     const char *id = json_get_string(entry, "deployment_id");
-    AUTO_JSON json_object *record = context_find_record(session->context, id, &problem);
+    AUTO_JSON json_object *record = find_record(session->context, id, &problem);
     if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND)
         return warn(entry, "has a record that can't be read", "show", id);
     if (!text_equals(record_id(record), id) || record_has_goal(record, "deleted"))
@@ -127,7 +128,7 @@ int uses_report(struct session *session, json_object *status, memories_error **e
 
 static void warn_of_user(struct session *session, const char *id)
 {
-    AUTO_JSON json_object *user = context_find_record(session->context, id, NULL);
+    AUTO_JSON json_object *user = find_record(session->context, id, NULL);
     json_object *ids = json_get(uses_get(record_spec(user), "used"), "ids");
     const char *name = record_name(user) ? record_name(user) : id;
     bool runs = record_has_goal(session->record, "running");

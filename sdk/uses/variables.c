@@ -4,6 +4,7 @@
 #include "core/base/json.h"
 #include "operations/blueprint/uses.h"
 #include "operations/bootstrap/notes.h"
+#include "operations/record/find.h"
 #include "sdk/inspect/environment.h"
 
 #define WHERE "config.uses"
@@ -25,7 +26,7 @@ static int refuse(int code, const char *name, const char *reason, const char *hi
 static struct session *open_used(memories_context *context, const char *name, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *record = context_find_record(context, name, &problem);
+    AUTO_JSON json_object *record = find_record(context, name, &problem);
     int code = memories_error_code(problem);
     if (text_equals(record_id(record), name) || text_equals(record_name(record), name))
         return session_for_record(context, record, error);
@@ -43,7 +44,7 @@ static bool is_namesake(const struct blueprint *blueprint, const struct session 
     json_object *before = json_get(blueprint->request, "used");
     return json_has_string(json_get(before, "names"), name) && !json_has_string(json_get(before, "ids"), other->id) &&
            !store_is_shared(other->store) &&
-           store_is_shared(context_store_of(blueprint->others, json_get_string(blueprint->request, "deployment")));
+           store_is_shared(find_store(blueprint->others, json_get_string(blueprint->request, "deployment")));
 }
 
 static int check_usable(const struct reading *reading, const struct session *other, const char *name,

@@ -285,7 +285,7 @@ endif
 
 # The objects of a shared state
 EXTRA_DIST += tests/fuzz/corpus-state
-fuzz_state_sources = tests/fuzz/fuzz_state.c tests/unit/remote/log/fake_place.c tests/unit/remote/log/fake_place.h
+fuzz_state_sources = tests/fuzz/fuzz_state.c tests/unit/operations/log/fake_place.c tests/unit/operations/log/fake_place.h
 check_PROGRAMS += tests/fuzz/replay_state
 tests_fuzz_replay_state_SOURCES = $(fuzz_state_sources) tests/fuzz/replay.c
 tests_fuzz_replay_state_CPPFLAGS = $(AM_CPPFLAGS) -DCORPUS='"corpus-state"'

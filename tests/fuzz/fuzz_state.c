@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "core/base/cleanup.h"
-#include "remote/log/files.h"
-#include "remote/log/log.h"
-#include "remote/log/team_private.h"
-#include "tests/unit/remote/log/fake_place.h"
+#include "operations/log/files.h"
+#include "operations/log/log.h"
+#include "operations/log/team_private.h"
+#include "tests/unit/operations/log/fake_place.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -17,9 +17,6 @@ include %D%/plugins/providers/gcp/gcp.mk
 include %D%/plugins/providers/local/local.mk
 include %D%/plugins/providers/ssh/survey.mk
 include %D%/plugins/topologies/topologies.mk
-include %D%/remote/log/log.mk
-include %D%/remote/place/place.mk
-include %D%/remote/state/state.mk
 include %D%/sdk/sdk.mk
 include %D%/server/server.mk
 include %D%/server/worker/worker.mk

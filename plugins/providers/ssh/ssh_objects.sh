@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# ssh_objects.sh - objects as files below a directory, in the layout of remote/place/directory.c
+# ssh_objects.sh - objects as files below a directory, in the layout of operations/place/directory.c
 #
 # objects.c adds a call of `begin`, and one for each operation, which answers with a line and the bytes that this names:
 #

@@ -12,7 +12,7 @@
 #include <sys/resource.h>
 
 #include "core/base/cleanup.h"
-#include "remote/place/place.h"
+#include "operations/place/place.h"
 
 static char **parse(char **words, struct place_request *request)
 {

@@ -8,7 +8,7 @@ cloud_alone
 start_aws
 start_azurite
 cd "$test_dir" || exit 1
-PATH=$srcdir/tests/unit/remote/place:$PATH
+PATH=$srcdir/tests/unit/operations/place:$PATH
 echo some words >passphrase
 aws_config shop ""
 

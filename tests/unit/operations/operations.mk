@@ -83,3 +83,18 @@ check_PROGRAMS += %D%/status/test_addresses %D%/status/test_site_status
 
 check_PROGRAMS += %D%/record/test_lineage
 %C%_record_test_lineage_LDADD = $(unit_libs)
+
+# In front of liboperations.la, fake_place.c takes the place of operations/place.
+check_PROGRAMS += %D%/log/test_log %D%/log/test_model
+%C%_log_test_log_SOURCES = %D%/log/test_log.c %D%/log/fake_place.c %D%/log/fake_place.h
+%C%_log_test_log_LDADD = $(unit_libs)
+%C%_log_test_model_SOURCES = %D%/log/test_model.c %D%/log/fake_place.c %D%/log/fake_place.h
+%C%_log_test_model_LDADD = $(unit_libs)
+
+check_PROGRAMS += %D%/place/test_place
+%C%_place_test_place_LDADD = $(unit_libs)
+dist_noinst_DATA += %D%/place/ssh
+
+check_PROGRAMS += %D%/shared/test_replica
+%C%_shared_test_replica_LDADD = $(api_test_libs)
+%C%_shared_test_replica_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=clock_now_ms,--wrap=clock_boot_ms,--wrap=place_send

@@ -1,0 +1,133 @@
+/* join.c - which shared state a context and its state directory use: set, show, init, join and leave */
+#include <errno.h>
+#include <string.h>
+
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+#include "operations/api/state/verb.h"
+#include "operations/packing/packing.h"
+#include "operations/record/find.h"
+#include "operations/shared/secrets.h"
+#include "operations/shared/shared.h"
+
+int memories_context_set_state(memories_context *context, const char *address, const char *passphrase,
+                               memories_error **error)
+{
+    if (context_check(context, error))
+        return MEMORIES_INVALID;
+    AUTO_FREE char *address_copy = address ? strdup(address) : NULL;
+    char *passphrase_copy = NULL;
+    if ((address && !address_copy) || (passphrase && !(passphrase_copy = strdup(passphrase))))
+        return error_no_memory(error);
+    shared_close(context);
+    free(context->state_address);
+    text_wipe(&context->state_passphrase);
+    context->state_address = STEAL(address_copy);
+    context->state_passphrase = passphrase_copy;
+    return 0;
+}
+
+char *memories_state(memories_context *context, memories_error **error)
+{
+    struct state *state;
+    if (verb_begin(context, 0, error) || state_of(context, &state, error))
+        return NULL;
+    AUTO_JSON json_object *records = find_all_records(context, error);
+    if (!records)
+        return NULL;
+    AUTO_JSON json_object *result = json_object_new_object();
+    bool failed = json_set_string(result, "state_dir", context->state_dir) ||
+                  json_set_string(result, "address", state ? place_address(state->place) : NULL) ||
+                  !json_set_new_array(result, "deployments");
+    for (size_t i = 0; !failed && i < json_count(records); i++) {
+        json_object *record = json_at(records, i), *row = json_object_new_object();
+        failed = json_add(json_get(result, "deployments"), row) || json_set_string(row, "id", record_id(record)) ||
+                 json_set_string(row, "name", record_name(record)) ||
+                 json_set_bool(row, "shared", store_is_shared(find_store(context, record_id(record))));
+    }
+    return failed ? error_null(error) : json_result(result, error);
+}
+
+/* ---- Joining ---- */
+
+static int refuse_second(const struct state *state, memories_error **error)
+{
+    AUTO_FREE char *joined = NULL;
+    int failed = state_joined(state->context, &joined, error);
+    if (failed || !joined || !strcmp(joined, place_address(state->place)))
+        return failed;
+    error_set(error, MEMORIES_CONFLICT, "%s has joined %s already", state->context->state_dir, joined);
+    error_hint(error, "use another --state-dir, or first: memories state leave");
+    return MEMORIES_CONFLICT;
+}
+
+static int create(struct state *state, memories_error **error)
+{
+    int failed = place_probe(state->place, state_limits(state), error);
+    return failed ? failed : team_create(state->team, state_limits(state), error);
+}
+
+/* The probe comes second, so that nothing is written with a wrong passphrase or to a wrong address. */
+static int find(struct state *state, memories_error **error)
+{
+    int failed = team_refresh(state->team, NULL, NULL, state_limits(state), error);
+    return failed ? failed : place_probe(state->place, state_limits(state), error);
+}
+
+static int join(memories_context *context, const char *address, const char *passphrase, uint32_t flags,
+                int (*get_keys)(struct state *, memories_error **), memories_error **error)
+{
+    memories_error *problem = NULL;
+    if (verb_begin(context, flags, &problem) || argument_given(address, "address", &problem) ||
+        verb_check_passphrase(passphrase, &problem))
+        return error_move(error, problem);
+    shared_close(context);
+    struct state *state = state_open(context, address, passphrase, &problem);
+    if (state && !refuse_second(state, &problem) && !get_keys(state, &problem) && !state_save(state, &problem))
+        state_join(context, place_address(state->place), &problem);
+    if (state && !problem)
+        verb_warn_if_short(state, passphrase);
+    state_close(state);
+    return error_move(error, problem);
+}
+
+int memories_state_init(memories_context *context, const char *address, const char *passphrase, uint32_t flags,
+                        memories_error **error)
+{
+    return join(context, address, passphrase, flags, create, error);
+}
+
+int memories_state_join(memories_context *context, const char *address, const char *passphrase, uint32_t flags,
+                        memories_error **error)
+{
+    return join(context, address, passphrase, flags, find, error);
+}
+
+int memories_state_leave(memories_context *context, uint32_t flags, memories_error **error)
+{
+    int failed = verb_begin(context, flags, error);
+    if (failed)
+        return failed;
+    shared_close(context);
+    int lock = state_lock(context, true);
+    if (lock < 0 && errno == EWOULDBLOCK) {
+        error_set(error, MEMORIES_BUSY, "a process works on a shared deployment with the keys in %s",
+                  context->state_dir);
+        error_hint(error, "wait until it is done; `memories list` shows what is going on");
+        return MEMORIES_BUSY;
+    }
+    AUTO_FREE char *directory = text_format("%s/shared", context->state_dir);
+    failed = directory ? state_join(context, NULL, error) : error_no_memory(error);
+    if (!failed)
+        failed = directory_remove(directory, error);
+    if (!failed)
+        failed = shared_secrets_remove_all(context, error);
+    packing_sweep(context);
+    state_unlock(&lock);
+    if (!shared_is_configured(context))
+        text_wipe(&context->state_passphrase);
+    return failed;
+}

@@ -1,0 +1,8 @@
+operations_sources += \
+	%D%/backups.c \
+	%D%/forget.c \
+	%D%/hold.c %D%/hold.h \
+	%D%/join.c \
+	%D%/move.c \
+	%D%/rekey.c \
+	%D%/verb.c %D%/verb.h

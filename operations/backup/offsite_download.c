@@ -1,0 +1,34 @@
+/* offsite_download.c - opens a backup at a URL, see operations/backup/offsite.h */
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "operations/archive/source.h"
+#include "operations/backup/offsite.h"
+#include "operations/backup/offsite_object.h"
+#include "operations/backup/offsite_passphrase.h"
+#include "operations/backup/restore_record.h"
+
+/* Whoever can write to the bucket could have put it there, with programs of their own. */
+static void *refuse_plain(const char *url, memories_error **error)
+{
+    error_set(error, MEMORIES_INVALID, "%s is not encrypted, so memories has not written it there", url);
+    error_hint(error, "if you trust it, download it, and give its path");
+    return NULL;
+}
+
+memories_backup_file *offsite_open(memories_context *context, const char *url, memories_error **error)
+{
+    context_begin(context);
+    AUTO_BACKUP_OBJECT struct backup_object object;
+    if (backup_object_open(&object, context, url, error))
+        return NULL;
+    AUTO_FREE char *parent = restore_directory(context, error);
+    AUTO_FREE char *path = parent ? backup_object_spool(&object, error) : NULL;
+    if (!path || backup_object_download(&object, path, error))
+        return NULL;
+    /* It keeps an encrypted file open, and needs no name for it. */
+    AUTO_BACKUP_SOURCE memories_backup_file *source = backup_source_open_as(path, url, parent, error);
+    if (memories_backup_file_json(source))
+        return refuse_plain(url, error);
+    return source && !backup_team_unseal(context, source, error) ? STEAL(source) : NULL;
+}

@@ -1,0 +1,145 @@
+/* offsite_upload.c - takes a new backup to a URL, see operations/backup/offsite.h */
+#include <inttypes.h>
+#include <string.h>
+
+#include <memories/backups.h>
+
+#include "common/base/path.h"
+#include "common/base/text.h"
+#include "common/product/own_files.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+#include "operations/backup/offsite.h"
+#include "operations/backup/offsite_object.h"
+#include "operations/backup/offsite_passphrase.h"
+#include "operations/config/care_keys.h"
+#include "operations/shared/shared.h"
+
+/* Always the same, so that at most one is left where nothing may be deleted. */
+#define WRITE_TEST "memories-write-test"
+
+struct upload {
+    struct offsite offsite; /* the first member */
+    struct backup_object object;
+    bool is_named_by_content;
+};
+
+static int refuse_clear(const char *hint, memories_error **error)
+{
+    error_set(error, MEMORIES_INVALID, "a backup at a URL is always encrypted, and there is no passphrase");
+    error_hint(error, "%s", hint);
+    return MEMORIES_INVALID;
+}
+
+int offsite_check_config(memories_context *context, const struct plugin *topology, const struct plugin *provider,
+                         json_object *config, memories_error **error)
+{
+    AUTO_JSON json_object *care = care_keys_of(config, topology->description, provider->description);
+    if (!care)
+        return error_no_memory(error);
+    json_object *backup = json_get(care, "backup");
+    const char *url = json_get_string(backup, "to");
+    if (!url || !path_is_url(url))
+        return 0;
+    memories_error *problem = NULL;
+    place_close(place_open(context, url, &problem));
+    if (!problem && !json_get(backup, "passphrase") && !shared_is_configured(context))
+        refuse_clear("add passphrase: secret:backup, and give its value with --secret backup=FILE", &problem);
+    if (!problem)
+        return 0;
+    error_where(&problem, "config.backup.to");
+    return error_move(error, problem);
+}
+
+/* ---- Before anything stops ---- */
+
+static int choose_passphrase(struct upload *upload, const char *given, memories_error **error)
+{
+    if (given)
+        return text_keep(&upload->offsite.passphrase, given) ? 0 : error_no_memory(error);
+    if (!shared_is_configured(upload->object.context))
+        return refuse_clear("give one with --seal, with --passphrase-file FILE, or in MEMORIES_PASSPHRASE", error);
+    upload->offsite.passphrase = backup_team_secret(upload->object.context, error);
+    return upload->offsite.passphrase ? 0 : MEMORIES_FAILED;
+}
+
+/* By an upload, since a place for backups need not know "create if absent". */
+static int try_writing(const struct upload *upload, memories_error **error)
+{
+    const struct backup_object *object = &upload->object;
+    struct place_request write = { .verb = PLACE_UPLOAD, .name = WRITE_TEST, .file = upload->offsite.path };
+    struct place_request removal = { .verb = PLACE_DELETE, .name = WRITE_TEST };
+    int failed = file_write(write.file, "", 0, 0600, false, error);
+    if (!failed)
+        failed = place_send(object->folder, &write, 1, backup_limits(object->context), error);
+    if (!failed)
+        place_send(object->folder, &removal, 1, backup_limits(object->context), NULL);
+    place_requests_clear(&write, 1);
+    place_requests_clear(&removal, 1);
+    return failed;
+}
+
+static int prepare(struct upload *upload, const char *url, const char *passphrase, memories_error **error)
+{
+    struct offsite *offsite = &upload->offsite;
+    if (!text_keep(&offsite->url, url))
+        return error_no_memory(error);
+    if (choose_passphrase(upload, passphrase, error) ||
+        !(offsite->path = backup_object_spool(&upload->object, error)) || try_writing(upload, error))
+        return MEMORIES_FAILED;
+    int outcome = backup_object_send(&upload->object, PLACE_DOWNLOAD, offsite->path, error);
+    return outcome < 0 ? outcome : 0;
+}
+
+struct offsite *offsite_begin(memories_context *context, const char *url, const struct memories_backup_options *options,
+                              memories_error **error)
+{
+    struct upload *upload = calloc(1, sizeof *upload);
+    if (!upload)
+        return error_null(error);
+    upload->is_named_by_content = options->flags & MEMORIES_BACKUP_NAME_BY_CONTENT;
+    if (!backup_object_open(&upload->object, context, url, error) && !prepare(upload, url, options->passphrase, error))
+        return &upload->offsite;
+    offsite_free(&upload->offsite);
+    return NULL;
+}
+
+/* ---- When the file is whole ---- */
+
+/* Puts a mark before the ending of a name or a URL. false: no memory. */
+static bool insert_mark(char **text, const char *mark)
+{
+    int length = (int)(strcspn(*text, "?") - strlen(BACKUP_ENDING));
+    AUTO_FREE char *marked = text_format("%.*s%s%s", length, *text, mark, *text + length);
+    return marked && text_keep(text, marked);
+}
+
+static bool name_by_content(struct upload *upload, bool is_empty, int64_t losses)
+{
+    if ((!is_empty && !losses) || !text_equals(strrchr(upload->object.name, '.'), BACKUP_ENDING))
+        return true;
+    AUTO_FREE char *mark = is_empty ? strdup(BACKUP_MARK_EMPTY) : text_format(BACKUP_MARK_LOSS "%" PRId64, losses);
+    return mark && insert_mark(&upload->object.name, mark) && insert_mark(&upload->offsite.url, mark);
+}
+
+int offsite_upload(struct offsite *offsite, bool is_empty, int64_t losses, memories_error **error)
+{
+    struct upload *upload = (struct upload *)offsite;
+    if (upload->is_named_by_content && !name_by_content(upload, is_empty, losses))
+        return error_no_memory(error);
+    int outcome = backup_object_send(&upload->object, PLACE_UPLOAD, offsite->path, error);
+    return outcome < 0 ? outcome : 0;
+}
+
+void offsite_free(struct offsite *offsite)
+{
+    if (!offsite)
+        return;
+    backup_object_close(&((struct upload *)offsite)->object);
+    text_wipe(&offsite->passphrase);
+    free(offsite->path);
+    free(offsite->url);
+    free(offsite);
+}

@@ -1,0 +1,97 @@
+/*
+ * log.h - the encrypted log of one deployment: numbered entries, and a snapshot in place of the older ones
+ *
+ * Entry N is written with "create if absent", and has the hash of entry N - 1. Payloads are the caller's, and so is the
+ * lease, which it keeps in them. These functions have no state: the caller stores its position with its replica.
+ */
+#ifndef OPERATIONS_LOG_LOG_H
+#define OPERATIONS_LOG_LOG_H
+
+#include "operations/log/team.h"
+
+#define LOG_HASH_BYTES 32
+#define LOG_PAYLOAD_MAX ((size_t)1 << 30)
+/* With so many entries after the snapshot it is time for log_compact: a reader gets all in one round trip. */
+#define LOG_COMPACT_AFTER 24
+
+/* All zero: before the first entry. It has no padding and no pointer, and may be stored as it is. */
+struct log_position {
+    int64_t number;
+    int64_t snapshot; /* the number of the newest snapshot that is known, or 0 */
+    unsigned char hash[LOG_HASH_BYTES];
+    char mark[TEAM_MARK_BYTES - 1]; /* of the log; a position in another one counts as all zero */
+};
+
+struct log_payload {
+    const void *bytes;
+    size_t count;
+};
+
+/* ---- Reading ---- */
+
+struct log_entry {
+    struct log_payload payload;
+    /* It replaces all that the reader has: a snapshot, entry 1, or the end. Only the first of a read can be. */
+    bool is_whole;
+    struct log_position position; /* after it */
+};
+
+struct log_read {
+    struct log log;
+    struct log_position from;
+
+    /* The answer, to be freed by log_reads_clear. */
+    memories_error *error; /* of this log alone. MEMORIES_NOT_FOUND: it has ended, and nothing of it is left. */
+    struct log_entry *entries;
+    size_t entry_count;
+    struct log_position head;
+    enum log_end end;
+    uint32_t oldest_key; /* of the objects that were read */
+    int64_t now_ms;      /* the clock of the place */
+    int64_t *written_ms; /* for log_age_ms */
+};
+
+/* Reads what has come after `from`, of all logs together in two round trips. preview: NULL, or from a team_refresh just
+ * before, which saves one. It fails if the place does; otherwise look at the error of each read. */
+int log_read(struct log_read *reads, size_t count, const struct place_request *preview, struct place_limits limits,
+             memories_error **error);
+void log_reads_clear(struct log_read *reads, size_t count);
+/* How old an entry up to the head was at the read, by the clock of the place, which may count whole seconds. One before
+ * the snapshot has the age of the snapshot's entry. */
+int64_t log_age_ms(const struct log_read *read, int64_t number);
+
+/* ---- Writing ---- */
+
+/* Names a new log after a team_refresh, and sends no request. It can get files before it begins. name: may be NULL. */
+int log_new(struct team *team, const char *id, const char *name, struct log *log, memories_error **error);
+/* Writes entry 1, the whole state, and enters the log in the catalog: three round trips. Nobody sees it before that.
+ * MEMORIES_CONFLICT: a live log has the id or the name; team_find tells which.
+ * MEMORIES_BUSY: a rekey or a sweep has come between log_new and this. */
+int log_begin(const struct log *log, struct log_position *position, struct log_payload whole,
+              struct place_limits limits, memories_error **error);
+
+/* Writes the entry after *position, and moves that on.
+ * leased_until_ms: the time of CLOCK_BOOTTIME until which nobody can take over a lease that the caller has already; or
+ * 0. An entry that is confirmed by then costs one round trip. Otherwise two more show that its name was not free
+ * merely because of a compaction.
+ * MEMORIES_CONFLICT: others have written; read on. If that read begins with a snapshot, this may contain the entry.
+ * After other errors the entry may be there, or arrive later. It is then read like anybody's. */
+int log_append(const struct log *log, struct log_position *position, struct log_payload changes,
+               int64_t leased_until_ms, struct place_limits limits, memories_error **error);
+
+/* Writes the state at *position as a snapshot, and removes what is before it: two round trips. At that position the
+ * lease must have been the caller's or nobody's; what has happened since does not matter. A failure loses nothing. */
+int log_compact(const struct log *log, struct log_position *position, struct log_payload whole,
+                struct place_limits limits, memories_error **error);
+
+/* log_append for the last entry, which has all that stays known. Then it removes the other entries and the files, and
+ * frees the name. If that part is cut off or fails, log_tidy does it, and so does whoever wants the name. */
+int log_end(const struct log *log, struct log_position *position, enum log_end end, struct log_payload whole,
+            int64_t leased_until_ms, struct place_limits limits, memories_error **error);
+/* For a log that a read shows as ended and the catalog as live. Anybody may call it; a live log stays as it is. */
+int log_tidy(const struct log *log, struct place_limits limits, memories_error **error);
+/* Takes a log out of the catalog, and removes its objects. It leaves no tombstone, at which machines would
+ * remove their copies of its keys. */
+int log_forget(const struct log *log, struct place_limits limits, memories_error **error);
+
+#endif

@@ -1,0 +1,15 @@
+operations_sources += \
+	%D%/catalog.c %D%/catalog.h \
+	%D%/envelope.c %D%/envelope.h \
+	%D%/files.c %D%/files.h \
+	%D%/layout.c %D%/layout.h \
+	%D%/log.h \
+	%D%/objects.c %D%/objects.h \
+	%D%/read.c \
+	%D%/record.c %D%/record.h \
+	%D%/rekey.c \
+	%D%/sweep.c \
+	%D%/team.c %D%/team.h \
+	%D%/team_private.h \
+	%D%/versions.c \
+	%D%/write.c

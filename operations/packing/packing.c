@@ -1,0 +1,351 @@
+/* packing.c - replaces the paths in a configuration by references to bundles, see packing.h */
+#include "operations/packing/packing.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "common/base/encoding.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+#include "core/validator/schema.h"
+#include "core/validator/schema_node.h"
+#include "operations/archive/backup_file.h"
+#include "operations/archive/bundles.h"
+#include "operations/archive/source.h"
+#include "operations/bundle/ignore.h"
+#include "operations/bundle/intake.h"
+#include "operations/bundle/pack.h"
+#include "operations/bundle/scan.h"
+#include "operations/bundle/sweep.h"
+#include "operations/config/care_keys.h"
+#include "operations/config/config.h"
+#include "operations/packing/model_files.h"
+#include "operations/packing/sources.h"
+#include "operations/shared/shared.h"
+
+/* What was built for this machine, and the passwords for working on it. */
+#define LEFT_OUT_OF_BUILDS ".venv\n/venv\nnode_modules\n__pycache__\n.env\n.env.local\n.env.*.local\n"
+#define ACME_ROOT_KEY "config.network.acme.root"
+#define ACME_ROOT_BYTES_MAX (1 << 20)
+
+struct packed {
+    char *path;
+    char digest[BUNDLE_DIGEST_BYTES];
+    bool is_file;
+    struct manifest manifest; /* empty if it is in the state directory */
+    struct packed *next;
+};
+
+/* ---- Sweeping ---- */
+
+static int collect(json_object *config, void *needed)
+{
+    return bundle_collect(config, needed);
+}
+
+static int find_needed(json_object *needed, void *user_data, memories_error **error)
+{
+    memories_context *context = user_data;
+    int failed = store_config_each(context->store, collect, needed, error);
+    return failed ? failed : shared_collect_bundles(context, needed, error);
+}
+
+void packing_sweep(memories_context *context)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    if (!context->store || !sweep_bundles(context->state_dir, find_needed, context, &problem))
+        return;
+    AUTO_FREE char *reason = error_reason(problem);
+    AUTO_FREE char *text = reason ? text_format("files of earlier versions are left: %s", reason) : NULL;
+    if (text)
+        context_say(context, MEMORIES_EVENT_WARNING, NULL, "sweep", text);
+}
+
+/* ---- One call ---- */
+
+void packing_begin(struct packing *packing)
+{
+    if (!context_check(packing->context, NULL))
+        packing->context->packing = packing;
+}
+
+static void packed_free(struct packed *packed)
+{
+    manifest_clear(&packed->manifest);
+    free(packed->path);
+    free(packed);
+}
+
+void packing_end(struct packing *packing)
+{
+    if (context_check(packing->context, NULL))
+        return;
+    packing->context->packing = NULL;
+    for (struct packed *next; packing->packed; packing->packed = next) {
+        next = packing->packed->next;
+        packed_free(packing->packed);
+    }
+    json_object_put(packing->sources);
+    intake_close(packing->intake);
+    if (packing->purpose == PACK_TO_KEEP)
+        packing_sweep(packing->context);
+}
+
+static int open_intake(struct packing *packing, memories_error **error)
+{
+    if (packing->intake || packing->purpose == PACK_TO_LOOK)
+        return 0;
+    if (context_store(packing->context, error))
+        packing->intake = intake_open(packing->context->state_dir, error);
+    return packing->intake ? 0 : MEMORIES_FAILED;
+}
+
+/* ---- Paths ---- */
+
+/* MEMORIES_NOT_FOUND, without an error, if the configuration has no backup with this bundle. */
+static int take_from_backup(struct packing *packing, const memories_config *config, const char *digest,
+                            struct manifest *manifest, memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    int failed = config->backup_file ? backup_source_read(config->backup_file, &file, error) : MEMORIES_NOT_FOUND;
+    return failed ? failed
+                  : backup_bundles_read(&file, digest, packing->intake, &packing->context->cancel, manifest, error);
+}
+
+static int check_reference(struct packing *packing, const memories_config *config, const char *digest,
+                           bool may_be_directory, memories_error **error)
+{
+    const char *state_dir = packing->context->state_dir;
+    AUTO_MANIFEST struct manifest manifest = { 0 };
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = manifest_load(state_dir, digest, &manifest, &problem);
+    if (failed)
+        failed = take_from_backup(packing, config, digest, &manifest, error);
+    if (failed && failed != MEMORIES_NOT_FOUND)
+        return failed;
+    if (!failed && (may_be_directory || manifest_is_single_file(&manifest)))
+        return 0;
+    AUTO_FREE char *reason =
+        failed ? error_reason(problem) : text_format("the bundle %.12s is not that of a file", digest);
+    if (!reason)
+        return error_no_memory(error);
+    error_set(error, MEMORIES_INVALID, "%s", reason);
+    error_hint(error, "write the path of the file%s in its place", may_be_directory ? " or directory" : "");
+    return MEMORIES_INVALID;
+}
+
+/* The path on this machine that a value names. Only what stands in a file has a line. New string. */
+static char *path_of(const memories_config *config, json_object *value)
+{
+    const char *text = json_object_get_string(value);
+    bool is_in_file = config->directory && config_line(value) && *text != '/';
+    while (is_in_file && !strncmp(text, "./", 2))
+        text += 2;
+    char *path = is_in_file ? text_format("%s/%s", config->directory, strcmp(text, ".") ? text : "") : strdup(text);
+    for (size_t length = path ? strlen(path) : 0; length > 1 && path[length - 1] == '/';)
+        path[--length] = '\0';
+    return path;
+}
+
+/* Other absolute links may well have their target on a node, as that of Python's virtual environments has. */
+static void warn_of_links(memories_context *context, const char *path, const struct manifest *manifest)
+{
+    AUTO_FREE char *top = realpath(path, NULL);
+    const struct entry *first = NULL;
+    size_t count = 0;
+    for (size_t i = 0; top && i < manifest->count; i++)
+        if (link_needs_this_machine(&manifest->entries[i], top) && !count++)
+            first = &manifest->entries[i];
+    AUTO_FREE char *text =
+        first ? text_format("links are kept as they are, and %zu in %s will lead nowhere on a node, such as %s -> %s",
+                            count, path, first->path, first->target)
+              : NULL;
+    if (text)
+        context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
+}
+
+static void warn_of_own_files(memories_context *context, const char *path, json_object *files)
+{
+    AUTO_FREE char *text =
+        json_count(files)
+            ? text_format("backups and their keys don't go to nodes: %s/%s%s left out (a line in " IGNORE_FILE
+                          " ends this warning)",
+                          path, json_string_at(files, 0), json_count(files) > 1 ? " and more are" : " is")
+            : NULL;
+    if (text)
+        context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
+}
+
+static const struct packed *pack(struct packing *packing, const char *path, bool may_be_directory, const char *left_out,
+                                 memories_error **error)
+{
+    for (const struct packed *known = packing->packed; known; known = known->next)
+        if (!strcmp(known->path, path) && (may_be_directory || known->is_file))
+            return known;
+    struct packed *packed = calloc(1, sizeof *packed);
+    if (!packed || !(packed->path = strdup(path))) {
+        free(packed);
+        return error_null(error);
+    }
+    memories_context *context = packing->context;
+    AUTO_JSON json_object *own_files = json_object_new_array();
+    const struct tree tree = { path, may_be_directory, context->state_dir, &context->cancel, own_files, left_out };
+    AUTO_FREE char *doing = packing->intake ? text_format("packing %s", path) : NULL;
+    if (doing)
+        context_say(context, MEMORIES_EVENT_PHASE, NULL, "pack", doing);
+    if (pack_tree(&tree, packing->intake, &packed->manifest, packed->digest, error)) {
+        packed_free(packed);
+        return NULL;
+    }
+    warn_of_links(context, path, &packed->manifest);
+    warn_of_own_files(context, path, own_files);
+    packed->is_file = manifest_is_single_file(&packed->manifest);
+    if (packing->intake)
+        manifest_clear(&packed->manifest);
+    packed->next = packing->packed;
+    return packing->packed = packed;
+}
+
+/* A topology's `plan` sees no files, and a bundle is not kept as a secret. What is no file, packing refuses. */
+static int check_acme_root(const char *path, memories_error **error)
+{
+    struct stat info;
+    if (stat(path, &info) || !S_ISREG(info.st_mode))
+        return 0;
+    size_t length;
+    AUTO_FREE char *bytes = file_read(path, ACME_ROOT_BYTES_MAX, &length, error);
+    AUTO_FREE char *text = bytes ? encoding_read(bytes, &length) : NULL;
+    if (!text)
+        return bytes ? error_no_memory(error) : MEMORIES_FAILED;
+    bool has_key = strstr(text, "PRIVATE KEY-----");
+    if (!has_key && strstr(text, "-----BEGIN CERTIFICATE-----"))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "%s %s", path,
+              has_key ? "has a private key, which would be copied to the nodes" : "is not a certificate in PEM");
+    error_hint(error, "name a file with only the authority's certificate: openssl x509 -in FILE -out root.pem");
+    return MEMORIES_INVALID;
+}
+
+static int replace_path(struct packing *packing, const memories_config *config, json_object *place,
+                        memories_error **error)
+{
+    json_object *value = json_get(place, "value");
+    bool may_be_directory = !json_get_bool(place, "is_file", false);
+    const char *digest = bundle_digest(json_object_get_string(value));
+    if (digest)
+        return check_reference(packing, config, digest, may_be_directory, error);
+    AUTO_FREE char *path = path_of(config, value);
+    if (path && !strcmp(json_get_string(place, "path"), ACME_ROOT_KEY) && check_acme_root(path, error))
+        return MEMORIES_FAILED;
+    const char *left_out = json_get(json_get(config->config, "workload"), "build") ? LEFT_OUT_OF_BUILDS : NULL;
+    const struct packed *packed = path ? pack(packing, path, may_be_directory, left_out, error) : error_null(error);
+    if (!packed)
+        return MEMORIES_FAILED;
+    AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", packed->digest);
+    bool is_source = !may_be_directory && *json_object_get_string(value) == '/';
+    if (is_source && !packing->sources)
+        packing->sources = json_object_new_object();
+    if (!reference || (is_source && sources_note(packing->sources, json_get_string(place, "path"), path, reference)))
+        return error_no_memory(error);
+    return json_object_set_string(value, reference) ? 0 : error_no_memory(error);
+}
+
+int packing_replace_paths(memories_context *context, const memories_config *config, const char *topology,
+                          const char *provider, memories_error **error)
+{
+    const struct plugin *planner = context_topology(context, topology, config->config, error);
+    const struct plugin *maker = planner ? context_provider(context, provider, config->config, error) : NULL;
+    if (!maker || care_keys_settle_paths(config, planner->description, maker->description, error))
+        return MEMORIES_FAILED;
+    const struct schema *schema = config_schema(planner, maker, error);
+    if (!schema)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *places = schema_bundles(schema, config->config, "config");
+    if (!json_count(places))
+        return places ? 0 : error_no_memory(error);
+    int failed = config_check(config, schema, error);
+    if (!failed)
+        failed = open_intake(context->packing, error);
+    if (!failed)
+        failed = shared_fetch_bundles(context, config->config, error);
+    for (size_t i = 0; !failed && i < json_count(places); i++) {
+        json_object *place = json_object_array_get_idx(places, i);
+        memories_error *problem = NULL;
+        if (!replace_path(context->packing, config, place, &problem))
+            continue;
+        error_where(&problem, "%s", json_get_string(place, "path"));
+        config_locate(config, problem);
+        failed = error_move(error, problem);
+    }
+    return failed ? failed : model_files_check(context, config, error);
+}
+
+/* ---- References ---- */
+
+/* A bundle that this call has only looked at, or NULL. */
+static const struct packed *find_looked_at(const memories_context *context, const char *digest)
+{
+    const struct packing *packing = context->packing;
+    const struct packed *packed = packing && packing->purpose == PACK_TO_LOOK ? packing->packed : NULL;
+    while (packed && strcmp(packed->digest, digest))
+        packed = packed->next;
+    return packed;
+}
+
+const struct manifest *packing_manifest(const memories_context *context, const char *digest, struct manifest *loaded)
+{
+    const struct packed *packed = find_looked_at(context, digest);
+    return packed ? &packed->manifest : manifest_load(context->state_dir, digest, loaded, NULL) ? NULL : loaded;
+}
+
+/* The manifest of a directory may be long, and is not read. */
+char *packing_file(const memories_context *context, const char *digest)
+{
+    const struct packed *packed = find_looked_at(context, digest);
+    if (packed)
+        return packed->is_file ? realpath(packed->path, NULL) : NULL;
+    AUTO_FREE char *path = bundle_manifest_path(context->state_dir, digest);
+    AUTO_MANIFEST struct manifest manifest = { 0 };
+    struct stat info;
+    if (!path || stat(path, &info) || info.st_size > MANIFEST_SINGLE_BYTES_MAX ||
+        manifest_load(context->state_dir, digest, &manifest, NULL) || !manifest_is_single_file(&manifest))
+        return NULL;
+    return bundle_object_path(context->state_dir, manifest.entries[0].sha256);
+}
+
+static int tell_directory(const memories_context *context, const char *digest, const char *reference,
+                          json_object *request)
+{
+    AUTO_FREE char *manifest = bundle_manifest_path(context->state_dir, digest);
+    AUTO_FREE char *objects = bundle_objects_directory(context->state_dir);
+    if (!manifest || !objects)
+        return MEMORIES_NO_MEMORY;
+    if (access(manifest, F_OK))
+        return 0;
+    json_object *told = json_set_new_object(json_ensure_object(request, "bundle_directories"), reference);
+    return json_set_string(told, "manifest", manifest) | json_set_string(told, "objects", objects);
+}
+
+static int tell_bundle(const memories_context *context, const char *digest, json_object *request)
+{
+    AUTO_FREE char *path = packing_file(context, digest);
+    AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", digest);
+    if (!reference)
+        return MEMORIES_NO_MEMORY;
+    return path ? json_set_string(json_ensure_object(request, "bundle_files"), reference, path)
+                : tell_directory(context, digest, reference, request);
+}
+
+int packing_tell_files(const memories_context *context, json_object *request)
+{
+    AUTO_JSON json_object *digests = json_object_new_object();
+    int failed = digests ? bundle_collect(request, digests) : MEMORIES_NO_MEMORY;
+    json_each_member(digests, digest, unused)
+        failed = failed ? failed : tell_bundle(context, digest, request);
+    return failed;
+}

@@ -1,0 +1,52 @@
+/*
+ * packing.h - replaces the paths in a configuration by references to bundles, for the time of one public call
+ *
+ * A call that only looks (validate, plan) writes nothing: its bundles have a manifest in memory, and no objects.
+ */
+#ifndef OPERATIONS_PACKING_PACKING_H
+#define OPERATIONS_PACKING_PACKING_H
+
+#include "operations/bundle/manifest.h"
+#include "operations/context/context.h"
+
+enum packing_purpose { PACK_TO_LOOK, PACK_TO_KEEP };
+
+struct packing {
+    memories_context *context; /* may be NULL, as the argument of a public call */
+    enum packing_purpose purpose;
+    struct intake *intake; /* open from the first bundle that is kept; it holds off the sweeping */
+    struct packed *packed; /* the paths that have been read */
+    json_object *sources;  /* of these, see sources.h; or NULL */
+};
+
+/* Declares the packing of a public call, which is context->packing until the end of the scope. */
+#define PACKING(context_, purpose_)                                                                                   \
+    __attribute__((cleanup(packing_end))) struct packing packing_ = { .context = (context_), .purpose = (purpose_) }; \
+    packing_begin(&packing_)
+void packing_begin(struct packing *packing);
+void packing_end(struct packing *packing);
+
+/* Packs what the keys with the formats "bundle" and "file-bundle" name, after checking the configuration. A path is
+ * read once in a call, however often it comes. A bundle that a reference names is taken from the configuration's backup
+ * if the state directory lacks it. The paths of `backup` become absolute. */
+int packing_replace_paths(memories_context *context, const memories_config *config, const char *topology,
+                          const char *provider, memories_error **error);
+
+/* The manifest of a bundle of this call or of the state directory; NULL if it can't be read. It is borrowed from the
+ * call, or is `loaded`, which the caller clears in any case. */
+const struct manifest *packing_manifest(const memories_context *context, const char *digest, struct manifest *loaded);
+
+/* The absolute path at which the bundle of a single file can be read during this call. New string; NULL if there is no
+ * such file. */
+char *packing_file(const memories_context *context, const char *digest);
+
+/* Adds "bundle_files" to a request for a topology, if it refers to bundles of single files: {reference: the absolute
+ * path at which the content can be read during this call}; and "bundle_directories" for the others that the state
+ * directory has. 0 or MEMORIES_NO_MEMORY. */
+int packing_tell_files(const memories_context *context, json_object *request);
+
+/* Removes the bundles that no configuration on record refers to, as the end of a call with PACK_TO_KEEP does. A failure
+ * is a warning. */
+void packing_sweep(memories_context *context);
+
+#endif

@@ -1,0 +1,4 @@
+operations_sources += \
+	%D%/model_files.c %D%/model_files.h \
+	%D%/packing.c %D%/packing.h \
+	%D%/sources.c %D%/sources.h

@@ -1,0 +1,95 @@
+/* scheme.c - finds the provider that serves an address, see scheme.h */
+#include "operations/place/scheme.h"
+
+#include <dirent.h>
+#include <string.h>
+
+#include "common/base/buffer.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/loader/name.h"
+#include "core/loader/open.h"
+#include "core/loader/search.h"
+
+struct search {
+    memories_context *context;
+    const char *scheme;
+    const struct plugin *found;
+    struct buffer others;    /* the schemes that there are */
+    memories_error *refusal; /* of the first provider that may have the scheme, and can't be loaded */
+};
+
+static bool has_scheme(struct search *search, json_object *description)
+{
+    json_object *schemes = json_get_array(description, "schemes");
+    if (json_has_string(schemes, search->scheme))
+        return true;
+    for (size_t i = 0; i < json_count(schemes); i++)
+        if (json_string_at(schemes, i))
+            buffer_printf(&search->others, "%.32s://, ", json_string_at(schemes, i));
+    return false;
+}
+
+static void try_provider(struct search *search, const char *name)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    const struct plugin *provider = context_provider(search->context, name, NULL, &problem);
+    if (!provider)
+        error_move(&search->refusal, STEAL(problem));
+    else if (has_scheme(search, provider->description))
+        search->found = provider;
+}
+
+/* A plugin whose file tells that it lacks the scheme is not loaded. */
+static void try_file(struct search *search, const char *directory, const char *file_name)
+{
+    struct plugin_file_name file;
+    if (!plugin_file_name_parse(file_name, &file) || file.kind != MEMORIES_PLUGIN_PROVIDER)
+        return;
+    AUTO_FREE char *path = text_format("%s/%s", directory, file_name);
+    AUTO_JSON json_object *description = path ? metadata_description(path, NULL) : NULL;
+    if (!description || has_scheme(search, description))
+        try_provider(search, file.name);
+}
+
+static void try_directory(struct search *search, const char *directory)
+{
+    struct dirent **entries = NULL;
+    int count = scandir(directory, &entries, NULL, alphasort);
+    for (int i = 0; i < count; i++) {
+        if (!search->found)
+            try_file(search, directory, entries[i]->d_name);
+        free(entries[i]);
+    }
+    free(entries);
+}
+
+static void refuse(struct search *search, const char *url, memories_error **error)
+{
+    const char *others = buffer_text(&search->others);
+    error_set(error, MEMORIES_UNSUPPORTED, "no installed provider serves addresses with %s://", search->scheme);
+    error_where(error, "%s", url);
+    error_hint(error, "install its provider, or use what there is: %sa directory", others ? others : "");
+    if (search->refusal)
+        error_chain(error, STEAL(search->refusal));
+}
+
+const struct plugin *scheme_provider(memories_context *context, const char *url, memories_error **error)
+{
+    AUTO_FREE char *scheme = strndup(url, strcspn(url, ":"));
+    if (!scheme)
+        return error_null(error);
+    struct search search = { .context = context, .scheme = scheme };
+    for (const struct builtin_plugin *builtin = loader_builtins(); !search.found && builtin->name; builtin++)
+        if (builtin->kind == MEMORIES_PLUGIN_PROVIDER)
+            try_provider(&search, builtin->name);
+    const char *path = search_path_or_default(context->plugin_path);
+    for (char *directory; !search.found && (directory = search_path_next(&path)); free(directory))
+        try_directory(&search, directory);
+    if (!search.found)
+        refuse(&search, url, error);
+    buffer_clear(&search.others);
+    memories_error_free(search.refusal);
+    return search.found;
+}

@@ -1,0 +1,232 @@
+/* replica.c - opens the replicas of logs, and reads what others have written, see replica.h */
+#include "operations/shared/replica.h"
+
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "operations/shared/cache.h"
+
+#define CLOCK_STEP_MS 1000 /* a place may tell its time in whole seconds */
+
+/* The place has told its time, and the head of the log, at some moment since `asked_ms`. This machine's clock is finer,
+ * and is used as far as it agrees with that. A holder keeps the clock by which it has taken the lease. */
+static void note_head(struct replica *replica, int64_t place_ms, int64_t asked_ms)
+{
+    int64_t boot_ms = clock_boot_ms(), own_ms = clock_now_ms();
+    int64_t latest_ms = place_ms + CLOCK_STEP_MS + (boot_ms - asked_ms);
+    replica->asked_ms = asked_ms;
+    replica->is_told_away = false;
+    if (replica->is_holder)
+        return;
+    replica->clock_offset_ms = (own_ms >= place_ms && own_ms <= latest_ms ? own_ms : place_ms) - boot_ms;
+    replica->refreshes = replica->state->refreshes;
+}
+
+/* ---- Opening and closing ---- */
+
+static void replica_free(struct replica *replica)
+{
+    store_close(replica->store);
+    state_unlock(&replica->lock);
+    pthread_cond_destroy(&replica->arrived);
+    memories_error_free(replica->loss);
+    free(replica);
+}
+
+static struct replica *add(struct state *state, const struct log *log, memories_error **error)
+{
+    AUTO_FREE char *name = text_format("%s in %s", log->id, place_address(state->place));
+    struct replica *replica = name ? calloc(1, sizeof *replica) : NULL;
+    if (!replica)
+        return error_null(error);
+    replica->state = state;
+    replica->log = *log;
+    replica->lock = -1;
+    replica->ending = LOG_DELETED;
+    replica->clock_offset_ms = clock_now_ms() - clock_boot_ms();
+    pthread_cond_init(&replica->arrived, NULL);
+    replica->store = store_open_replica(name, &writer_ops, replica, error);
+    if (!replica->store) {
+        replica_free(replica);
+        return NULL;
+    }
+    replica->next = state->replicas;
+    return state->replicas = replica;
+}
+
+struct replica *replica_of(struct state *state, const struct log *log, memories_error **error)
+{
+    for (struct replica *replica = state->replicas; replica; replica = replica->next)
+        if (!replica->is_new && !strcmp(replica->log.mark, log->mark))
+            return replica;
+    struct replica *replica = add(state, log, error);
+    if (replica)
+        cache_read(state, log, replica->store, &replica->position);
+    return replica;
+}
+
+struct replica *replica_new(struct state *state, const char *id, const char *name, memories_error **error)
+{
+    struct log log;
+    struct replica *replica =
+        state_refresh(state, id, error) || log_new(state->team, id, name, &log, error) ? NULL : add(state, &log, error);
+    if (!replica)
+        return NULL;
+    replica->is_new = true;
+    bool has_key = !rows_make_key(replica->store, error) && !rows_confirm(replica->store, error);
+    note_head(replica, state->preview.now_ms, state->asked_ms);
+    return has_key ? replica : NULL;
+}
+
+void replicas_prune(struct state *state)
+{
+    for (struct replica **link = &state->replicas, *replica; (replica = *link);) {
+        struct log log;
+        if (replica->is_holder ||
+            (team_find(state->team, replica->log.id, &log) && !strcmp(log.mark, replica->log.mark))) {
+            link = &replica->next;
+        } else {
+            *link = replica->next;
+            replica_free(replica);
+        }
+    }
+}
+
+void replicas_close(struct state *state)
+{
+    for (struct replica *next; state->replicas; state->replicas = next) {
+        next = state->replicas->next;
+        replica_free(state->replicas);
+    }
+}
+
+int64_t replica_number(struct replica *replica)
+{
+    pthread_mutex_lock(rows_lock(replica->store));
+    int64_t number = replica->position.number;
+    pthread_mutex_unlock(rows_lock(replica->store));
+    return number;
+}
+
+/* ---- Reading ---- */
+
+static int check_format(const struct replica *replica, const struct log_entry *entry, memories_error **error)
+{
+    int format = entry->payload.count ? *(const unsigned char *)entry->payload.bytes : 0;
+    if (format == REPLICA_FORMAT)
+        return 0;
+    error_set(error, MEMORIES_UNSUPPORTED, "entry %lld of %s has format %d; this memories knows formats up to %d",
+              (long long)entry->position.number, replica->log.id, format, REPLICA_FORMAT);
+    error_where(error, "%s", place_address(replica->state->place));
+    error_hint(error, "a newer memories wrote it: use that one");
+    return MEMORIES_UNSUPPORTED;
+}
+
+static int apply_entry(struct replica *replica, const struct log_entry *entry, memories_error **error)
+{
+    int failed = check_format(replica, entry, error);
+    if (failed)
+        return failed;
+    const char *rows = (const char *)entry->payload.bytes + 1;
+    failed = (entry->is_whole ? rows_load : rows_apply)(replica->store, rows, entry->payload.count - 1, error);
+    if (!failed)
+        failed = rows_confirm(replica->store, error);
+    if (failed)
+        rows_discard(replica->store, NULL);
+    else
+        replica->position = entry->position;
+    return failed;
+}
+
+static int apply_read(struct replica *replica, struct log_read *read, int64_t asked_ms, memories_error **error)
+{
+    int failed = error_move(error, STEAL(read->error));
+    for (size_t i = 0; !failed && i < read->entry_count; i++)
+        failed = apply_entry(replica, &read->entries[i], error);
+    if (failed)
+        return failed;
+    replica->position = read->head;
+    replica->has_ended = read->end != LOG_LIVE;
+    note_head(replica, read->now_ms, asked_ms);
+    if (read->entry_count && !replica->has_ended)
+        cache_write(replica->state, &replica->log, replica->store, &replica->position);
+    else
+        cache_touch(replica->state, &replica->log);
+    return 0;
+}
+
+static int read_one(struct replica *replica, const struct place_request *preview, int64_t asked_ms,
+                    struct place_limits limits, memories_error **error)
+{
+    struct log_read read = { .log = replica->log, .from = replica->position };
+    int failed = log_read(&read, 1, preview, limits, error);
+    if (!failed)
+        failed = apply_read(replica, &read, asked_ms, error);
+    log_reads_clear(&read, 1);
+    return failed;
+}
+
+int replica_catch_up(struct replica *replica, struct place_limits limits, memories_error **error)
+{
+    return read_one(replica, NULL, clock_boot_ms(), limits, error);
+}
+
+int replica_look(struct replica *replica, memories_error **error)
+{
+    struct state *state = replica->state;
+    if (state->away && state_is_fresh(state))
+        return error_move(error, error_copy(state->away));
+    int failed = state_refresh(state, replica->log.id, error);
+    if (failed)
+        return failed;
+    if (!replica->is_new)
+        return read_one(replica, &state->preview, state->asked_ms, state_limits(state), error);
+    note_head(replica, state->preview.now_ms, state->asked_ms);
+    return 0;
+}
+
+void replica_tell_away(struct replica *replica)
+{
+    const struct state *state = replica->state;
+    int64_t seen_ms = cache_time_ms(state, &replica->log);
+    char seen[CLOCK_TEXT_BYTES] = "the last look";
+    if (seen_ms)
+        clock_format(seen_ms, false, seen);
+    state_warn(state, replica->log.id, "%s can't be reached: the state of %s is that of %s",
+               place_address(state->place), replica->log.id, seen);
+    replica->is_told_away = true;
+}
+
+/* Finishes a deletion that was cut off after its last entry. */
+static void tidy(struct replica *replica)
+{
+    struct log log;
+    if (replica->has_ended && team_find(replica->state->team, replica->log.id, &log) && log.end == LOG_LIVE)
+        log_tidy(&replica->log, state_limits(replica->state), NULL);
+}
+
+/* A holder is up to date. Only a holder has other threads, so the others need no lock. */
+static bool is_behind(const struct replica *replica)
+{
+    return !replica->is_holder && replica->refreshes != replica->state->refreshes;
+}
+
+int replicas_read(struct state *state, struct replica *const *replicas, size_t count, memories_error **problems,
+                  memories_error **error)
+{
+    AUTO_FREE struct log_read *reads = calloc(count + 1, sizeof *reads);
+    if (!reads)
+        return error_no_memory(error);
+    size_t read_count = 0;
+    for (size_t i = 0; i < count; i++)
+        if (is_behind(replicas[i]))
+            reads[read_count++] = (struct log_read){ .log = replicas[i]->log, .from = replicas[i]->position };
+    int failed = read_count ? log_read(reads, read_count, &state->preview, state_limits(state), error) : 0;
+    for (size_t i = 0, at = 0; !failed && i < count; i++)
+        if (is_behind(replicas[i]) && !apply_read(replicas[i], &reads[at++], state->asked_ms, &problems[i]))
+            tidy(replicas[i]);
+    log_reads_clear(reads, read_count);
+    return failed;
+}

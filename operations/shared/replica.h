@@ -1,0 +1,77 @@
+/*
+ * replica.h - keeps the store of a shared deployment in step with its log
+ *
+ * A transaction counts when it has become the log's next entry. The lease is a part of the rows, so taking it is such
+ * an entry too, and the former holder's next entry is refused. replica.c reads a log, and writer.c writes it.
+ *
+ * The stores belong to the state. Any thread may use a store under its lease; everything else is for the context's.
+ */
+#ifndef OPERATIONS_SHARED_REPLICA_H
+#define OPERATIONS_SHARED_REPLICA_H
+
+#include "core/store/replica.h"
+#include "operations/shared/state.h"
+
+/* The first byte of each payload. A new table or column needs a new one. */
+#define REPLICA_FORMAT 1
+
+/* store_replica gives that of a store. Times are those of clock_boot_ms. */
+struct replica {
+    struct replica *next;
+    struct state *state;
+    struct store *store;
+    struct log log;
+    _Atomic int64_t clock_offset_ms; /* to the clock of the place */
+    atomic_int arriving;             /* threads that wait to begin a transaction */
+    bool may_have_unused_files;      /* a configuration with bundles was replaced */
+
+    /* Protected by rows_lock. */
+    pthread_cond_t arrived;
+    struct log_position position; /* of the confirmed rows */
+    bool is_new;                  /* its first transaction will begin the log */
+    bool has_ended;
+    bool is_told_away;   /* since the place last answered */
+    enum log_end ending; /* what it means when the record is removed */
+    int64_t asked_ms;    /* when the last request began that has shown the log's head */
+    uint64_t refreshes;  /* of the state, at that time */
+    int64_t compacted_ms;
+    unsigned overtaken; /* how many transactions in a row were */
+    bool is_holder;
+    int lock; /* a holder's state_lock, or -1 */
+    int64_t fence;
+    _Atomic int64_t trusted_until_ms; /* 0 without the lease; may be read without the lock */
+    memories_error *loss;             /* why the holder may not write any more */
+};
+
+/* The replica of a log in the catalog, as this context or the cache has it. Sends no request. */
+struct replica *replica_of(struct state *state, const struct log *log, memories_error **error);
+/* An empty one. Its first transaction has to add the record; MEMORIES_CONFLICT if the id or the name is in use. */
+struct replica *replica_new(struct state *state, const char *id, const char *name, memories_error **error);
+/* Closes those that the catalog does not have any more; or all. */
+void replicas_prune(struct state *state);
+void replicas_close(struct state *state);
+
+/* Brings them up to date together, after a state_refresh. problems: an error for each whose log is damaged. */
+int replicas_read(struct state *state, struct replica *const *replicas, size_t count, memories_error **problems,
+                  memories_error **error);
+/* Whether it has seen the head of its log within STATE_FRESH_MS. */
+bool replica_is_fresh(const struct replica *replica);
+/* Warns that the place can't be reached, and how old the rows are. */
+void replica_tell_away(struct replica *replica);
+
+/* The number of the last confirmed entry: `at` for operations/log/files.h. */
+int64_t replica_number(struct replica *replica);
+/* Writes a snapshot. The lease has to be this replica's or nobody's. */
+int replica_compact(struct replica *replica, memories_error **error);
+/* store_deployment_delete for a deployment that goes on in a store of its own. */
+int replica_move_out(struct replica *replica, int64_t fence, memories_error **error);
+
+/* ---- Between replica.c and writer.c, with rows_lock and nothing pending ---- */
+
+extern const struct replica_ops writer_ops;
+
+/* Reads what is new in the log; replica_look also in the catalog, which may have a new key. */
+int replica_catch_up(struct replica *replica, struct place_limits limits, memories_error **error);
+int replica_look(struct replica *replica, memories_error **error);
+
+#endif

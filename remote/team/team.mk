@@ -1,4 +1,0 @@
-operations_sources += \
-	remote/team/keeper.c \
-	remote/team/machine.c \
-	remote/team/version.c
