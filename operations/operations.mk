@@ -5,6 +5,8 @@ operations_sources =
 operations_strings = $(operations_schemas:.json=.json.c) $(node_scripts:.sh=.sh.c) $(install_scripts:.sh=.sh.c)
 include operations/schemas/schemas.mk
 include operations/api/api.mk
+include operations/api/change/change.mk
+include operations/api/inspect/inspect.mk
 include operations/api/state/state.mk
 include operations/archive/archive.mk
 include operations/backup/backup.mk
@@ -29,15 +31,10 @@ include operations/session/session.mk
 include operations/shared/shared.mk
 include operations/status/status.mk
 include operations/team/team.mk
-include sdk/compose/compose.mk
-include sdk/decorators/decorators.mk
-include sdk/inspect/inspect.mk
-include sdk/logs/logs.mk
-include sdk/loops/loops.mk
-include sdk/recover/recover.mk
-include sdk/run/run.mk
-include sdk/trial/trial.mk
-include sdk/uses/uses.mk
+include operations/tools/compose/compose.mk
+include operations/tools/decorators/decorators.mk
+include operations/tools/trial/trial.mk
+include operations/uses/uses.mk
 
 noinst_LTLIBRARIES += operations/liboperations.la
 operations_liboperations_la_SOURCES = $(operations_sources)

@@ -70,14 +70,10 @@ upward_includes() {
     rule "the server uses no other program than a node's gateway" "$(foreign_includes server 'server|node/ingress|common')"
     rule "the server reaches its worker only by requests" "$(includes server | grep -v '^server/worker/' | grep '"server/worker/')"
     rule "of the server the worker uses only notes" "$(foreign_includes server/worker 'server/(worker|notes)|common')"
-    rule "what the library has of sdk/ uses only the core" \
-        "$(for tool in sdk/compose sdk/decorators sdk/inspect sdk/logs sdk/loops sdk/recover sdk/run sdk/trial sdk/uses; do foreign_includes $tool "$tool|sdk/inspect|operations|core|$base"; done)"
-    rule "json-c's strict mode differs by version: json_parse_strict" \
-        "$(grep -n 'set_flags.*JSON_TOKENER_STRICT' $product)"
     rule "ltdl.h is the loader's alone" "$(grep -n '#include.*ltdl\.h' $product | grep -v '^core/loader/loader\.c:')"
     rule "only the stores know SQLite" \
         "$(grep -nE '#include.*(sqlite3|core/store/database)' $product | grep -vE '^(core/store|server/(store|search))/')"
     rule "a record's members have accessors: core/store/members.h" \
-        "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|operations|sdk/inspect|sdk/logs|sdk/loops|sdk/recover|sdk/run|sdk/trial|sdk/uses)/' | grep -v '^core/store/')"
+        "$(grep -nE '\bjson_(get|set|ensure)\w*\((\w+(->|\.))*(record|changes), "' $product | grep -E '^(core|operations)/' | grep -v '^core/store/')"
 }
 exit $failed

@@ -10,7 +10,7 @@
 #include "core/base/secret.h"
 #include "operations/archive/source.h"
 #include "operations/backup/offsite.h"
-#include "operations/blueprint/uses.h"
+#include "operations/blueprint/used.h"
 #include "operations/config/environments.h"
 
 /* ---- Writing ---- */

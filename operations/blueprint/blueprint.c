@@ -20,7 +20,7 @@
 #include "operations/blueprint/joins.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/text_check.h"
-#include "operations/blueprint/uses.h"
+#include "operations/blueprint/used.h"
 #include "operations/blueprint/warnings.h"
 #include "operations/bootstrap/architecture.h"
 #include "operations/bootstrap/bootstrap.h"
@@ -266,7 +266,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     failed = settle_secrets_and_care(topology, provider, schema, config, blueprint, error);
     if (failed)
         return failed;
-    failed = blueprint->others ? uses_read(blueprint, provider, error) : 0;
+    failed = blueprint->read_used ? blueprint->read_used(blueprint, provider, error) : 0;
     if (!failed)
         failed = ask_topology(topology, provider, environment, blueprint, error);
     if (failed) {

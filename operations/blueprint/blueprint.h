@@ -33,9 +33,10 @@ struct blueprint {
     /* Borrowed. The caller sets the names of the nodes that get new machines, and of those among them whose former
      * machines are given up; or NULL. */
     json_object *replaced, *given_up;
-    /* Borrowed, for uses.h. The caller sets where other deployments are to be read now, or NULL; and the spec on
-     * record, if `earlier` may be a former one. */
+    /* Where the deployments of config.uses are to be read now, and what reads them (uses_read_again); or NULL. */
     memories_context *others;
+    int (*read_used)(struct blueprint *blueprint, const struct plugin *provider, memories_error **error);
+    /* Borrowed, for used.h. The caller sets the spec on record, if `earlier` may be a former one. */
     json_object *present;
     /* What blueprint_plan was given, to plan again with other ports. */
     const memories_context *context;

@@ -6,5 +6,5 @@ operations_sources += \
 	%D%/joins.c %D%/joins.h \
 	%D%/secret_values.c %D%/secret_values.h \
 	%D%/text_check.c %D%/text_check.h \
-	%D%/uses.c %D%/uses.h \
+	%D%/used.c %D%/used.h \
 	%D%/warnings.c %D%/warnings.h

@@ -6,7 +6,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/blueprint/uses.h"
+#include "operations/blueprint/used.h"
 #include "operations/record/find.h"
 
 static json_object *wanted_joins(json_object *config)

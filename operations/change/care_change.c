@@ -12,13 +12,6 @@
 #include "operations/preview/config_changes.h"
 #include "operations/preview/plan_details.h"
 
-bool care_change_is_at_rest(json_object *record)
-{
-    const char *status = record_status(record);
-    return releases_record_is_one(record) && !record_is_under_way(status) && strcmp(status, "interrupted") != 0 &&
-           !pending_get(record, PENDING_RESTORING) && !pending_action_name(record);
-}
-
 static json_object *other_keys(const struct session *session, json_object *config)
 {
     return care_keys_without(config, session->topology->description, session->provider->description);
@@ -29,7 +22,7 @@ int care_change_design(struct session *session, const struct update *update, str
 {
     json_object *record = session->record, *recorded = record_config(record);
     bool has_same_keys = json_same_members(recorded, update->config);
-    if (update->reason != FOR_UPDATE || !care_change_is_at_rest(record) || (has_same_keys && !update->secrets))
+    if (update->reason != FOR_UPDATE || !record_is_at_rest(record) || (has_same_keys && !update->secrets))
         return 0;
     AUTO_JSON json_object *before = other_keys(session, recorded), *after = other_keys(session, update->config);
     if (!before || !after)

@@ -9,9 +9,6 @@
 
 #include "operations/change/update.h"
 
-/* Otherwise an update has to finish what an earlier command has begun. */
-bool care_change_is_at_rest(json_object *record);
-
 /* Designs the update if it is one of these, and then sets blueprint->only_care. The caller clears the blueprint. */
 int care_change_design(struct session *session, const struct update *update, struct blueprint *blueprint,
                        memories_error **error);

@@ -40,7 +40,7 @@ static int realize(struct session *session, json_object *former, uint32_t flags,
     if (failed || has_leaving)
         return failed;
     if (session->passes_unseen ||
-        (session->reason == FOR_UPDATE && care_change_is_at_rest(former) && has_same_programs(former, session->record)))
+        (session->reason == FOR_UPDATE && record_is_at_rest(former) && has_same_programs(former, session->record)))
         return session_realize_beside_nodes(session, former, !(flags & MEMORIES_NO_WAIT), error);
     return session_realize(session, !(flags & MEMORIES_NO_WAIT), error);
 }

@@ -1,5 +1,4 @@
 operations_sources += \
-	%D%/admit.c %D%/admit.h \
 	%D%/care_change.c %D%/care_change.h \
 	%D%/change.c %D%/change.h \
 	%D%/last_good.c %D%/last_good.h \

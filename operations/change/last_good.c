@@ -97,7 +97,7 @@ int last_good_replace(struct session *session, const struct update *update, cons
         return MEMORIES_FAILED;
     if (pending_put(changes, session->record, PENDING_ORIGIN, origin))
         return error_no_memory(error);
-    bool has_worked = releases_record_is_one(session->record);
+    bool has_worked = record_is_release(session->record);
     /* If nothing changes, there is nothing to go back from: what is kept is older than the last one that worked. */
     if (has_worked && releases_are_same(session->record, design))
         return 0;

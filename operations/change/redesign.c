@@ -7,13 +7,13 @@
 #include "core/base/json.h"
 #include "operations/backup/restore_record.h"
 #include "operations/blueprint/certificates.h"
-#include "operations/change/admit.h"
 #include "operations/change/care_change.h"
 #include "operations/change/last_good.h"
 #include "operations/change/member_list.h"
 #include "operations/change/membership.h"
 #include "operations/change/update_check.h"
 #include "operations/config/config.h"
+#include "operations/converge/admit.h"
 #include "operations/converge/copies.h"
 #include "operations/converge/replacement.h"
 #include "operations/preview/plan_details.h"
@@ -25,6 +25,7 @@
 #include "operations/session/secrets.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"
+#include "operations/uses/uses.h"
 
 static size_t node_count(json_object *choices)
 {
@@ -92,7 +93,8 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     blueprint->reason = reasons[update->reason].word;
     /* A configuration that an earlier version has kept without its spec is designed like a new one. */
     blueprint->is_new_config = reasons[update->reason].has_new_config && !update->former_spec;
-    blueprint->others = blueprint->is_new_config ? session->context : NULL;
+    if (blueprint->is_new_config)
+        uses_read_again(blueprint, session->context);
     blueprint->present = record_spec(session->record);
     blueprint->revokes = redesign->revokes;
     blueprint->replaced = update->replaced;

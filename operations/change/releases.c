@@ -9,18 +9,12 @@
 #include "core/base/json.h"
 #include "core/base/secret.h"
 #include "operations/blueprint/secret_values.h"
-#include "operations/blueprint/uses.h"
+#include "operations/blueprint/used.h"
 #include "operations/preview/config_changes.h"
 #include "operations/preview/differences.h"
 
 /* An origin is read with each record, so it has to stay small. */
 #define CHANGES_MAX 20
-
-bool releases_record_is_one(json_object *record)
-{
-    const char *status = record_status(record);
-    return !pending_get(record, PENDING_UNTRIED) && ((status && !strcmp(status, "running")) || record_result(record));
-}
 
 static json_object *pins_of(json_object *design)
 {
@@ -119,7 +113,7 @@ json_object *releases_recorded(struct store *store, json_object *record, memorie
 
 int releases_last(const struct session *session, json_object **release, memories_error **error)
 {
-    if (!releases_record_is_one(session->record))
+    if (!record_is_release(session->record))
         return store_release_find(session->store, session->id, STORE_LATEST_RELEASE, release, error);
     *release = releases_recorded(session->store, session->record, error);
     return *release ? 0 : MEMORIES_FAILED;
@@ -190,7 +184,7 @@ json_object *releases_list(struct store *store, json_object *record, memories_er
         json_object_array_del_idx(origins, count - 1, 1);
     if (json_set_string(answer, "deployment_id", id) || json_set(answer, "releases", json_ref(origins)))
         return error_null(error);
-    int failed = is_kept || releases_record_is_one(record)
+    int failed = is_kept || record_is_release(record)
                      ? json_set_bool(recorded, "current", true) || json_add(origins, json_ref(recorded))
                      : json_set(answer, "untried", json_ref(recorded));
     return failed ? error_null(error) : STEAL(answer);

@@ -20,8 +20,6 @@
 
 #include "operations/change/update.h"
 
-/* Whether the deployment has worked with the recorded configuration, whatever has become of it since. */
-bool releases_record_is_one(json_object *record);
 /* Whether a design (operations/preview/config_changes.h) has the configuration, secrets and pins of a release or
  * record. */
 bool releases_are_same(json_object *release, json_object *design);

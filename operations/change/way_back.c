@@ -108,7 +108,7 @@ static json_object *stay(struct session *session, int64_t number, memories_error
 
 json_object *way_back_to(struct session *session, uint32_t number, memories_error **error)
 {
-    bool has_worked = releases_record_is_one(session->record);
+    bool has_worked = record_is_release(session->record);
     if (!number && !has_worked)
         return way_back_last_good(session, error);
     AUTO_JSON json_object *list = releases_list(session->store, session->record, error);

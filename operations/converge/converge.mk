@@ -1,4 +1,5 @@
 operations_sources += \
+	%D%/admit.c %D%/admit.h \
 	%D%/copies.c %D%/copies.h \
 	%D%/entrances.c %D%/entrances.h \
 	%D%/new_keys.c %D%/new_keys.h \

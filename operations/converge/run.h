@@ -18,5 +18,7 @@ int session_run_engine(struct session *session, json_object *desired, bool stopp
 /* The same with exceptions, see engine.h; NULL: none. */
 int session_run_engine_except(struct session *session, json_object *desired, bool stopped,
                               const struct engine_exceptions *exceptions, memories_error **error);
+/* Recorded resources as a desired state that changes nothing. New reference; NULL without memory. */
+json_object *desired_as_recorded(json_object *recorded);
 
 #endif

@@ -9,7 +9,6 @@
 #include "core/base/json.h"
 #include "operations/backup/hooks.h"
 #include "operations/backup/restoration.h"
-#include "operations/blueprint/uses.h"
 #include "operations/context/unwell.h"
 #include "operations/converge/copies.h"
 #include "operations/converge/run.h"
@@ -34,6 +33,7 @@
 #include "operations/session/server_secrets.h"
 #include "operations/shared/shared.h"
 #include "operations/status/programs.h"
+#include "operations/uses/uses.h"
 
 /* ---- Steps that have no file of their own ---- */
 

@@ -125,29 +125,18 @@ static bool goes_now(json_object *resource, json_object *leaving)
     return !is_leaving(leaving, node) || !strcmp(state, "lost") || !strcmp(state, "broken");
 }
 
-/* The resources are in the order in which they were created. */
-json_object *session_remaining(json_object *recorded, json_object *leaving)
+/* The recorded resources as a desired state, without the nodes that go now and the resources that depend on them. They
+ * are in the order in which they were created. New reference; NULL without memory. */
+static json_object *desired_without(json_object *recorded, json_object *leaving)
 {
-    static const char *const members[] = { "key", "type", "node", "inputs", "depends_on" };
-    AUTO_JSON json_object *list = json_object_new_array();
-    AUTO_JSON json_object *gone = json_object_new_object();
+    AUTO_JSON json_object *kept = json_object_new_array(), *gone = json_object_new_object();
     for (size_t i = 0; i < json_count(recorded); i++) {
         json_object *resource = json_object_array_get_idx(recorded, i);
-        if (goes_now(resource, leaving) || depends_on_any(resource, gone)) {
-            if (add_to_set(gone, json_get_string(resource, "key")))
-                return NULL;
-            continue;
-        }
-        json_object *kept = json_object_new_object();
-        if (json_add(list, kept))
+        bool goes = goes_now(resource, leaving) || depends_on_any(resource, gone);
+        if (goes ? add_to_set(gone, json_get_string(resource, "key")) : json_add(kept, json_ref(resource)))
             return NULL;
-        for (size_t k = 0; k < ARRAY_COUNT(members); k++) {
-            json_object *value = json_get(resource, members[k]);
-            if (value && json_set(kept, members[k], json_ref(value)))
-                return NULL;
-        }
     }
-    return STEAL(list);
+    return kept ? desired_as_recorded(kept) : NULL;
 }
 
 /* Marks the nodes that the answer releases: {name: false}. Adds their number to *count. */
@@ -185,7 +174,7 @@ static int forget_going(struct session *session, json_object *recorded, json_obj
     for (size_t i = 0; i < json_count(names); i++)
         if (json_get(going, json_string_at(names, i)) && json_set_bool(released, json_string_at(names, i), false))
             return error_no_memory(error);
-    AUTO_JSON json_object *remaining = released ? session_remaining(recorded, released) : NULL;
+    AUTO_JSON json_object *remaining = released ? desired_without(recorded, released) : NULL;
     return remaining ? forget_others(session, remaining, error) : error_no_memory(error);
 }
 
@@ -193,7 +182,7 @@ static int destroy_released(struct session *session, json_object *recorded, json
                             memories_error **error)
 {
     AUTO_JSON json_object *going = find_going_now(recorded, leaving);
-    AUTO_JSON json_object *target = session_remaining(recorded, leaving);
+    AUTO_JSON json_object *target = desired_without(recorded, leaving);
     int failed = going && target ? old_keys_revoke(session, going, error) : error_no_memory(error);
     if (!failed && json_count(session_forgetting(session)))
         failed = forget_going(session, recorded, going, error);

@@ -6,10 +6,6 @@
 
 /* Lets the topology release the nodes that leave or are replaced, and deletes them. */
 int session_release(struct session *session, memories_error **error);
-/* The recorded resources as a desired state that changes nothing else, but without the nodes that were
- * released (false in {node: bool}; NULL: none was) and the resources that depend on them. New reference; NULL without
- * memory. */
-json_object *session_remaining(json_object *recorded, json_object *leaving);
 /* Whether nodes leave or are replaced. */
 int session_has_leaving(struct session *session, bool *has, memories_error **error);
 /* Asks the topology whether the recorded nodes that are not in `spec`, and those in `replaced` (array of

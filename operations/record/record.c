@@ -60,3 +60,16 @@ bool record_has_worked(json_object *record)
 {
     return record_result(record) || record_recovered(record);
 }
+
+bool record_is_release(json_object *record)
+{
+    const char *status = record_status(record);
+    return !pending_get(record, PENDING_UNTRIED) && ((status && !strcmp(status, "running")) || record_result(record));
+}
+
+bool record_is_at_rest(json_object *record)
+{
+    const char *status = record_status(record);
+    return record_is_release(record) && !record_is_under_way(status) && strcmp(status, "interrupted") != 0 &&
+           !pending_get(record, PENDING_RESTORING) && !pending_action_name(record);
+}

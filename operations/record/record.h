@@ -31,5 +31,9 @@ json_object *record_nodes(json_object *record);
 bool record_has_goal(json_object *record, const char *goal);
 /* Whether the deployment has ever worked as a whole, so that its nodes may hold data. */
 bool record_has_worked(json_object *record);
+/* Whether it has worked with the recorded configuration, whatever has become of it since: that is then a release. */
+bool record_is_release(json_object *record);
+/* Otherwise an update has to finish what an earlier command has begun. */
+bool record_is_at_rest(json_object *record);
 
 #endif

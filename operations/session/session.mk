@@ -1,6 +1,7 @@
 operations_sources += \
 	%D%/balancer.c %D%/balancer.h \
 	%D%/discover.c %D%/discover.h \
+	%D%/environment.c %D%/environment.h \
 	%D%/lease.c \
 	%D%/lease_keeper.c %D%/lease_keeper.h \
 	%D%/lineages.c %D%/lineages.h \

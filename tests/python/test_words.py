@@ -42,8 +42,7 @@ def parameters(function):
 
 def texts_of_the_sources():
     """The string literals that may name a command, with an id for each placeholder."""
-    for folder in ("core", "operations", "plugins",
-                   "sdk/inspect", "sdk/logs", "sdk/loops", "sdk/recover", "sdk/run"):
+    for folder in ("core", "operations", "plugins"):
         for file in (SOURCES / folder).rglob("*.c"):
             for literals in re.findall(r'(?:"(?:[^"\\\n]|\\.)*"\s*)+', file.read_text(encoding="utf-8")):
                 text = "".join(re.findall(r'"((?:[^"\\]|\\.)*)"', literals))

@@ -98,3 +98,15 @@ dist_noinst_DATA += %D%/place/ssh
 check_PROGRAMS += %D%/shared/test_replica
 %C%_shared_test_replica_LDADD = $(api_test_libs)
 %C%_shared_test_replica_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=clock_now_ms,--wrap=clock_boot_ms,--wrap=place_send
+
+check_PROGRAMS += %D%/tools/compose/test_import
+%C%_tools_compose_test_import_LDADD = $(unit_libs)
+
+check_PROGRAMS += %D%/tools/decorators/test_trace
+%C%_tools_decorators_test_trace_LDADD = $(unit_libs)
+
+check_PROGRAMS += %D%/api/test_log_merge
+%C%_api_test_log_merge_LDADD = $(unit_libs)
+
+check_PROGRAMS += %D%/tools/trial/test_recorder
+%C%_tools_trial_test_recorder_LDADD = $(unit_libs)

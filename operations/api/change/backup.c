@@ -1,0 +1,163 @@
+/* backup.c - memories_backup: a deployment's data and configuration as one file */
+#include <string.h>
+
+#include <memories/backups.h>
+
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "operations/backup/backup_data.h"
+#include "operations/backup/backup_output.h"
+#include "operations/backup/hooks.h"
+#include "operations/backup/restoration.h"
+#include "operations/backup/restore_local.h"
+#include "operations/backup/restore_method.h"
+#include "operations/backup/restore_record.h"
+#include "operations/change/last_good.h"
+#include "operations/converge/admit.h"
+#include "operations/converge/run.h"
+#include "operations/realize/realize.h"
+
+static int refuse_stopped(const struct session *session, memories_error **error)
+{
+    error_set(error, MEMORIES_CONFLICT, "%s is stopped, and its nodes can only be backed up while they run",
+              session->id);
+    error_hint(error, "start it with: memories start %s", session->id);
+    return MEMORIES_CONFLICT;
+}
+
+/* Adds to the error that the deployment is still stopped. */
+static int explain_off(struct session *session, memories_error *problem, memories_error **error)
+{
+    int code = memories_error_code(problem);
+    memories_error *off = NULL;
+    error_set(&off, code, "what was stopped for the backup of %s could not be started again", session->id);
+    if (last_good_differs(session))
+        error_hint(&off,
+                   "start it with: memories resume %s; if its configuration does not work, go "
+                   "back to the one before with: memories update %s --rollback",
+                   session->id, session->id);
+    else
+        error_hint(&off, "start it with: memories resume %s", session->id);
+    error_chain(error, off);
+    error_chain(error, problem);
+    return code;
+}
+
+/* A backup starts only what it has stopped, and leaves the status as it was. But it has to finish work that was cut
+ * off, which may be another backup. */
+static int start_again(struct session *session, const char *status, memories_error **error)
+{
+    if (!session->stopped || record_is_under_way(status)) {
+        json_object_put(STEAL(session->stopped));
+        return session_realize(session, true, error);
+    }
+    int failed = session_start_stopped(session, error);
+    if (failed && !atomic_load(&session->lease_lost))
+        session_settle(session, "failed", NULL);
+    return failed ? failed : session_settle(session, status, error);
+}
+
+/* Programs may change their data at any time, so they are stopped while the data are read. The file is complete before
+ * they start again, which may fail or take long. If this process ends meanwhile, memories_resume starts them. */
+static int write_at_rest(struct session *session, struct backup_output *output, memories_error **error)
+{
+    bool is_live = restore_is_live(session->topology);
+    int failed = session_lock(session, error);
+    if (!failed)
+        failed = restore_refuse_pending(session, error);
+    bool runs = !failed && record_has_goal(session->record, "running");
+    bool is_here = !is_live && restore_is_here(session->provider);
+    if (failed || !runs)
+        return failed ? failed : is_here ? backup_data_read(session, output, error) : refuse_stopped(session, error);
+    if (!is_live && hooks_are_given(session))
+        return backup_data_read_held(session, output, error);
+    const struct restore_method *method = restore_method_of(session);
+    session->reason = is_live ? FOR_RESUME : FOR_START;
+    AUTO_FREE char *status = strdup(record_status(session->record));
+    failed = !status ? error_no_memory(error) : method->check_halt ? method->check_halt(session, error) : 0;
+    if (!failed)
+        failed = session_set_goal(session, NULL, "stopping", error);
+    if (failed)
+        return failed;
+    failed = method->halt(session, error);
+    if (!failed)
+        failed = backup_data_read(session, output, error);
+    /* the deployment must start again, even if the caller has cancelled the backup */
+    if (!atomic_load(&session->lease_lost))
+        context_hold_cancel(session->context);
+    AUTO_ERROR memories_error *problem = NULL;
+    int stays_off = start_again(session, status, &problem);
+    context_release_cancel(session->context);
+    if (stays_off)
+        stays_off = explain_off(session, STEAL(problem), error);
+    return failed ? failed : stays_off;
+}
+
+/* ---- memories_backup ---- */
+
+/* Adds to the error of what came after the backup that the file is good. Takes `problem` over. */
+static void explain_written(const struct backup_output *output, memories_error *problem, memories_error **error)
+{
+    memories_error *written = NULL;
+    error_set(&written, memories_error_code(problem),
+              "the backup was written to %s, and is whole; what failed came after it", output->target.name);
+    error_chain(&problem, written);
+    error_chain(error, problem);
+}
+
+static char *back_up(struct session *session, const char *file, const struct memories_backup_options *options,
+                     memories_error **error)
+{
+    AUTO_BACKUP_OUTPUT struct backup_output output;
+    memories_error *problem = NULL;
+    if (backup_output_open(&output, session, file, options, error))
+        return NULL;
+    bool at_rest = restore_has_files(session->topology) || restore_is_live(session->topology);
+    if (!at_rest && session->context->purpose.remark) /* it takes no lease, which would tell the reason */
+        session_audit(session, "remark", json_ref(session->context->purpose.remark));
+    int failed = at_rest ? write_at_rest(session, &output, &problem) : backup_data_read(session, &output, &problem);
+    AUTO_FREE char *text = output.is_complete ? backup_output_deliver(&output, error) : NULL;
+    if (!failed)
+        return STEAL(text);
+    if (text)
+        explain_written(&output, problem, error);
+    else
+        error_chain(error, problem);
+    return NULL;
+}
+
+static int refuse_unable(const struct session *session, memories_error **error)
+{
+    if (restore_has_files(session->topology) && hooks_are_given(session) && session->provider->ops.provider.enter)
+        return 0;
+    if (restore_has_files(session->topology))
+        return restore_check_provider(session->provider, error);
+    if (session->topology->ops.topology.backup)
+        return 0;
+    error_set(error, MEMORIES_UNSUPPORTED, "topology %s can't make backups", session->topology->name);
+    error_hint(error, "back up what its programs store with their own tools");
+    return MEMORIES_UNSUPPORTED;
+}
+
+char *memories_backup(memories_context *context, const char *id, const char *file,
+                      const struct memories_backup_options *options, memories_error **error)
+{
+    struct memories_backup_options known = MEMORIES_BACKUP_OPTIONS_INIT;
+    context_begin(context);
+    if (argument_given(file, "file", error) ||
+        argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_backup_options, flags), options,
+                         "memories_backup_options", error) ||
+        argument_flags(known.flags, MEMORIES_ALLOW_DATA_LOSS | MEMORIES_BACKUP_NAME_BY_CONTENT, error))
+        return NULL;
+    if (known.passphrase && !*known.passphrase) {
+        error_set(error, MEMORIES_INVALID, "the passphrase is empty");
+        return NULL;
+    }
+    AUTO_SESSION struct session *session = session_find(context, id, error);
+    if (!session || refuse_unable(session, error))
+        return NULL;
+    if (!context->purpose.remark) /* a lease would outdate its revision; such a program has asked for the status */
+        session_admit_reader(session);
+    return back_up(session, file, &known, error);
+}

@@ -1,0 +1,16 @@
+operations_sources += \
+	%D%/action.c \
+	%D%/autoscale.c \
+	%D%/backup.c \
+	%D%/backup_open.c \
+	%D%/defragment.c \
+	%D%/deploy.c \
+	%D%/heal.c \
+	%D%/manage.c \
+	%D%/recover.c \
+	%D%/releases.c \
+	%D%/restart.c \
+	%D%/restore.c \
+	%D%/rotate.c \
+	%D%/scale.c %D%/scale.h \
+	%D%/update.c

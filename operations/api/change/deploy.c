@@ -1,0 +1,291 @@
+/* deploy.c - validate, schema, plan, deploy */
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/api/export.h"
+#include "operations/api/outcome.h"
+#include "operations/backup/backup_secrets.h"
+#include "operations/backup/offsite.h"
+#include "operations/backup/restoration.h"
+#include "operations/backup/restore_record.h"
+#include "operations/bootstrap/architecture.h"
+#include "operations/bootstrap/bootstrap.h"
+#include "operations/config/config.h"
+#include "operations/logs/kept_logs.h"
+#include "operations/packing/packing.h"
+#include "operations/preview/plan_text.h"
+#include "operations/realize/deletion.h"
+#include "operations/realize/realize.h"
+#include "operations/shared/shared.h"
+#include "operations/status/unattended.h"
+#include "operations/team/sharing.h"
+#include "operations/uses/uses.h"
+
+/* Deployments of the same second get a counter at the end of their ids, up to this number. */
+#define SAME_SECOND_MAX 1000
+
+/* consensus-local-20260225-123456, with -2, -3, … from the second try on. */
+static char *make_id(const char *topology, const char *provider, int64_t now_ms, unsigned attempt)
+{
+    char stamp[32];
+    time_t seconds = (time_t)(now_ms / 1000);
+    struct tm parts;
+    gmtime_r(&seconds, &parts);
+    strftime(stamp, sizeof stamp, "%Y%m%d-%H%M%S", &parts);
+    return attempt < 2 ? text_format("%s-%s-%s", topology, provider, stamp)
+                       : text_format("%s-%s-%s-%u", topology, provider, stamp, attempt);
+}
+
+/* Loads both plugins, and settles the values whose meaning only their schemas tell. */
+static int load_pair(memories_context *context, memories_config *config, const struct plugin **topology,
+                     const struct plugin **provider, memories_error **error)
+{
+    int failed = config_settle_pair(config, error);
+    if (failed)
+        return failed;
+    *topology = context_topology(context, config->topology, config->config, error);
+    *provider = *topology ? context_provider(context, config->provider, config->config, error) : NULL;
+    failed =
+        *provider ? context_settle_typed(context, config, config->topology, config->provider, error) : MEMORIES_FAILED;
+    return failed ? failed : packing_replace_paths(context, config, config->topology, config->provider, error);
+}
+
+/* For the topology's plan, which needs no provider. */
+static struct call_environment plan_environment(memories_context *context, const char *id)
+{
+    return (struct call_environment){
+        .deployment = id, .cancel = &context->cancel, .on_log = context_on_log, .user_data = context
+    };
+}
+
+int memories_validate(memories_context *context, const memories_config *given, char **json, memories_error **error)
+{
+    context_begin(context);
+    PACKING(context, PACK_TO_LOOK);
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_CONFIG memories_config *config = config_copy_to_deploy(given, &problem);
+    if (!config || export_fill(context, config, &problem))
+        return error_move(error, STEAL(problem));
+    const struct plugin *topology, *provider;
+    if (load_pair(context, config, &topology, &provider, &problem))
+        return error_move(error, STEAL(problem));
+    AUTO_FREE char *id = make_id(config->topology, config->provider, clock_now_ms(), 1);
+    const struct call_environment environment = plan_environment(context, id);
+    struct blueprint blueprint = { 0 };
+    if (blueprint_plan(context, topology, provider, &environment, config, NULL, &blueprint, &problem) ||
+        architecture_check(blueprint.spec, provider->description, NULL, false, blueprint.notes, &problem)) {
+        blueprint_clear(&blueprint);
+        return error_move(error, STEAL(problem));
+    }
+    AUTO_JSON json_object *answer = json_object_new_object();
+    bool has_accounts = json_get_bool(provider->description, "accounts", true);
+    int failed = (!has_accounts && bootstrap_settle_users(blueprint.spec, NULL, NULL, blueprint.notes)) ||
+                 json_set_bool(answer, "valid", true) || json_set_string(answer, "topology", config->topology) ||
+                 json_set_string(answer, "provider", config->provider) ||
+                 json_set(answer, "notes", json_ref(blueprint.notes));
+    blueprint_clear(&blueprint);
+    if (!failed && json)
+        failed = !(*json = json_text(answer));
+    return failed ? error_no_memory(error) : 0;
+}
+
+char *memories_schema(memories_context *context, const char *topology, const char *provider, memories_error **error)
+{
+    context_begin(context);
+    const struct plugin *topology_plugin = context_topology(context, topology, NULL, error);
+    const struct plugin *provider_plugin = topology_plugin ? context_provider(context, provider, NULL, error) : NULL;
+    AUTO_JSON json_object *config =
+        provider_plugin ? config_schema_combine(topology_plugin->description, provider_plugin->description, error)
+                        : NULL;
+    AUTO_JSON json_object *file = config ? config_schema_file(topology, provider, config, error) : NULL;
+    char *text = file ? json_pretty(file) : NULL;
+    if (file && !text)
+        error_no_memory(error);
+    return text;
+}
+
+/* Whether a deployment has this id or name, or once had this id: the audit trails of two deployments must not mix. */
+static bool id_is_used(memories_context *context, const char *id)
+{
+    if (shared_knows(context, id))
+        return true;
+    struct store *store = context->store;
+    AUTO_JSON json_object *trail = store_audit_list(store, id, STORE_ALL, NULL);
+    AUTO_JSON json_object *record = store_deployment_find(store, id, NULL);
+    const char *name = record_name(record);
+    return json_count(trail) || (record && !strcmp(record_id(record), id)) || (name && !strcmp(name, id));
+}
+
+static char *make_free_id(memories_context *context, const memories_config *config, memories_error **error)
+{
+    struct store *store = context_store(context, error);
+    int64_t now_ms = clock_now_ms();
+    for (unsigned attempt = 1; store && attempt <= SAME_SECOND_MAX; attempt++) {
+        AUTO_FREE char *id = make_id(config->topology, config->provider, now_ms, attempt);
+        if (!id)
+            error_no_memory(error);
+        if (!id || !id_is_used(context, id))
+            return STEAL(id);
+    }
+    if (store)
+        error_set(error, MEMORIES_CONFLICT, "%d deployments were made in this second", SAME_SECOND_MAX);
+    return NULL;
+}
+
+/* The caller's configuration as a new deployment gets it: with the values that it refers to, and its backup open. */
+static memories_config *complete(memories_context *context, const memories_config *given, memories_error **error)
+{
+    AUTO_CONFIG memories_config *config = config_copy_to_deploy(given, error);
+    if (!config || export_fill(context, config, error))
+        return NULL;
+    if (config->backup && !config->backup_file)
+        config->backup_file = memories_backup_file_open(context, config->backup, error);
+    return config->backup && !config->backup_file ? NULL : STEAL(config);
+}
+
+/* Designs a new deployment: a session and a blueprint, under an id that is free, which the provider checks too. The
+ * configuration is checked before the provider is opened, because opening it may need credentials. */
+static struct session *design(memories_context *context, memories_config *config, struct blueprint *blueprint,
+                              memories_error **error)
+{
+    const struct plugin *topology, *provider;
+    if (load_pair(context, config, &topology, &provider, error) ||
+        (config->backup && restore_check(topology, provider, config->backup_file, error)))
+        return NULL;
+    AUTO_FREE char *id = make_free_id(context, config, error);
+    const struct call_environment environment = plan_environment(context, id);
+    struct session *session = NULL;
+    uses_read_again(blueprint, context);
+    if (id && !blueprint_plan(context, topology, provider, &environment, config, NULL, blueprint, error) &&
+        !offsite_check_config(context, topology, provider, config->config, error) &&
+        !(config->backup && backup_secrets_adopt(context, id, config, blueprint->secrets, error)))
+        session = session_new(context, id, config->name, config->topology, config->provider, config->config, error);
+    if (session) {
+        session->reason = FOR_DEPLOY;
+        if (!sharing_put_machine(session, blueprint, error) &&
+            !blueprint_lower(provider, session->instance, &session->environment, NULL, blueprint, error) &&
+            !(config->backup && restore_check_nodes(session, blueprint->spec, config->backup_file, error)))
+            return session;
+    }
+    blueprint_clear(blueprint);
+    session_free(session);
+    return NULL;
+}
+
+char *memories_plan(memories_context *context, const memories_config *given, memories_error **error)
+{
+    context_begin(context);
+    PACKING(context, PACK_TO_LOOK);
+    AUTO_CONFIG memories_config *config = complete(context, given, error);
+    if (!config)
+        return NULL;
+    struct blueprint blueprint = { 0 };
+    struct session *session = design(context, config, &blueprint, error);
+    char *text = session ? session_plan_text(session, &blueprint, NULL, error) : NULL;
+    blueprint_clear(&blueprint);
+    session_free(session);
+    return text;
+}
+
+/* Designs the deployment and puts it on record, under an id that is free. The session has the lease. */
+static struct session *design_and_record(memories_context *context, memories_config *config,
+                                         struct blueprint *blueprint, memories_error **error)
+{
+    for (;;) {
+        struct session *session = design(context, config, blueprint, error);
+        if (!session)
+            return NULL;
+        AUTO_JSON json_object *record = blueprint_new_record(blueprint, session->id, config, "deploying");
+        AUTO_ERROR memories_error *problem = NULL;
+        int failed = record && !session_put_sources(session, record) ? 0 : error_no_memory(&problem);
+        if (!failed && config->backup)
+            failed = restore_put_wanted(session, record, config->backup_file, &problem);
+        if (!failed && !session_begin(session, record, &problem))
+            return session;
+        if (config->backup)
+            restore_drop_wanted(session, record, config->backup_file);
+        /* another process has taken the id in the meantime */
+        bool is_used = memories_error_code(problem) == MEMORIES_CONFLICT && id_is_used(context, session->id);
+        session_free(session);
+        blueprint_clear(blueprint);
+        if (!is_used) {
+            error_move(error, STEAL(problem));
+            return NULL;
+        }
+    }
+}
+
+/* Removes advice on how to go on with a deployment that does not exist any more. logs: the file that its logs were
+ * copied to, or NULL. */
+static void advise_removed(const char *logs, memories_error **error)
+{
+    for (memories_error **one = error; one && *one; one = &(*one)->next) {
+        if ((*one)->hint_needs_deployment) {
+            free(STEAL((*one)->hint));
+            (*one)->hint_needs_deployment = false;
+            error_hint(one, "all of it has been removed again%s%s; to look into it, deploy with --keep-on-failure",
+                       logs ? ", its logs are kept in " : "", logs ? logs : "");
+        } else if ((*one)->output && logs) {
+            AUTO_FREE char *advice = STEAL((*one)->hint);
+            error_hint(one, "%s%sits logs are kept in %s", advice ? advice : "", advice ? "; " : "", logs);
+        }
+        free((*one)->deployment_id);
+        (*one)->deployment_id = NULL;
+    }
+}
+
+/* Removes everything that a failed first deployment created. The caller gets the first error. */
+static void roll_back(struct session *session, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    session_say(session, MEMORIES_EVENT_PHASE, "roll back", "removing what was made");
+    session_set_timeout(session, 0);
+    AUTO_FREE char *logs = kept_logs_save(session, *error);
+    if (!session_set_goal(session, "deleted", "deleting", &problem) && !session_realize(session, true, &problem)) {
+        advise_removed(logs, error);
+        return;
+    }
+    AUTO_FREE char *left = deletion_list_left(session);
+    memories_error *more = NULL;
+    error_set(&more, memories_error_code(problem), "removing it again failed; left are: %s", left ? left : "?");
+    error_cause(&more, "%s", memories_error_message(problem));
+    error_hint(&more, "finish with: memories delete %s", session->id);
+    error_chain(&more, STEAL(problem));
+    error_chain(error, more);
+}
+
+memories_deployment *memories_deploy(memories_context *context, const memories_config *given, uint32_t flags,
+                                     memories_error **error)
+{
+    PACKING(context, PACK_TO_KEEP);
+    AUTO_CONFIG memories_config *config =
+        context_begin_change(context, flags, error) ? NULL : complete(context, given, error);
+    if (!config)
+        return NULL;
+    AUTO_ERROR memories_error *problem = NULL;
+    struct blueprint blueprint = { 0 };
+    struct session *session = design_and_record(context, config, &blueprint, error);
+    if (!session)
+        return NULL;
+    session_audit(session, "deploy", session_shown_config(session, config->config));
+    session_say_notes(session, blueprint.notes);
+    unattended_say(session, NULL);
+    blueprint_clear(&blueprint);
+
+    memories_deployment *deployment = NULL;
+    int failed = session_realize(session, !(flags & MEMORIES_NO_WAIT), &problem);
+    if (!failed)
+        deployment = outcome_of(session->record, &problem);
+    else if (session->lease && failed != MEMORIES_CANCELLED && failed != MEMORIES_BUSY &&
+             !(flags & MEMORIES_KEEP_ON_FAILURE))
+        roll_back(session, &problem);
+    session_free(session);
+    error_move(error, STEAL(problem));
+    return deployment;
+}

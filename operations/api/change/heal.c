@@ -1,0 +1,261 @@
+/* heal.c - replaces nodes that are lost, broken or named by the caller */
+#include <string.h>
+
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/api/outcome.h"
+#include "operations/change/change.h"
+#include "operations/change/update.h"
+#include "operations/converge/admit.h"
+#include "operations/converge/copies.h"
+#include "operations/converge/replacement.h"
+#include "operations/realize/forget_resources.h"
+#include "operations/realize/orphans.h"
+#include "operations/realize/power.h"
+#include "operations/realize/release.h"
+#include "operations/record/names.h"
+
+static bool role_matches(json_object *node, const char *role)
+{
+    const char *own = json_get_string(node, "role");
+    return own && !strcmp(own, role);
+}
+
+static int no_such_node(json_object *record, const char *name, memories_error **error)
+{
+    error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", record_id(record), name);
+    error_hint(error, "`memories status %s` names them", record_id(record));
+    return MEMORIES_NOT_FOUND;
+}
+
+/* Adds the nodes that the provider calls lost or broken. */
+static int add_lost(struct session *session, json_object *names, memories_error **error)
+{
+    AUTO_JSON json_object *lost = session_find_lost(session, error);
+    AUTO_JSON json_object *found = json_keys(lost);
+    return !lost ? MEMORIES_FAILED : !found || json_add_all(names, found) ? error_no_memory(error) : 0;
+}
+
+/* Adds all nodes of the survivor's role except the survivor, with which the new cluster begins: their data belong to
+ * the old cluster and must not come back. */
+static int add_forced(struct session *session, const char *survivor, json_object *names, memories_error **error)
+{
+    json_object *kept = names_find(record_nodes(session->record), survivor);
+    if (!kept)
+        return no_such_node(session->record, survivor, error);
+    json_object *nodes = record_nodes(session->record);
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        if (node != kept && role_matches(node, json_get_string(kept, "role")) &&
+            json_add_string(names, json_get_string(node, "name")))
+            return error_no_memory(error);
+    }
+    return 0;
+}
+
+static int name_replaced(struct session *session, const struct memories_heal_options *options, json_object *names,
+                         memories_error **error)
+{
+    for (size_t i = 0; options->nodes && options->nodes[i]; i++) {
+        if (!names_find(record_nodes(session->record), options->nodes[i]))
+            return no_such_node(session->record, options->nodes[i], error);
+        if (json_add_string(names, options->nodes[i]))
+            return error_no_memory(error);
+    }
+    if (options->force_new_cluster)
+        return add_forced(session, options->force_new_cluster, names, error);
+    return options->nodes ? 0 : add_lost(session, names, error);
+}
+
+/* If the topology can't release nodes, nobody else has the data of a lost node. So the caller has to name the node, or
+ * allow the loss. */
+static int can_replace(struct session *session, const struct memories_heal_options *options, json_object *names,
+                       uint32_t flags, memories_error **error)
+{
+    if (!json_count(names) || session->topology->ops.topology.release)
+        return 0;
+    AUTO_JSON json_object *holders = replacement_holders(session, names);
+    if (!holders)
+        return error_no_memory(error);
+    if (json_count(holders) == json_count(names)) {
+        if (options->nodes || flags & MEMORIES_ALLOW_DATA_LOSS)
+            return 0;
+        AUTO_JSON json_object *losses = replacement_losses_now(session, error);
+        return losses ? replacement_refuse(session, losses, error) : MEMORIES_FAILED;
+    }
+    error_set(error, MEMORIES_UNSUPPORTED, "topology %s can't replace nodes", session->topology->name);
+    error_hint(error, "start what is stopped with: memories start %s", session->id);
+    return MEMORIES_UNSUPPORTED;
+}
+
+/* What is lost with the nodes, as far as that is known without asking the topology. One that releases nodes
+ * knows of which data there are copies, and tells the rest itself. New reference. */
+static json_object *known_losses(struct session *session, json_object *names, const char *survivor)
+{
+    AUTO_JSON json_object *losses = json_object_new_array();
+    if (!survivor && session->topology->ops.topology.release)
+        return STEAL(losses);
+    AUTO_JSON json_object *holders = survivor ? json_ref(names) : replacement_holders(session, names);
+    const char *reason = survivor ? "a new cluster begins without what only this node knows"
+                                  : "a new node begins without its data, of which there is no other copy";
+    for (size_t i = 0; i < json_count(holders); i++) {
+        json_object *loss = json_object_new_object();
+        if (json_add(losses, loss) || json_set(loss, "node", json_ref(json_object_array_get_idx(holders, i))) ||
+            json_set_string(loss, "reason", reason))
+            return NULL;
+    }
+    return holders ? STEAL(losses) : NULL;
+}
+
+struct healing {
+    struct memories_heal_options options;
+    struct session *session;
+    json_object *names;  /* of the nodes that are replaced */
+    json_object *losses; /* [{"node", "reason"}] */
+    bool is_for_former;  /* no node is replaced: those that were given up earlier are deleted */
+};
+
+static void healing_close(struct healing *healing)
+{
+    json_object_put(healing->names);
+    json_object_put(healing->losses);
+    session_free(healing->session);
+}
+#define AUTO_HEALING __attribute__((cleanup(healing_close)))
+
+static int healing_open(struct healing *healing, memories_context *context, const char *id,
+                        const struct memories_heal_options *given, uint32_t flags, memories_error **error)
+{
+    healing->options = memories_heal_options_init();
+    if (argument_options(&healing->options, sizeof healing->options,
+                         ARGUMENT_BYTES(struct memories_heal_options, force_new_cluster), given,
+                         "memories_heal_options", error) ||
+        argument_flags(healing->options.flags, 0, error))
+        return MEMORIES_INVALID;
+    const char *const *nodes = healing->options.nodes;
+    healing->is_for_former = flags & MEMORIES_FORGET && !(nodes && *nodes) && !healing->options.force_new_cluster;
+    if (healing->is_for_former && !(flags & MEMORIES_ALLOW_DATA_LOSS)) {
+        error_set(error, MEMORIES_INVALID, "only nodes that are named can be given up");
+        error_hint(error, "name them with --node NODE");
+        return MEMORIES_INVALID;
+    }
+    healing->session = forget_find_session(context, id, flags, error);
+    return healing->session ? session_require_open(healing->session, true, error) : MEMORIES_FAILED;
+}
+
+/* Finds the nodes that are replaced. */
+static int healing_choose(struct healing *healing, uint32_t flags, memories_error **error)
+{
+    struct session *session = healing->session;
+    bool is_named = healing->options.nodes || healing->options.force_new_cluster;
+    healing->names = json_object_new_array();
+    if (session_refuse_deleted(session, error) || session_require_running(session, error) ||
+        name_replaced(session, &healing->options, healing->names, error) ||
+        (!is_named && copies_add_emptied(session, flags & MEMORIES_ALLOW_DATA_LOSS, healing->names, error)) ||
+        can_replace(session, &healing->options, healing->names, flags, error))
+        return MEMORIES_FAILED;
+    healing->losses = known_losses(session, healing->names, healing->options.force_new_cluster);
+    return healing->losses ? 0 : error_no_memory(error);
+}
+
+/* The first node to be replaced that the provider could not read or delete; NULL: none. Borrowed from `recorded`. */
+static const char *find_unreached(const struct healing *healing, json_object *recorded, const memories_error *error)
+{
+    bool is_replacing = pending_get(healing->session->record, PENDING_REPLACING);
+    const char *where = error->is_from_creation || error->is_from_converge ? NULL : memories_error_where(error);
+    for (size_t i = 0; i < json_count(recorded); i++) {
+        json_object *resource = json_at(recorded, i);
+        const char *node = json_get_string(resource, "node");
+        if (node && json_has_string(healing->names, node) &&
+            ((is_replacing && json_says(resource, "doubt", "delete")) || (where && json_says(resource, "key", where))))
+            return node;
+    }
+    return NULL;
+}
+
+static void offer_way_out(const struct healing *healing, memories_error **error)
+{
+    struct session *session = healing->session;
+    bool has_failed = error && *error && memories_error_code(*error) != MEMORIES_CANCELLED;
+    AUTO_JSON json_object *recorded = has_failed ? session_recorded(session, NULL) : NULL;
+    const char *node = recorded ? find_unreached(healing, recorded, *error) : NULL;
+    memories_error *more = NULL;
+    if (!node)
+        return;
+    error_set(&more, memories_error_code(*error), "%s is not replaced until its machine is deleted", node);
+    error_hint(&more, "if that is gone for good, give it up with: memories heal %s --node %s --forget", session->id,
+               node);
+    error_chain(error, more);
+}
+
+static memories_deployment *delete_former(struct session *session, memories_error **error)
+{
+    if (orphans_delete_former(session, error))
+        return NULL;
+    session_audit(session, "former nodes deleted", NULL);
+    return session_settle(session, record_status(session->record), error) ? NULL : outcome_of(session->record, error);
+}
+
+memories_deployment *memories_heal(memories_context *context, const char *id, const struct memories_heal_options *given,
+                                   uint32_t flags, memories_error **error)
+{
+    AUTO_HEALING struct healing healing = { 0 };
+    if (forget_begin_change(context, flags, error) || healing_open(&healing, context, id, given, flags, error) ||
+        session_enter(healing.session, error))
+        return NULL;
+    if (healing.is_for_former)
+        return delete_former(healing.session, error);
+    if (healing_choose(&healing, flags, error))
+        return NULL;
+    AUTO_JSON json_object *config = json_ref(record_config(healing.session->record));
+    const struct update update = { .reason = FOR_HEAL,
+                                   .config = config,
+                                   .replaced = json_count(healing.names) ? healing.names : NULL,
+                                   .losses = healing.losses,
+                                   .forgets = flags & MEMORIES_FORGET,
+                                   .force_new_cluster = healing.options.force_new_cluster,
+                                   .detail = healing.names };
+    if (!change_carry_out(healing.session, &update, flags, error))
+        return outcome_of(healing.session->record, error);
+    if (!update.forgets)
+        offer_way_out(&healing, error);
+    return NULL;
+}
+
+/* Adds what the core knows of the copies to what the topology has said. */
+static int add_risks(struct healing *healing, memories_error **error)
+{
+    struct session *session = healing->session;
+    AUTO_COPIES_RISK struct copies_risk risk = { 0 };
+    int failed = copies_weigh(session, record_spec(session->record), healing->names, false, &risk, error);
+    for (size_t i = 0; !failed && i < json_count(risk.losses); i++) {
+        json_object *loss = json_at(risk.losses, i);
+        if (!json_find(healing->losses, "node", json_get_string(loss, "node")) &&
+            json_add(healing->losses, json_ref(loss)))
+            return error_no_memory(error);
+    }
+    return failed ? failed : copies_add_doubts(session, healing->names, healing->losses, error);
+}
+
+char *memories_plan_heal(memories_context *context, const char *id, const struct memories_heal_options *given,
+                         memories_error **error)
+{
+    AUTO_HEALING struct healing healing = { 0 };
+    context_begin(context);
+    if (healing_open(&healing, context, id, given, 0, error) ||
+        healing_choose(&healing, MEMORIES_ALLOW_DATA_LOSS, error))
+        return NULL;
+    struct session *session = healing.session;
+    session->reason = FOR_HEAL;
+    if (session_release_check(session, record_spec(session->record), healing.names, healing.options.force_new_cluster,
+                              false, healing.losses, error) ||
+        add_risks(&healing, error))
+        return NULL;
+    AUTO_JSON json_object *plan = json_object_new_object();
+    bool failed = json_set_string(plan, "deployment_id", session->id) ||
+                  json_set(plan, "replaced", json_ref(healing.names)) ||
+                  json_set(plan, "data_loss", json_ref(healing.losses));
+    return failed ? error_null(error) : json_result(plan, error);
+}

@@ -1,0 +1,170 @@
+/* manage.c - stop, start, delete, resume */
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/api/outcome.h"
+#include "operations/change/rollback.h"
+#include "operations/converge/admit.h"
+#include "operations/converge/copies.h"
+#include "operations/converge/replacement.h"
+#include "operations/realize/action.h"
+#include "operations/realize/deletion.h"
+#include "operations/realize/forget_resources.h"
+#include "operations/realize/forget_secrets.h"
+#include "operations/realize/realize.h"
+#include "operations/record/find.h"
+
+struct change {
+    enum reason reason;
+    const char *goal; /* NULL: the recorded goal stays */
+};
+
+/* The status while the work goes on. Resumed work keeps its status, such as "updating", if that is known. */
+static const char *status_under_way(const struct change *change, json_object *record)
+{
+    const char *recorded = record_status(record);
+    if (!change->goal && (record_is_under_way(recorded) || !strcmp(recorded, "starting")))
+        return recorded;
+    const char *goal = change->goal ? change->goal : record_goal(record);
+    if (!strcmp(goal, "running"))
+        return change->goal ? "starting" : "resuming";
+    return !strcmp(goal, "deleted") ? "deleting" : "stopping";
+}
+
+static int refuse_undelete(struct session *session, const struct change *change, memories_error **error)
+{
+    if (!change->goal || !strcmp(change->goal, "deleted") || strcmp(record_goal(session->record), "deleted") != 0)
+        return 0;
+    error_set(error, MEMORIES_CONFLICT, "%s is being deleted", session->id);
+    error_hint(error, "finish with: memories delete %s", session->id);
+    return MEMORIES_CONFLICT;
+}
+
+static int require_power(struct session *session, const struct change *change, memories_error **error)
+{
+    bool needs_power = change->goal && !strcmp(change->goal, "stopped");
+    if (!needs_power || session->provider->ops.provider.power)
+        return 0;
+    return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't switch machines off", session->provider->name);
+}
+
+/* The last deletion that was asked for counts, also against a heal that gives nodes up. */
+static int note_forgetting(struct session *session, uint32_t flags, memories_error **error)
+{
+    if (!(flags & MEMORIES_FORGET))
+        return pending_get(session->record, PENDING_FORGETTING)
+                   ? session_set_pending(session, PENDING_FORGETTING, NULL, error)
+                   : 0;
+    json_object *all = json_object_new_boolean(true);
+    return all ? session_set_pending(session, PENDING_FORGETTING, all, error) : error_no_memory(error);
+}
+
+static int carry_out(struct session *session, const struct change *change, uint32_t flags, memories_error **error)
+{
+    session->reason = change->reason;
+    bool deletes = change->goal ? change->reason == FOR_DELETE : record_has_goal(session->record, "deleted");
+    int failed = deletes ? 0 : session_require_open(session, true, error);
+    if (!failed)
+        failed = require_power(session, change, error);
+    if (!failed)
+        failed = deletes || change->reason == FOR_STOP ? session_lock(session, error) : session_enter(session, error);
+    if (!failed)
+        failed = refuse_undelete(session, change, error);
+    if (!failed && change->reason == FOR_STOP)
+        failed = copies_require_saved(session, NULL, error);
+    if (!failed && change->reason == FOR_RESUME && !(flags & MEMORIES_NO_WAIT))
+        failed = action_resume(session, error);
+    if (failed || !session->lease)
+        return failed;
+    const char *goal = change->goal ? change->goal : record_goal(session->record);
+    /* Nodes that are restarted get as much time from the topology as after a start. */
+    session->reason = !change->goal && pending_restarts_nodes(session->record) ? FOR_START : change->reason;
+    if (flags & MEMORIES_ALLOW_DATA_LOSS && !strcmp(goal, "running"))
+        failed = replacement_allow(session, error);
+    if (!failed && !strcmp(goal, "stopped") && !strcmp(record_status(session->record), "running"))
+        forget_learn(session, true);
+    if (!failed && change->reason == FOR_DELETE)
+        failed = note_forgetting(session, flags, error);
+    if (!failed)
+        failed = session_set_goal(session, goal, status_under_way(change, session->record), error);
+    if (failed)
+        return failed;
+    session_audit(session, reasons[change->reason].word, NULL);
+    /* A stop or deletion with MEMORIES_NO_WAIT only records the goal; memories_resume does the work. */
+    if (flags & MEMORIES_NO_WAIT && change->goal && strcmp(goal, "running") != 0)
+        return 0;
+    AUTO_ERROR memories_error *problem = NULL;
+    failed = session_realize(session, !(flags & MEMORIES_NO_WAIT), &problem);
+    goal = record_goal(session->record);
+    if (!strcmp(goal, "running")) /* it may finish an update */
+        rollback_if_due(session, true, &problem);
+    else if (!strcmp(goal, "deleted"))
+        deletion_name_left(session, &problem);
+    error_move(error, STEAL(problem));
+    return failed;
+}
+
+/* Who names a deployment by the beginning of its id may have meant another one. */
+static void say_which_is_deleted(struct session *session, const char *given)
+{
+    const char *name = record_name(session->record);
+    if (!strcmp(given, session->id) || (name && !strcmp(given, name)))
+        return;
+    AUTO_FREE char *line = text_format("\"%s\" is the beginning of %s%s%s%s, which is deleted with all its data", given,
+                                       session->id, name ? " (" : "", name ? name : "", name ? ")" : "");
+    if (line)
+        session_say(session, MEMORIES_EVENT_WARNING, "loss", line);
+}
+
+static struct session *open_session(memories_context *context, const char *id, const struct change *change,
+                                    uint32_t flags, memories_error **error)
+{
+    bool deletes = change->reason == FOR_DELETE;
+    if ((deletes ? forget_begin_change : context_begin_change)(context, flags, error))
+        return NULL;
+    AUTO_ERROR memories_error *problem = NULL;
+    struct session *session = forget_find_session(context, id, flags, &problem);
+    AUTO_JSON json_object *record = !session && deletes ? find_record(context, id, NULL) : NULL;
+    if (record && memories_error_code(problem) != MEMORIES_CANCELLED)
+        deletion_offer_way_out(record_id(record), &problem);
+    error_move(error, STEAL(problem));
+    return session;
+}
+
+static memories_deployment *change_goal(memories_context *context, const char *id, const struct change *change,
+                                        uint32_t flags, memories_error **error)
+{
+    struct session *session = open_session(context, id, change, flags, error);
+    if (!session)
+        return NULL;
+    memories_deployment *deployment = NULL;
+    if (change->goal && !strcmp(change->goal, "deleted"))
+        say_which_is_deleted(session, id);
+    if (!carry_out(session, change, flags, error))
+        deployment = outcome_of(session->record, error);
+    session_free(session);
+    return deployment;
+}
+
+memories_deployment *memories_stop(memories_context *context, const char *id, uint32_t flags, memories_error **error)
+{
+    return change_goal(context, id, &(struct change){ .reason = FOR_STOP, .goal = "stopped" }, flags, error);
+}
+
+memories_deployment *memories_start(memories_context *context, const char *id, uint32_t flags, memories_error **error)
+{
+    return change_goal(context, id, &(struct change){ .reason = FOR_START, .goal = "running" }, flags, error);
+}
+
+memories_deployment *memories_delete(memories_context *context, const char *id, uint32_t flags, memories_error **error)
+{
+    return change_goal(context, id, &(struct change){ .reason = FOR_DELETE, .goal = "deleted" }, flags, error);
+}
+
+memories_deployment *memories_resume(memories_context *context, const char *id, uint32_t flags, memories_error **error)
+{
+    return change_goal(context, id, &(struct change){ .reason = FOR_RESUME }, flags, error);
+}

@@ -1,0 +1,549 @@
+/*
+ * recover.c - deployments that are there and have no record here
+ *
+ * A provider marks what it creates with deployment and key, and discovers it by these marks. The configuration tells
+ * which resources there must be: each is looked for, and recorded as it was found. Nothing is created or changed.
+ *
+ * Certificates can't all be recovered: those of the nodes may be found on the nodes, but the authority's key never
+ * leaves the machine that deployed. Without it everything works that needs no new certificate, until memories_rotate
+ * gives all nodes those of another authority.
+ */
+#include <string.h>
+#include <time.h>
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "operations/api/export.h"
+#include "operations/api/outcome.h"
+#include "operations/blueprint/certificates.h"
+#include "operations/bootstrap/notes.h"
+#include "operations/config/environments.h"
+#include "operations/packing/packing.h"
+#include "operations/record/find.h"
+#include "operations/session/discover.h"
+#include "operations/shared/shared.h"
+#include "operations/uses/uses.h"
+
+/* ---- What there is ---- */
+
+/* Returns "standalone" for "standalone-aws-20260225-123456". */
+static char *topology_of(const char *id, const char *provider)
+{
+    AUTO_FREE char *middle = text_format("-%s-", provider);
+    const char *at = middle ? strstr(id, middle) : NULL;
+    return at ? strndup(id, (size_t)(at - id)) : NULL;
+}
+
+static json_object *new_entry(memories_context *context, const char *id, const char *provider)
+{
+    AUTO_JSON json_object *entry = json_object_new_object();
+    AUTO_JSON json_object *record = find_record(context, id, NULL);
+    AUTO_FREE char *topology = topology_of(id, provider);
+    bool recorded = record && !strcmp(record_id(record), id);
+    json_object *resources = json_object_new_array();
+    if (json_set(entry, "resources", resources) || json_set_string(entry, "deployment_id", id) ||
+        json_set_string(entry, "type", topology) || json_set_string(entry, "provider", provider) ||
+        json_set_bool(entry, "recorded", recorded))
+        return NULL;
+    return STEAL(entry);
+}
+
+static int by_id(const void *one, const void *other)
+{
+    return strcmp(json_get_string(*(json_object *const *)one, "deployment_id"),
+                  json_get_string(*(json_object *const *)other, "deployment_id"));
+}
+
+/* For the resources in a plugin's answer. Those without a key come first. */
+static int by_key(const void *one, const void *other)
+{
+    const char *keys[] = { json_get_string(*(json_object *const *)one, "key"),
+                           json_get_string(*(json_object *const *)other, "key") };
+    return strcmp(keys[0] ? keys[0] : "", keys[1] ? keys[1] : "");
+}
+
+/* [{"deployment_id", "type", "provider", "recorded", "resources"}], sorted by id, and the resources by key. */
+static json_object *by_deployment(memories_context *context, json_object *resources, const char *provider)
+{
+    AUTO_JSON json_object *entries = json_object_new_object();
+    AUTO_JSON json_object *list = json_object_new_array();
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *id = json_get_string(resource, "deployment");
+        if (!id)
+            continue;
+        json_object *entry = json_get(entries, id);
+        if (!entry) {
+            entry = new_entry(context, id, provider);
+            if (!entry || json_set(entries, id, entry) || json_add(list, json_ref(entry)))
+                return NULL;
+        }
+        if (json_add(json_get_array(entry, "resources"), json_ref(resource)))
+            return NULL;
+    }
+    json_object_array_sort(list, by_id);
+    for (size_t i = 0; i < json_count(list); i++)
+        json_object_array_sort(json_get_array(json_object_array_get_idx(list, i), "resources"), by_key);
+    return STEAL(list);
+}
+
+static json_object *discover_all(memories_context *context, const memories_config *config, memories_error **error)
+{
+    struct provider_questions questions;
+    /* If the records can't be read, everything would seem to be without one. */
+    AUTO_JSON json_object *records = find_all_records(context, error);
+    if (!records || context_open_provider(context, config, &questions, error))
+        return NULL;
+    AUTO_JSON json_object *answer =
+        provider_discover(questions.provider, questions.instance, &questions.environment, NULL, error);
+    context_close_provider(&questions);
+    json_object *list = answer ? by_deployment(context, json_get_array(answer, "resources"), config->provider) : NULL;
+    if (answer && !list)
+        error_no_memory(error);
+    return list;
+}
+
+char *memories_discover(memories_context *context, const memories_config *given, memories_error **error)
+{
+    context_begin(context);
+    AUTO_CONFIG memories_config *config = config_copy(given, error);
+    if (!config)
+        return NULL;
+    AUTO_JSON json_object *list = discover_all(context, config, error);
+    char *text = list ? json_text(list) : NULL;
+    if (list && !text)
+        error_no_memory(error);
+    return text;
+}
+
+/* ---- Recovering one ---- */
+
+struct recovery {
+    struct session *session;
+    const memories_config *config;
+    struct blueprint blueprint;
+    json_object *adopted;      /* the resources that were found, in the form of store.h */
+    bool is_whole;             /* all resources exist */
+    size_t differences;        /* inputs that are not what the blueprint says */
+    const char *secrets_known; /* see recover_secrets */
+    memories_error **error;
+};
+
+static void recovery_clear(struct recovery *recovery)
+{
+    blueprint_clear(&recovery->blueprint);
+    json_object_put(recovery->adopted);
+}
+
+static int note(struct recovery *recovery, const char *where, char *text)
+{
+    AUTO_FREE char *owned = text;
+    return notes_add(recovery->blueprint.notes, where, owned) ? error_no_memory(recovery->error) : 0;
+}
+
+static int refuse_wrong(memories_context *context, const char *id, const memories_config *config,
+                        memories_error **error)
+{
+    struct store *store = context_store(context, error);
+    AUTO_JSON json_object *record = store ? find_record(context, id, NULL) : NULL;
+    AUTO_FREE char *prefix = text_format("%s-%s-", config->topology, config->provider);
+    if (!store)
+        return MEMORIES_FAILED;
+    if (record && !strcmp(record_id(record), id)) {
+        error_set(error, MEMORIES_CONFLICT, "%s is on record already", id);
+        error_hint(error, "look at it with: memories show %s", id);
+        return MEMORIES_CONFLICT;
+    }
+    if (!prefix)
+        return error_no_memory(error);
+    /* directories are named after the id, which may come from a tag that somebody else has set */
+    size_t length = strlen(prefix);
+    if (!strncmp(id, prefix, length) && id[length] && !id[length + strspn(id + length, "0123456789-")])
+        return 0;
+    error_set(error, MEMORIES_INVALID,
+              "%s is not a deployment of topology %s on provider %s, as the configuration has it", id, config->topology,
+              config->provider);
+    config_name_file(config, error);
+    error_hint(error, "give the whole id, and the configuration that it was deployed with");
+    return MEMORIES_INVALID;
+}
+
+static int require_found(const struct recovery *recovery, json_object *answer)
+{
+    const struct session *session = recovery->session;
+    if (!json_count(json_get_array(answer, "resources"))) {
+        const char *place = json_get_string(answer, "place");
+        error_set(recovery->error, MEMORIES_NOT_FOUND, "provider %s has nothing of %s%s%s", session->provider->name,
+                  session->id, place ? " in " : "", place ? place : "");
+        error_hint(recovery->error, "%slist what is there with: memories recover --provider %s",
+                   place ? "look elsewhere, or " : "", session->provider->name);
+        return MEMORIES_NOT_FOUND;
+    }
+    if (!session->provider->ops.provider.prepare || json_get_object(answer, "choices"))
+        return 0;
+    error_set(recovery->error, MEMORIES_UNSUPPORTED,
+              "provider %s finds what is there of %s, but can't tell what it has chosen for it",
+              session->provider->name, session->id);
+    error_hint(recovery->error, "bring memories' state directory back from a backup");
+    return MEMORIES_UNSUPPORTED;
+}
+
+/* All values have to be given: with other values the programs could not read their own data. */
+static int require_secrets(struct recovery *recovery)
+{
+    json_object *secrets = recovery->blueprint.secrets;
+    if (!secrets)
+        return 0;
+    json_object_object_foreach(secrets, name, value) {
+        (void)value;
+        if (!uses_is_own_secret(name) || json_get(recovery->config->secrets, name))
+            continue;
+        error_set(recovery->error, MEMORIES_INVALID, "the value of the secret %s is not on record any more", name);
+        error_hint(recovery->error, "give the one that the programs have: --secret %s=FILE", name);
+        return MEMORIES_INVALID;
+    }
+    return 0;
+}
+
+/* Finds the resources that the configuration leads to, with the choices that the provider can still see. */
+static int find(struct recovery *recovery)
+{
+    struct session *session = recovery->session;
+    AUTO_JSON json_object *answer =
+        provider_discover(session->provider, session->instance, &session->environment, NULL, recovery->error);
+    int failed = answer ? require_found(recovery, answer) : MEMORIES_FAILED;
+    uses_read_again(&recovery->blueprint, session->context);
+    if (!failed)
+        failed = blueprint_plan(session->context, session->topology, session->provider, &session->environment,
+                                recovery->config, NULL, &recovery->blueprint, recovery->error);
+    if (!failed)
+        failed = require_secrets(recovery);
+    if (!failed)
+        failed = blueprint_lower(session->provider, session->instance, &session->environment,
+                                 json_get_object(answer, "choices"), &recovery->blueprint, recovery->error);
+    if (failed)
+        return failed;
+    recovery->adopted =
+        session_adopt(session, recovery->blueprint.resources, json_get_array(answer, "resources"), recovery->error);
+    return recovery->adopted ? 0 : MEMORIES_FAILED;
+}
+
+/* Adds a note for each of `resources` that is not in `others`. The deployment's id is put between `before` and `after`.
+ * *count: how many there are. */
+static int note_others(struct recovery *recovery, json_object *resources, json_object *others, const char *before,
+                       const char *after, size_t *count)
+{
+    AUTO_JSON json_object *keys = json_object_new_object();
+    int failed = keys ? 0 : MEMORIES_NO_MEMORY;
+    for (size_t i = 0; !failed && i < json_count(others); i++)
+        failed = json_set_bool(keys, json_get_string(json_object_array_get_idx(others, i), "key"), true);
+    if (failed)
+        return error_no_memory(recovery->error);
+    *count = 0;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        const char *key = json_get_string(json_object_array_get_idx(resources, i), "key");
+        if (json_get(keys, key))
+            continue;
+        *count += 1;
+        failed = note(recovery, key, text_format("%s%s%s", before, recovery->session->id, after));
+    }
+    return failed;
+}
+
+static int note_missing_and_more(struct recovery *recovery)
+{
+    json_object *wanted = recovery->blueprint.resources, *there = recovery->adopted;
+    size_t missing = 0, more;
+    int failed = note_others(recovery, wanted, there, "is not there: memories resume ", " makes it", &missing);
+    recovery->is_whole = !missing;
+    if (!failed)
+        failed = note_others(recovery, there, wanted, "is not in the configuration: memories update ",
+                             " FILE would remove it", &more);
+    return failed;
+}
+
+/* Inputs that differ from the configuration are recorded as unknown, so that a plan shows them. */
+static int note_changed(struct recovery *recovery, json_object *resource, json_object *names)
+{
+    const char *key = json_get_string(resource, "key");
+    json_object *inputs = json_copy(json_get(resource, "inputs"));
+    int failed = inputs ? json_set(resource, "inputs", inputs) : MEMORIES_NO_MEMORY;
+    for (size_t i = 0; !failed && i < json_count(names); i++) {
+        const char *name = json_object_get_string(json_object_array_get_idx(names, i));
+        failed = json_set(inputs, name, NULL) ||
+                 note(recovery, key,
+                      text_format("%s is not what the configuration says: memories update %s FILE would change it",
+                                  name, recovery->session->id));
+    }
+    return failed ? error_no_memory(recovery->error) : 0;
+}
+
+/* ---- Certificates ---- */
+
+static bool is_there(const struct recovery *recovery, const char *node)
+{
+    for (size_t i = 0; i < json_count(recovery->adopted); i++) {
+        const char *of = json_get_string(json_object_array_get_idx(recovery->adopted, i), "node");
+        if (node && of && !strcmp(of, node))
+            return true;
+    }
+    return false;
+}
+
+/* Whether an existing node has certificates. If none has, new ones can be made. */
+static bool has_secrets(const struct recovery *recovery)
+{
+    json_object *nodes = json_get_array(recovery->blueprint.spec, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
+        for (size_t k = 0; k < json_count(files); k++)
+            if (json_get_string(json_object_array_get_idx(files, k), "secret") &&
+                is_there(recovery, json_get_string(node, "name")))
+                return true;
+    }
+    return false;
+}
+
+static int keep_secrets(struct recovery *recovery, json_object *found)
+{
+    int failed = 0;
+    if (!found)
+        return 0;
+    json_object_object_foreach(found, reference, text) {
+        if (!failed)
+            failed = secrets_put(recovery->session->secrets, reference, json_object_get_string(text), recovery->error);
+    }
+    return failed;
+}
+
+/* Uses a node's certificate for the client, if it is valid for both sides of TLS: those of etcd's members are, and
+ * those of a swarm's managers that an earlier version has deployed. */
+static int borrow_client(struct recovery *recovery)
+{
+    struct secrets *secrets = recovery->session->secrets;
+    json_object *nodes = json_get_array(recovery->blueprint.spec, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        const char *name = json_get_string(json_object_array_get_idx(nodes, i), "name");
+        AUTO_FREE char *certificate = text_format("secret:node/%s/certificate", name);
+        AUTO_FREE char *key = text_format("secret:node/%s/key", name);
+        if (!certificate || !key)
+            return error_no_memory(recovery->error);
+        struct validity validity;
+        bool is_client = secrets_validity(secrets, certificate, &validity) && validity.is_client;
+        const char *certificate_text = is_client ? secrets_get(secrets, certificate, NULL, NULL) : NULL;
+        const char *key_text = certificate_text ? secrets_get(secrets, key, NULL, NULL) : NULL;
+        if (!key_text)
+            continue;
+        int failed = secrets_put(secrets, "secret:client/certificate", certificate_text, recovery->error);
+        return failed ? failed : secrets_put(secrets, "secret:client/key", key_text, recovery->error);
+    }
+    return 0;
+}
+
+/* *known: "whole", "borrowed" (without the authority's key), "lost", or "none" (there are none yet). */
+static int recover_secrets(struct recovery *recovery, json_object *found, const char **known)
+{
+    struct session *session = recovery->session;
+    *known = "none";
+    if (!has_secrets(recovery))
+        return 0;
+    int failed = keep_secrets(recovery, found);
+    if (failed)
+        return failed;
+    AUTO_FREE char *directory = context_secrets_directory(session->context, session->id);
+    bool has_authority = secrets_get(session->secrets, "secret:ca/certificate", NULL, NULL) != NULL;
+    bool borrows = has_authority && secrets_lack_authority(session->secrets);
+    failed = borrows ? borrow_client(recovery) : 0;
+    if (failed)
+        return failed;
+    if (!has_authority || (borrows && !secrets_get(session->secrets, "secret:client/key", NULL, NULL))) {
+        *known = "lost";
+        return note(
+            recovery, "certificates",
+            text_format("are lost, so that its nodes can't be spoken with: show, stop, metrics, logs and delete "
+                        "work; for all else copy %s from the machine that deployed it, or give all nodes new ones, "
+                        "with a pause: memories rotate %s --ca",
+                        directory ? directory : "the secrets", session->id));
+    }
+    *known = borrows ? "borrowed" : "whole";
+    if (!borrows)
+        return 0;
+    return note(
+        recovery, "certificates",
+        text_format("were found on the nodes, and the key of their authority is lost: no node that needs one of "
+                    "its own can be added or replaced until you copy ca.key to %s from the machine that deployed "
+                    "it, or replace the authority, with a pause: memories rotate %s --ca",
+                    directory ? directory : "the secrets", session->id));
+}
+
+static json_object *ask_about_adopted(struct recovery *recovery)
+{
+    struct session *session = recovery->session;
+    return provider_discover(session->provider, session->instance, &session->environment, recovery->adopted,
+                             recovery->error);
+}
+
+/* Certificates that were found may have replaced others: that is known only now, and is not a difference. */
+static int date_certificates(struct recovery *recovery, bool *dated)
+{
+    struct session *session = recovery->session;
+    bool ignored;
+    int failed = certificates_date(session->provider, session->secrets, recovery->adopted, dated, recovery->error);
+    return failed ? failed
+                  : certificates_date(session->provider, session->secrets, recovery->blueprint.resources, &ignored,
+                                      recovery->error);
+}
+
+/* What the provider sees of the adopted resources that differs, and the secrets on them. */
+static int compare(struct recovery *recovery)
+{
+    bool dated = false;
+    AUTO_JSON json_object *answer = ask_about_adopted(recovery);
+    int failed = answer ? recover_secrets(recovery, json_get_object(answer, "secrets"), &recovery->secrets_known)
+                        : MEMORIES_FAILED;
+    if (!failed)
+        failed = date_certificates(recovery, &dated);
+    if (!failed && dated) {
+        json_object_put(answer);
+        answer = ask_about_adopted(recovery);
+        failed = answer ? 0 : MEMORIES_FAILED;
+    }
+    json_object *changed = json_get_object(answer, "changed");
+    for (size_t i = 0; !failed && i < json_count(recovery->adopted); i++) {
+        json_object *resource = json_object_array_get_idx(recovery->adopted, i);
+        json_object *names = json_get_array(changed, json_get_string(resource, "key"));
+        failed = names ? note_changed(recovery, resource, names) : 0;
+        recovery->differences += json_count(names);
+    }
+    return failed ? failed : note_missing_and_more(recovery);
+}
+
+/* ---- The defaults that it was created with ---- */
+
+static int examine(struct recovery *recovery)
+{
+    int failed = find(recovery);
+    return failed ? failed : compare(recovery);
+}
+
+/* Replaces *best if less differs with these defaults. */
+static int try_defaults(struct recovery *best, json_object *defaults)
+{
+    json_object *earlier = json_object_new_object();
+    struct recovery other = { .session = best->session,
+                              .config = best->config,
+                              .blueprint = { .reason = best->blueprint.reason, .earlier = earlier },
+                              .error = best->error };
+    int failed = json_set(earlier, "defaults", json_ref(defaults)) ||
+                 json_set_int(earlier, "revision", json_get_int(best->blueprint.spec, "revision", 0));
+    failed = failed ? error_no_memory(best->error) : examine(&other);
+    bool is_better = !failed && other.differences < best->differences;
+    recovery_clear(is_better ? best : &other);
+    if (is_better)
+        *best = other;
+    return failed;
+}
+
+/* Only the lost record has named them. With others, the next update would change the nodes. */
+static int find_defaults(struct recovery *recovery)
+{
+    AUTO_JSON json_object *former = json_ref(json_get_array(recovery->blueprint.spec, "former_defaults"));
+    int failed = 0;
+    for (size_t i = 0; !failed && recovery->differences && i < json_count(former); i++)
+        failed = try_defaults(recovery, json_at(former, i));
+    return failed;
+}
+
+/* ---- The record ---- */
+
+/* The time in an id such as "…-20260225-123456" or "…-20260225-123456-2"; the present time if there is none. */
+static int64_t created_at(const char *id, const memories_config *config)
+{
+    const char *stamp = id + strlen(config->topology) + 1 + strlen(config->provider) + 1;
+    struct tm parts = { 0 };
+    return strptime(stamp, "%Y%m%d-%H%M%S", &parts) ? (int64_t)timegm(&parts) * 1000 : clock_now_ms();
+}
+
+static bool is_stopped(const struct recovery *recovery)
+{
+    size_t nodes = 0, stopped = 0;
+    for (size_t i = 0; i < json_count(recovery->adopted); i++) {
+        json_object *resource = json_object_array_get_idx(recovery->adopted, i);
+        bool is_node = json_get_string(resource, "node");
+        nodes += is_node;
+        stopped += is_node && !strcmp(json_get_string(resource, "state"), "stopped");
+    }
+    return nodes && stopped == nodes;
+}
+
+static json_object *new_record(const struct recovery *recovery)
+{
+    const struct session *session = recovery->session;
+    const char *goal = is_stopped(recovery) ? "stopped" : "running";
+    AUTO_JSON json_object *record = blueprint_new_record(&recovery->blueprint, session->id, recovery->config,
+                                                         recovery->is_whole ? goal : "interrupted");
+    json_object *recovered = json_object_new_object();
+    if (record_set_recovered(record, recovered) || json_set_int(recovered, "at_ms", clock_now_ms()) ||
+        json_set_int(recovered, "generation", session->engine.generation_floor) ||
+        json_set_string(recovered, "secrets", recovery->secrets_known) || record_set_goal(record, goal) ||
+        record_set_created_at_ms(record, created_at(session->id, recovery->config)) ||
+        (!record_config(record) && record_set_config(record, json_object_new_object())))
+        return NULL;
+    return STEAL(record);
+}
+
+static int recover(struct recovery *recovery)
+{
+    struct session *session = recovery->session;
+    int failed = examine(recovery);
+    if (!failed)
+        failed = find_defaults(recovery);
+    if (failed)
+        return failed;
+    session->record = new_record(recovery);
+    if (!session->record)
+        return error_no_memory(recovery->error);
+    failed = shared_place_new(session->context, session->record, &session->store, recovery->error);
+    AUTO_JSON json_object *keys = NULL;
+    if (!failed && store_is_shared(session->store) &&
+        !(keys = shared_secrets_read(session->context, session->id, recovery->error)))
+        return MEMORIES_FAILED;
+    if (!failed)
+        failed = store_deployment_adopt(session->store, session->record, recovery->adopted, keys, recovery->error);
+    if (!failed)
+        session_audit(session, "recover", json_ref(record_recovered(session->record)));
+    return failed;
+}
+
+memories_deployment *memories_recover(memories_context *context, const char *id, const memories_config *given,
+                                      memories_error **error)
+{
+    context_begin(context);
+    PACKING(context, PACK_TO_KEEP);
+    AUTO_CONFIG memories_config *config = config_copy(given, error);
+    if (!config || environment_require_chosen(config, error))
+        return NULL;
+    if (argument_given(id, "id", error) || config_settle_pair(config, error) ||
+        refuse_wrong(context, id, config, error) ||
+        context_settle_typed(context, config, config->topology, config->provider, error) ||
+        export_fill(context, config, error) ||
+        packing_replace_paths(context, config, config->topology, config->provider, error))
+        return NULL;
+    struct recovery recovery = { .config = config, .error = error, .blueprint.reason = "recover" };
+    recovery.session =
+        session_new(context, id, config->name, config->topology, config->provider, config->config, error);
+    memories_deployment *deployment = NULL;
+    if (recovery.session && !recover(&recovery)) {
+        session_say_notes(recovery.session, recovery.blueprint.notes);
+        deployment = outcome_of(recovery.session->record, error);
+    }
+    recovery_clear(&recovery);
+    session_free(recovery.session);
+    return deployment;
+}

@@ -1,0 +1,130 @@
+/* restart.c - memories_restart: switches nodes off and on again in turns, or restarts one service */
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/api/outcome.h"
+#include "operations/backup/restore_record.h"
+#include "operations/blueprint/blueprint.h"
+#include "operations/change/service_restart.h"
+#include "operations/converge/admit.h"
+#include "operations/converge/copies.h"
+#include "operations/realize/realize.h"
+#include "operations/realize/restarts.h"
+#include "operations/realize/revive.h"
+#include "operations/record/names.h"
+
+/* The given names, or the names of all nodes in the order of the spec. New reference. */
+static json_object *choose_nodes(struct session *session, const char *const *given, memories_error **error)
+{
+    if (!session->provider->ops.provider.power) {
+        error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't switch machines off", session->provider->name);
+        return NULL;
+    }
+    json_object *nodes = record_nodes(session->record);
+    AUTO_JSON json_object *names = given ? json_object_new_array() : names_of_hosts(session->record, NULL);
+    int failed = !names;
+    for (size_t i = 0; !failed && given && given[i]; i++) {
+        if (!names_find(nodes, given[i])) {
+            error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", session->id, given[i]);
+            error_hint(error, "`memories status %s` names them", session->id);
+            return NULL;
+        }
+        failed = !json_has_string(names, given[i]) && json_add_string(names, given[i]);
+    }
+    return failed ? error_null(error) : STEAL(names);
+}
+
+/* Adds the nodes whose turn is still to come in an earlier restart. */
+static int add_pending(const struct session *session, json_object *names)
+{
+    json_object *pending = pending_get(session->record, PENDING_RESTART);
+    json_object *nodes = json_get(pending, "service") ? NULL : json_get_array(pending, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        const char *name = json_string_at(nodes, i);
+        if (!json_has_string(names, name) && json_add_string(names, name))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
+static int record_turns(struct session *session, const char *const *nodes, memories_error **error)
+{
+    AUTO_JSON json_object *names = choose_nodes(session, nodes, error);
+    if (!names)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *restart = json_object_new_object();
+    if (add_pending(session, names) || json_set(restart, "nodes", STEAL(names)))
+        return error_no_memory(error);
+    return session_set_pending(session, PENDING_RESTART, STEAL(restart), error);
+}
+
+/* On all nodes that have it. */
+static int record_service(struct session *session, const struct memories_restart_options *options,
+                          memories_error **error)
+{
+    if (options->nodes) {
+        error_set(error, MEMORIES_INVALID, "service %s is restarted on all its nodes, not on some", options->service);
+        error_hint(error, "name the service or the nodes, not both");
+        return MEMORIES_INVALID;
+    }
+    return service_restart_record(session, options->service, error);
+}
+
+static int restart_at_once(struct session *session, const char *const *nodes, memories_error **error)
+{
+    AUTO_JSON json_object *names = restore_refuse_pending(session, error) ? NULL : choose_nodes(session, nodes, error);
+    session->reason = FOR_START;
+    return names ? session_restart_at_once(session, names, error) : MEMORIES_FAILED;
+}
+
+static int check_options(const struct memories_restart_options *options, uint32_t flags, memories_error **error)
+{
+    if (options->flags & MEMORIES_RESTART_AT_ONCE && (options->service || flags & MEMORIES_NO_WAIT))
+        return error_set(error, MEMORIES_INVALID, "MEMORIES_RESTART_AT_ONCE can't be combined with %s",
+                         options->service ? "a service" : "MEMORIES_NO_WAIT");
+    return argument_flags(options->flags, MEMORIES_RESTART_AT_ONCE, error);
+}
+
+static int restart(struct session *session, const struct memories_restart_options *options, uint32_t flags,
+                   memories_error **error)
+{
+    int failed = session_enter(session, error);
+    if (!failed)
+        failed = session_refuse_deleted(session, error) || session_require_running(session, error);
+    if (!failed && !options->service)
+        failed = copies_require_saved(session, options->nodes, error);
+    if (!failed && options->flags & MEMORIES_RESTART_AT_ONCE)
+        return restart_at_once(session, options->nodes, error);
+    if (!failed && !options->service)
+        failed = blueprint_require_programs(session->provider, session->instance, &session->environment,
+                                            session->record, error);
+    if (!failed)
+        failed =
+            options->service ? record_service(session, options, error) : record_turns(session, options->nodes, error);
+    if (!failed)
+        failed = session_set_goal(session, "running", "restarting", error);
+    if (failed || flags & MEMORIES_NO_WAIT)
+        return failed;
+    /* The topology gives nodes and their programs as much time as after a start. */
+    session->reason = pending_restarts_nodes(session->record) ? FOR_START : FOR_RESTART;
+    /* Whole nodes go first: one that is off then has its turn by being switched on. */
+    failed = options->service ? 0 : restarts_take_turns(session, error);
+    return failed ? failed : session_realize(session, true, error);
+}
+
+memories_deployment *memories_restart(memories_context *context, const char *id,
+                                      const struct memories_restart_options *given, uint32_t flags,
+                                      memories_error **error)
+{
+    struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
+    if (context_begin_change(context, flags, error) ||
+        argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_restart_options, nodes), given,
+                         "memories_restart_options", error) ||
+        check_options(&options, flags, error))
+        return NULL;
+    AUTO_SESSION struct session *session = session_find(context, id, error);
+    if (!session || restart(session, &options, flags, error))
+        return NULL;
+    return outcome_of(session->record, error);
+}

@@ -1,0 +1,151 @@
+/* restore.c - memories_restore: checks a backup, makes its data ready, and records that they are to be restored */
+#include <string.h>
+
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/api/outcome.h"
+#include "operations/archive/backup_file.h"
+#include "operations/archive/source.h"
+#include "operations/backup/backup_secrets.h"
+#include "operations/backup/restoration.h"
+#include "operations/backup/restore_method.h"
+#include "operations/backup/restore_record.h"
+#include "operations/converge/admit.h"
+#include "operations/realize/realize.h"
+#include "operations/session/lineages.h"
+
+/* Refuses if a node is lost: it would get no data, and the other nodes might go on without it, or not work at all. */
+static int refuse_lost(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *resources = session_refresh(session, error);
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
+        if (!node || !state || !strcmp(state, "ready") || !strcmp(state, "stopped"))
+            continue;
+        error_set(error, MEMORIES_CONFLICT, "%s of %s is %s", node, session->id, state);
+        error_hint(error,
+                   "deploy the backup beside it: memories deploy --from FILE --name NEW; or, unless a cluster has lost "
+                   "its majority, replace the node first with: memories heal %s --node %s",
+                   session->id, node);
+        return MEMORIES_CONFLICT;
+    }
+    return resources ? 0 : MEMORIES_FAILED;
+}
+
+/* The server would find no notes among the files, and begin an empty store. */
+static int refuse_foreign(struct session *session, const struct backup_file *file, memories_error **error)
+{
+    if (!json_get(json_get(file->header, "config"), "workload") ||
+        !json_get(record_spec(session->record), "memories_server"))
+        return 0;
+    error_set(error, MEMORIES_INVALID, "%s is a backup of an application, and %s runs the Memories Server", file->name,
+              session->id);
+    error_hint(error, "deploy the backup beside it: memories deploy --from FILE --name NEW");
+    return MEMORIES_INVALID;
+}
+
+static int put_on_record(struct session *session, json_object *state, memories_error **error)
+{
+    AUTO_JSON json_object *changes = json_object_new_object();
+    if (pending_put(changes, session->record, PENDING_RESTORING, json_ref(state)) ||
+        record_set_goal(changes, "running") || record_set_status(changes, "restoring"))
+        return error_no_memory(error);
+    return session_update(session, STEAL(changes), error);
+}
+
+/* Says whose data come, and which are lost for them. */
+static void tell_origin(struct session *session, const struct backup_file *file)
+{
+    const char *id = json_get_string(file->header, "deployment_id"), *name = json_get_string(file->header, "name");
+    const char *date = json_get_string(file->header, "created_at");
+    if (!id || strcmp(id, session->id) != 0)
+        session_printf(session, MEMORIES_EVENT_WARNING, "restore", "%s is a backup of another deployment: %s",
+                       file->name, id ? id : "?");
+    const char *origin = name ? name : id;
+    session_printf(session, MEMORIES_EVENT_WARNING, "loss", "all data of %s are replaced by the backup of %s of %s",
+                   session->id, origin ? origin : "?", date ? date : "?");
+}
+
+/* For a new deployment that was begun with a backup on another machine. It may have no nodes yet. */
+static int give_again(struct session *session, const memories_backup_file *source, uint32_t flags,
+                      memories_error **error)
+{
+    AUTO_JSON json_object *draft = json_object_new_object();
+    int failed = restore_check(session->topology, session->provider, source, error);
+    if (!failed)
+        failed = restore_put_wanted(session, draft, source, error);
+    if (!failed)
+        failed = put_on_record(session, pending_get(draft, PENDING_RESTORING), error);
+    session->reason = FOR_RESUME;
+    return failed || flags & MEMORIES_NO_WAIT ? failed : session_realize(session, true, error);
+}
+
+static int carry_out(struct session *session, const memories_backup_file *source, uint32_t flags,
+                     memories_error **error)
+{
+    AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
+    int failed = restore_open(session->topology, session->provider, source, &file, error);
+    if (!failed)
+        failed = session_enter(session, error);
+    if (!failed)
+        failed = session_refuse_deleted(session, error);
+    if (!failed && !restore_lacks_files(session))
+        failed = restore_refuse_pending(session, error);
+    if (!failed)
+        failed = refuse_foreign(session, &file, error);
+    if (!failed && pending_is_restoring(session->record, "wanted"))
+        return give_again(session, source, flags, error);
+    if (!failed)
+        failed = refuse_lost(session, error);
+    const struct restore_method *method = restore_method_of(session);
+    AUTO_JSON json_object *state = failed ? NULL : restore_new_state(session, method->first_phase, NULL, source);
+    if (!failed)
+        failed = state ? restore_check_nodes(session, NULL, source, error) : error_no_memory(error);
+    if (!failed)
+        failed = method->prepare(session, &file, json_get_string(state, "token"), error);
+    if (!failed && json_says(file.header, "deployment_id", session->id))
+        failed = lineages_count_losses(session, json_get_int(file.header, "losses", 0), error);
+    if (!failed)
+        failed = put_on_record(session, state, error);
+    if (failed)
+        return failed;
+    tell_origin(session, &file);
+    backup_secrets_compare(session, &file);
+    session_audit(session, "restore", json_parse(source->description, "the backup's description", NULL));
+    return flags & MEMORIES_NO_WAIT ? 0 : session_realize(session, true, error);
+}
+
+/* One of `path` and `given` is the backup. */
+static memories_deployment *restore(memories_context *context, const char *id, const char *path,
+                                    memories_backup_file *given, const struct memories_restore_options *options,
+                                    memories_error **error)
+{
+    struct memories_restore_options known = MEMORIES_RESTORE_OPTIONS_INIT;
+    context_begin(context);
+    if ((!given && argument_given(path, "file", error)) ||
+        argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_restore_options, flags), options,
+                         "memories_restore_options", error) ||
+        argument_flags(known.flags, MEMORIES_NO_WAIT, error))
+        return NULL;
+    AUTO_SESSION struct session *session = session_find(context, id, error);
+    if (!session)
+        return NULL;
+    AUTO_BACKUP_SOURCE memories_backup_file *source =
+        given ? backup_source_ref(given) : memories_backup_file_open(context, path, error);
+    return source && !carry_out(session, source, known.flags, error) ? outcome_of(session->record, error) : NULL;
+}
+
+memories_deployment *memories_restore(memories_context *context, const char *id, const char *file,
+                                      const struct memories_restore_options *options, memories_error **error)
+{
+    return restore(context, id, file, NULL, options, error);
+}
+
+memories_deployment *memories_restore_file(memories_context *context, const char *id, memories_backup_file *file,
+                                           const struct memories_restore_options *options, memories_error **error)
+{
+    return restore(context, id, NULL, file, options, error);
+}

@@ -1,0 +1,15 @@
+operations_sources += \
+	%D%/alerts.c \
+	%D%/audit.c \
+	%D%/care.c \
+	%D%/doctor.c \
+	%D%/environment.c \
+	%D%/exec.c \
+	%D%/log_lines.c \
+	%D%/log_merge.c %D%/log_merge.h \
+	%D%/logs.c \
+	%D%/metrics.c %D%/metrics.h \
+	%D%/run.c \
+	%D%/services.c \
+	%D%/show.c %D%/show.h \
+	%D%/wait.c

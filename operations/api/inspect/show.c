@@ -1,0 +1,247 @@
+/* show.c - what exists of deployments: show, list, status, and the value of a secret */
+#include "operations/api/inspect/show.h"
+
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/argument.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/api/outcome.h"
+#include "operations/api/result.h"
+#include "operations/blueprint/certificates.h"
+#include "operations/blueprint/given_secrets.h"
+#include "operations/blueprint/secret_values.h"
+#include "operations/context/keeper.h"
+#include "operations/context/unwell.h"
+#include "operations/converge/admit.h"
+#include "operations/logs/service_tail.h"
+#include "operations/record/find.h"
+#include "operations/status/addresses.h"
+#include "operations/status/gateways.h"
+#include "operations/status/inspect.h"
+#include "operations/status/jobs.h"
+#include "operations/status/members.h"
+#include "operations/status/programs.h"
+#include "operations/status/unattended.h"
+#include "operations/uses/uses.h"
+
+/* The status that the nodes' states tell, for a deployment that nobody works on. */
+static const char *observed_status(const char *recorded, json_object *resources)
+{
+    size_t nodes = 0, ready = 0, stopped = 0;
+    bool is_whole = true; /* whether all resources except the nodes are ready */
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        const char *state = json_get_bool(resource, "unseen", false) ? "unknown" : json_get_string(resource, "state");
+        if (!state)
+            continue;
+        if (!json_get_string(resource, "node")) {
+            is_whole = is_whole && !strcmp(state, "ready");
+            continue;
+        }
+        nodes++;
+        ready += !strcmp(state, "ready");
+        stopped += !strcmp(state, "stopped");
+    }
+    if (!nodes)
+        return recorded;
+    if (ready == nodes && is_whole)
+        return !strcmp(recorded, "stopped") || !strcmp(recorded, "degraded") ? "running" : recorded;
+    return stopped == nodes ? "stopped" : "degraded";
+}
+
+static bool is_settled(const char *status)
+{
+    static const char *const settled[] = { "running", "stopped", "degraded", "starting" };
+    for (size_t i = 0; i < ARRAY_COUNT(settled); i++)
+        if (!strcmp(status, settled[i]))
+            return true;
+    return false;
+}
+
+/* The status to show. If the record says "deploying" and no process holds its lease, the work was interrupted. */
+static const char *shown_status(json_object *record, json_object *observed)
+{
+    const char *recorded = record_status(record);
+    if (record_is_leased(record))
+        return recorded;
+    if (record_is_interrupted(record))
+        return "interrupted";
+    return observed && is_settled(recorded) ? observed_status(recorded, observed) : recorded;
+}
+
+static bool is_cheap(const struct session *session)
+{
+    return json_get_bool(session->provider->description, "cheap_read", false);
+}
+
+/* For `list`. What is seen while work goes on does not count. */
+static void note_status(const struct session *session, const char *word)
+{
+    if (word && !record_is_leased(session->record))
+        unwell_note(session->context->state_dir, session->id,
+                    strcmp(word, "running") != 0 && record_has_goal(session->record, "running"));
+}
+
+/* session_refresh. Of a provider that `list` does not ask, it notes what does not run. That all is well takes the
+ * members' answer too. */
+static json_object *ask_provider(struct session *session, unsigned flags, memories_error **error)
+{
+    json_object *resources = flags & INSPECT_UNITS ? programs_refresh(session, error) : session_refresh(session, error);
+    const char *word = resources && !is_cheap(session) ? observed_status("running", resources) : NULL;
+    if (!text_equals(word, "running") || !session->topology->ops.topology.status)
+        note_status(session, word);
+    return resources;
+}
+
+/* The status of the members, of their gateways, and of the addresses for clients. */
+static json_object *ask_members(struct session *session, json_object *resources, unsigned flags, memories_error **error)
+{
+    AUTO_JSON json_object *status = inspect_status_with(session, resources, flags, error);
+    if (!status || gateways_report(session, resources, status, error) ||
+        addresses_report(session, resources, status, error))
+        return NULL;
+    json_object_object_del(status, "can_roll");
+    note_status(session, json_get_string(status, "status"));
+    return STEAL(status);
+}
+
+/* The status with a look at the programs: a node may be ready while its program hangs or keeps ending. The members are
+ * asked on this machine, and if the provider has just logged in to them. Elsewhere they may not be reachable, and are
+ * asked only if something was wrong at the last look. */
+static const char *judged_status(struct session *session, json_object *resources)
+{
+    const char *shown = shown_status(session->record, resources);
+    bool is_near = is_cheap(session) || json_get_bool(session->provider->description, "read_probes", false);
+    if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status ||
+        !(is_near || unwell_is_noted(session->context->state_dir, session->id)))
+        return shown;
+    AUTO_JSON json_object *status = ask_members(session, resources, 0, NULL);
+    const char *judged = json_get_string(status, "status");
+    return !judged || !strcmp(judged, "running") ? shown : !strcmp(judged, "starting") ? "starting" : "degraded";
+}
+
+/* Whether `list` can do without asking the members, which takes a TLS handshake with each. It can if they were well
+ * when they were asked last, the provider finds all programs running, and either the topology says that this is enough
+ * or another process keeps asking them. */
+static bool seems_well(struct session *session, json_object *resources)
+{
+    return (json_get_bool(session->topology->description, "programs_tell_health", false) ||
+            keeper_runs(session->context)) &&
+           !unwell_is_noted(session->context->state_dir, session->id) && programs_all_run(session, resources);
+}
+
+memories_deployment *show_deployment(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *resources = ask_provider(session, 0, error);
+    if (!resources || record_note_client(session->record, session->secrets, error))
+        return NULL;
+    return outcome_details(session->record, judged_status(session, resources), resources, error);
+}
+
+memories_deployment *memories_show(memories_context *context, const char *id, memories_error **error)
+{
+    context_begin(context);
+    AUTO_SESSION struct session *session = session_find(context, id, error);
+    return session ? show_deployment(session, error) : NULL;
+}
+
+/* The entry of a deployment in the list. The provider is asked only if that costs nothing. Otherwise the entry
+ * shows the recorded status, unless the last who asked has found it not to be true. */
+static json_object *list_entry(memories_context *context, json_object *record)
+{
+    const char *recorded = record_status(record), *shown = NULL;
+    const struct plugin *provider = NULL;
+    struct session *session = NULL; /* `shown` may belong to the session, which is freed last */
+    if (is_settled(recorded) && !record_is_leased(record))
+        provider = context_provider(context, record_provider(record), record_config(record), NULL);
+    if (provider && json_get_bool(provider->description, "cheap_read", false)) {
+        session = session_find(context, record_id(record), NULL);
+        AUTO_JSON json_object *observed = session ? session_refresh(session, NULL) : NULL;
+        if (observed)
+            shown = seems_well(session, observed) ? shown_status(session->record, observed)
+                                                  : judged_status(session, observed);
+    } else if (provider && !strcmp(recorded, "running") && unwell_is_noted(context->state_dir, record_id(record))) {
+        shown = "degraded";
+    }
+    json_object *summary = outcome_summary(record, shown ? shown : shown_status(record, NULL));
+    session_free(session);
+    return summary;
+}
+
+memories_deployment_list *memories_list(memories_context *context, memories_error **error)
+{
+    context_begin(context);
+    AUTO_JSON json_object *records = find_all_records(context, error);
+    if (!records)
+        return NULL;
+    AUTO_JSON json_object *list = json_object_new_array();
+    for (size_t i = 0; i < json_count(records); i++) {
+        json_object *entry = list_entry(context, json_object_array_get_idx(records, i));
+        if (!entry || json_add(list, entry))
+            return error_null(error);
+    }
+    return deployment_list_new(STEAL(list), error);
+}
+
+static json_object *gather_status(struct session *session, unsigned flags, memories_error **error)
+{
+    AUTO_JSON json_object *resources = ask_provider(session, INSPECT_UNITS, error);
+    AUTO_JSON json_object *status = resources ? ask_members(session, resources, INSPECT_UNITS | flags, error) : NULL;
+    int failed = !status || service_tail_report(session, status, error) ||
+                 given_secrets_report(session->record, status, error) || unattended_report(session, status, error) ||
+                 uses_report(session, status, error) || jobs_report(session, resources, status, error) ||
+                 certificates_report(session->secrets, session->id, resources, status, error);
+    if (!failed && (members_add_states(session, resources, status) || members_add_missing(session, resources, status) ||
+                    outcome_put_work(status, session->record) ||
+                    (pending_changes_programs(session->record) && json_set_bool(status, "untried", true)) ||
+                    (record_is_interrupted(session->record) && json_set_bool(status, "interrupted", true))))
+        failed = error_no_memory(error);
+    return failed ? NULL : STEAL(status);
+}
+
+static bool may_be_left_out(struct session *session, json_object *status)
+{
+    return !atomic_load(&session->admission.is_let_in) &&
+           (atomic_load(&session->admission.is_left_out) || !json_says(status, "status", "running") ||
+            json_find(json_get(status, "jobs"), "state", "unknown"));
+}
+
+static memories_cluster_status *status_of(memories_context *context, const char *id, unsigned flags,
+                                          memories_error **error)
+{
+    context_begin(context);
+    for (bool is_first = true;; is_first = false) {
+        AUTO_SESSION struct session *session = session_find(context, id, error);
+        AUTO_JSON json_object *status = session ? gather_status(session, flags, error) : NULL;
+        if (!status || !is_first || !may_be_left_out(session, status) || !session_admit_reader(session))
+            return status ? cluster_status_new(STEAL(status), error) : NULL;
+    }
+}
+
+memories_cluster_status *memories_status(memories_context *context, const char *id, memories_error **error)
+{
+    return status_of(context, id, 0, error);
+}
+
+memories_cluster_status *memories_verify(memories_context *context, const char *id, memories_error **error)
+{
+    return status_of(context, id, INSPECT_VERIFY, error);
+}
+
+char *memories_secret(memories_context *context, const char *id, const char *name, memories_error **error)
+{
+    context_begin(context);
+    AUTO_JSON json_object *record = argument_given(name, "name", error) ? NULL : find_record(context, id, error);
+    const char *value = record ? secret_values_get(record_spec(record), record_secrets(record), name) : NULL;
+    char *copy = value ? strdup(value) : NULL;
+    if (value && !copy)
+        error_no_memory(error);
+    if (record && !value) {
+        error_set(error, MEMORIES_NOT_FOUND, "%s has no secret \"%s\"", record_id(record), name);
+        error_hint(error, "a configuration refers to it as secret:%s", name);
+    }
+    return copy;
+}

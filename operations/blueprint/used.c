@@ -1,0 +1,76 @@
+/* used.c - what a spec says of other deployments, see used.h */
+#include "operations/blueprint/used.h"
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "operations/record/find.h"
+
+json_object *uses_names(const struct plugin *topology, json_object *config)
+{
+    return topology && json_get(topology->description, "used_files") ? json_get_array(config, "uses") : NULL;
+}
+
+json_object *uses_get(json_object *spec, const char *member)
+{
+    return json_get(json_get(spec, USES), member);
+}
+
+bool uses_is_own_secret(const char *name)
+{
+    return secret_is_name(name) && !text_begins_with(name, USES_SECRET);
+}
+
+int uses_recall(json_object *request, json_object *spec)
+{
+    return uses_get(spec, "used") && json_set(request, "used", json_ref(uses_get(spec, "used")));
+}
+
+static int note(json_object *spec, const char *member, json_object *value)
+{
+    return value && json_set(json_ensure_object(spec, USES), member, json_ref(value));
+}
+
+/* One that was deleted while this deployment was busy has left its addresses behind. If this one is shared, a user may
+ * be on record on another machine only. */
+static bool is_gone(const struct blueprint *blueprint, const char *user)
+{
+    if (!blueprint->others)
+        return false;
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *record = find_record(blueprint->others, user, &problem);
+    struct store *store = record ? NULL : find_store_of_deleted(blueprint->others, user, NULL);
+    AUTO_JSON json_object *trail = store ? store_audit_list(store, user, STORE_ALL, NULL) : NULL;
+    return memories_error_code(problem) == MEMORIES_NOT_FOUND && json_count(trail);
+}
+
+int uses_note(struct blueprint *blueprint)
+{
+    json_object *present = blueprint->present ? blueprint->present : blueprint->earlier;
+    json_object *used = json_get(blueprint->request, "used");
+    AUTO_JSON json_object *ever = json_object_new_array(), *users = json_object_new_object();
+    json_each_member(uses_get(present, "users"), id, blocks) {
+        if (!is_gone(blueprint, id) && json_set(users, id, json_ref(blocks)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return json_add_missing(ever, uses_get(present, "ever")) || json_add_missing(ever, json_get(used, "ids")) ||
+           note(blueprint->spec, "used", used) || note(blueprint->spec, "ever", json_count(ever) ? ever : NULL) ||
+           note(blueprint->spec, "users", uses_get(present, "users") ? users : NULL);
+}
+
+json_object *uses_with_rule(json_object *spec)
+{
+    json_object *users = uses_get(spec, "users"), *ports = json_get_array(spec, "client_ports");
+    if (!json_first_entry(users) || !json_count(ports))
+        return json_ref(spec);
+    AUTO_JSON json_object *copy = json_copy(spec);
+    json_object *firewall = json_ensure_object(json_ensure_object(copy, "network"), "firewall");
+    json_object *rule = json_add_new_object(json_ensure_array(firewall, "rules"));
+    int failed = json_set_string(rule, "name", "memories-users") || json_set_string(rule, "protocol", "tcp");
+    for (size_t i = 0; !failed && i < json_count(ports); i++)
+        failed = json_add_string(json_ensure_array(rule, "ports"), json_object_get_string(json_at(ports, i)));
+    json_each_member(users, id, blocks)
+        failed = failed || json_add_missing(json_ensure_array(rule, "source_ranges"), blocks);
+    return failed ? NULL : STEAL(copy);
+}

@@ -1,0 +1,36 @@
+/*
+ * used.h - what a spec says of the deployments that it uses (config.uses), and of those that use it
+ *
+ * Both sides keep what they know of each other in their specs, so that no design but an update's needs the other side.
+ * The member USES has:
+ *
+ *     "used"    {"names", "ids", "environment", "files"}: those that it uses, and what its programs get of them
+ *     "ever"    the ids of all that it has used, whose firewalls may still let it in
+ *     "users"   {id: [CIDR]} of those that use it
+ */
+#ifndef OPERATIONS_BLUEPRINT_USED_H
+#define OPERATIONS_BLUEPRINT_USED_H
+
+#include "operations/blueprint/blueprint.h"
+
+#define USES "memories_uses"
+/* So begin the names of the secrets that are copies of the others' tokens. */
+#define USES_SECRET "memories.uses."
+/* The same for one of the others, as a format for its index. */
+#define USES_SECRETS_OF USES_SECRET "%zu."
+
+/* config.uses, if the topology gives the key this meaning. Borrowed. */
+json_object *uses_names(const struct plugin *topology, json_object *config);
+/* A member of USES. Borrowed. */
+json_object *uses_get(json_object *spec, const char *member);
+/* Whether a key of a record's secrets names one that is the user's to give. */
+bool uses_is_own_secret(const char *name);
+
+/* Adds "used" of a spec to a request of `plan`. 0 or non-zero. */
+int uses_recall(json_object *request, json_object *spec);
+/* Adds USES to the spec that the topology has just planned. 0 or non-zero. */
+int uses_note(struct blueprint *blueprint);
+/* The spec with a firewall rule for its users. New reference; NULL without memory. */
+json_object *uses_with_rule(json_object *spec);
+
+#endif

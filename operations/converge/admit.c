@@ -1,0 +1,340 @@
+/*
+ * admit.c - an update lets this machine in before all else
+ *
+ * Who moves to another address is left without an answer by a cloud's nodes (choices.operators, docs/documents.md). To
+ * release nodes, or to replace lost ones, the other nodes have to be reached: so the firewall is changed first, and
+ * nothing else. One resource may hold all of its rules, so these are made of the recorded spec: what the update changes
+ * in them waits until it is accepted.
+ */
+#include "operations/converge/admit.h"
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/converge/run.h"
+#include "operations/team/sharing.h"
+
+/* Counts how often a value contains one of the CIDRs. */
+static size_t count_mentions(json_object *value, json_object *blocks)
+{
+    size_t count =
+        json_object_is_type(value, json_type_string) && json_has_string(blocks, json_object_get_string(value));
+    for (size_t i = 0; i < json_count(value); i++)
+        count += count_mentions(json_object_array_get_idx(value, i), blocks);
+    json_each_member(value, name, member)
+        count += count_mentions(member, blocks);
+    return count;
+}
+
+/* If no type of the provider says "admits", any resource but a node's may be one. */
+static bool is_firewall(json_object *types, json_object *resource)
+{
+    json_each_member(types, name, type) {
+        if (json_get_bool(type, "admits", false))
+            return json_get_bool(json_get(types, json_get_string(resource, "type")), "admits", false);
+    }
+    return !json_get(resource, "node");
+}
+
+static bool can_be_made(json_object *resource, json_object *there)
+{
+    json_object *needed = json_get_array(resource, "depends_on");
+    for (size_t i = 0; i < json_count(needed); i++)
+        if (!json_get(there, json_string_at(needed, i)))
+            return false;
+    return true;
+}
+
+/* The addresses that the deployment has to let in, and the resources that do it. */
+struct admission_change {
+    json_object *types; /* of the provider's resources */
+    json_object *blocks;
+    json_object *team;     /* whose they are, as in the choices; or NULL */
+    bool is_new;           /* not all of them are on record yet */
+    json_object *designed; /* array of the resources that the recorded spec leads to with these addresses; owned */
+};
+
+/* Whether the resource lets the addresses in, and does not exist in this form yet. If all addresses are on record, the
+ * resource may differ for another reason. Then it only counts if it does not let them in yet, because an update was
+ * interrupted. */
+static bool is_opening(const struct admission_change *change, json_object *resource, json_object *there)
+{
+    json_object *inputs = json_get(resource, "inputs");
+    json_object *present = json_get(json_get(there, json_get_string(resource, "key")), "inputs");
+    size_t count = is_firewall(change->types, resource) ? count_mentions(inputs, change->blocks) : 0;
+    if (!count || (there && !can_be_made(resource, there)))
+        return false;
+    if (change->team && json_get(json_get(there, json_get_string(resource, "key")), "doubt"))
+        return true; /* the provider may have refused its recorded inputs */
+    return change->is_new ? !json_equal(inputs, present) : count > count_mentions(present, change->blocks);
+}
+
+/* {key: resource}. recorded: NULL for all, whatever exists. New reference; NULL: no memory. */
+static json_object *find_openings(const struct admission_change *change, json_object *recorded)
+{
+    AUTO_JSON json_object *openings = json_object_new_object();
+    AUTO_JSON json_object *there = recorded ? json_index(recorded, "key") : NULL;
+    if (recorded && !there)
+        return NULL;
+    for (size_t i = 0; i < json_count(change->designed); i++) {
+        json_object *resource = json_object_array_get_idx(change->designed, i);
+        if (is_opening(change, resource, there) &&
+            json_set(openings, json_get_string(resource, "key"), json_ref(resource)))
+            return NULL;
+    }
+    return STEAL(openings);
+}
+
+/* The resources, with the changed ones in place of those with the same keys; new ones come last. New reference; NULL
+ * without memory. */
+static json_object *with_openings(json_object *resources, json_object *openings)
+{
+    AUTO_JSON json_object *wanted = json_object_new_array();
+    AUTO_JSON json_object *present = json_index(resources, "key");
+    int failed = !wanted || !present;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i);
+        json_object *opening = json_get(openings, json_get_string(resource, "key"));
+        failed = json_add(wanted, json_ref(opening ? opening : resource));
+    }
+    json_each_member(openings, key, opening) {
+        if (!failed && !json_get(present, key))
+            failed = json_add(wanted, json_ref(opening));
+    }
+    return failed ? NULL : STEAL(wanted);
+}
+
+/* The recorded choices with these operators. New reference; NULL without memory. */
+static json_object *choices_with(struct session *session, const struct admission_change *change)
+{
+    AUTO_JSON json_object *choices = json_copy(record_choices(session->record));
+    int failed = json_set(choices, "operators", json_ref(change->blocks)) ||
+                 (change->team && json_set(choices, "team", json_ref(change->team)));
+    return failed ? NULL : STEAL(choices);
+}
+
+/* A node that is yet to be created may bring the rules along, in an input that does nothing to one that exists. */
+static int renew_creation_inputs(json_object *resources, const struct admission_change *change)
+{
+    AUTO_JSON json_object *designed = json_index(change->designed, "key");
+    int failed = !designed;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = json_at(resources, i);
+        json_object *names = json_get(json_get(change->types, json_get_string(resource, "type")), "creation_only");
+        json_object *inputs = json_get(json_get(designed, json_get_string(resource, "key")), "inputs");
+        for (size_t k = 0; !failed && k < json_count(names); k++) {
+            json_object *value = json_get(inputs, json_string_at(names, k));
+            failed = value && json_set(json_get(resource, "inputs"), json_string_at(names, k), json_ref(value));
+        }
+    }
+    return failed;
+}
+
+static int record(struct session *session, json_object *openings, const struct admission_change *change,
+                  memories_error **error)
+{
+    AUTO_JSON json_object *changes = json_object_new_object();
+    json_object *resources = with_openings(record_resources(session->record), openings);
+    json_object *choices = choices_with(session, change);
+    return record_set_resources(changes, resources) || record_set_choices(changes, choices) || !resources || !choices ||
+                   (change->team && change->is_new && renew_creation_inputs(resources, change))
+               ? error_no_memory(error)
+               : session_update(session, STEAL(changes), error);
+}
+
+/* Sets change->designed. */
+static int design(struct session *session, struct admission_change *change, memories_error **error)
+{
+    struct blueprint blueprint = { 0 };
+    if (!change->is_new) {
+        change->designed = json_ref(record_resources(session->record));
+        return 0;
+    }
+    int failed = blueprint_recorded(session->record, &blueprint, error);
+    json_object_put(blueprint.choices);
+    blueprint.choices = choices_with(session, change);
+    if (!failed && !blueprint.choices)
+        failed = error_no_memory(error);
+    if (!failed)
+        failed = blueprint_lower_again(session->provider, session->instance, &session->environment, &blueprint, error);
+    change->designed = failed ? NULL : json_ref(blueprint.resources);
+    blueprint_clear(&blueprint);
+    return failed;
+}
+
+static int let_in(struct session *session, const struct admission_change *change, memories_error **error)
+{
+    AUTO_JSON json_object *there = session_recorded(session, error);
+    if (!there)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *openings = find_openings(change, there);
+    AUTO_JSON json_object *remaining = desired_as_recorded(there);
+    AUTO_JSON json_object *wanted = openings && remaining ? with_openings(remaining, openings) : NULL;
+    AUTO_JSON json_object *nodes = json_index(there, "node");
+    if (!wanted || !nodes)
+        return error_no_memory(error);
+    if (!json_object_object_length(openings))
+        return 0;
+    session_say(session, MEMORIES_EVENT_PHASE, "admit", "letting in those who manage the nodes from now on");
+    int failed = record(session, openings, change, error);
+    const struct engine_exceptions exceptions = { .nodes = nodes };
+    return failed ? failed : session_run_engine_except(session, wanted, false, &exceptions, error);
+}
+
+/* Addresses that are removed stay until an update is accepted, or others are added. */
+static struct admission_change change_to(const struct session *session, json_object *choices)
+{
+    json_object *before = json_get_array(record_choices(session->record), "operators");
+    json_object *blocks = json_get_array(choices, "operators");
+    bool is_new = !json_has_strings(before, blocks);
+    return (struct admission_change){ .types = json_get_object(session->provider->description, "resource_types"),
+                                      .blocks = is_new ? blocks : before,
+                                      .team = json_get(choices, "team"),
+                                      .is_new = is_new };
+}
+
+int session_admit(struct session *session, const struct blueprint *blueprint, memories_error **error)
+{
+    if (!json_get_array(record_choices(session->record), "operators") ||
+        !json_get_array(blueprint->choices, "operators"))
+        return 0; /* all addresses are let in */
+    struct admission_change change = change_to(session, blueprint->choices);
+    int failed = design(session, &change, error);
+    if (!failed)
+        failed = let_in(session, &change, error);
+    json_object_put(change.designed);
+    return failed;
+}
+
+/* ---- Any change of the firewall alone ---- */
+
+/* The designed firewalls, and all else as it is on record: a later version may lower it in another way. New reference;
+ * NULL without memory. */
+static json_object *with_firewalls(json_object *resources, const struct admission_change *change)
+{
+    AUTO_JSON json_object *wanted = json_object_new_array(), *designed = json_index(change->designed, "key");
+    int failed = !wanted || !designed;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        if (is_firewall(change->types, json_at(resources, i)))
+            continue;
+        json_object *kept = json_copy(json_at(resources, i));
+        json_object *needed = json_get(json_get(designed, json_get_string(kept, "key")), "depends_on");
+        failed = json_add(wanted, kept) || (needed && json_set(kept, "depends_on", json_ref(needed)));
+    }
+    for (size_t i = 0; !failed && i < json_count(change->designed); i++)
+        if (is_firewall(change->types, json_at(change->designed, i)))
+            failed = json_add(wanted, json_ref(json_at(change->designed, i)));
+    return failed || renew_creation_inputs(wanted, change) ? NULL : STEAL(wanted);
+}
+
+/* The record comes last, so that whoever is interrupted here finds the change still to be made. */
+int session_change_firewall(struct session *session, json_object *spec, memories_error **error)
+{
+    json_object *record = session->record;
+    AUTO_BLUEPRINT struct blueprint blueprint = { .spec = json_ref(spec),
+                                                  .secrets = json_ref(record_secrets(record)),
+                                                  .choices = json_ref(record_choices(record)) };
+    AUTO_JSON json_object *there = session_recorded(session, error);
+    if (!there || blueprint_lower_again(session->provider, session->instance, &session->environment, &blueprint, error))
+        return MEMORIES_FAILED;
+    const struct admission_change change = { .types = json_get_object(session->provider->description, "resource_types"),
+                                             .designed = blueprint.resources };
+    AUTO_JSON json_object *wanted = with_firewalls(record_resources(record), &change);
+    AUTO_JSON json_object *remaining = desired_as_recorded(there), *now = with_firewalls(remaining, &change);
+    AUTO_JSON json_object *nodes = json_index(there, "node"), *changes = json_object_new_object();
+    if (!wanted || !remaining || !now || !nodes || record_set_spec(changes, json_ref(spec)) ||
+        record_set_resources(changes, json_ref(wanted)))
+        return error_no_memory(error);
+    const struct engine_exceptions exceptions = { .nodes = nodes };
+    bool runs = record_has_goal(record, "running");
+    int failed = runs ? session_run_engine_except(session, now, false, &exceptions, error) : 0;
+    return failed ? failed : session_update(session, STEAL(changes), error);
+}
+
+/* ---- The machines of a team ---- */
+
+/* The provider's choices with this machine among the operators. New reference; NULL: there is nothing to do. */
+static json_object *ask_with_machine(struct session *session, memories_error **error)
+{
+    json_object *spec = record_spec(session->record), *earlier = record_choices(session->record);
+    if (!store_is_shared(session->store) || !json_get(earlier, "operators") || !session->instance ||
+        json_get(json_get(spec, "operators"), "source_ranges") || record_has_goal(session->record, "deleted"))
+        return NULL;
+    AUTO_BLUEPRINT struct blueprint blueprint = { .reason = "admit",
+                                                  .spec = json_ref(spec),
+                                                  .notes = json_object_new_array() };
+    if (sharing_put_machine(session, &blueprint, error) ||
+        blueprint_prepare(session->provider, session->instance, &session->environment, earlier, &blueprint, error))
+        return NULL;
+    /* Only an update opens the ports to everybody, and it warns of that. */
+    bool is_open = json_has_string(json_get(blueprint.choices, "operators"), "0.0.0.0/0");
+    bool is_known = json_get(json_get(blueprint.choices, "team"), json_get_string(blueprint.machine, "name"));
+    return is_known && !is_open ? json_ref(blueprint.choices) : NULL;
+}
+
+/* An interrupted deployment may have no firewall yet, so all that it is to have goes on record, for the main path. */
+static int admit_machine(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *choices = ask_with_machine(session, error);
+    if (!choices)
+        return 0;
+    struct admission_change change = change_to(session, choices);
+    int failed = design(session, &change, error);
+    if (!failed && (change.is_new || !json_equal(change.team, json_get(record_choices(session->record), "team")))) {
+        AUTO_JSON json_object *all = find_openings(&change, NULL);
+        failed = all ? record(session, all, &change, error) : error_no_memory(error);
+    }
+    if (!failed && record_has_goal(session->record, "running") &&
+        !text_equals(record_status(session->record), "deploying"))
+        failed = let_in(session, &change, error);
+    json_object_put(change.designed);
+    return failed;
+}
+
+static void warn_left_out(struct session *session, const memories_error *problem)
+{
+    if (problem)
+        session_printf(session, MEMORIES_EVENT_WARNING, "admit", "can't let this machine in to the nodes: %s",
+                       memories_error_message(problem));
+}
+
+int session_enter(struct session *session, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = session_lock(session, error);
+    if (!failed)
+        failed = sharing_check_version(session, error);
+    if (!failed && admit_machine(session, &problem) && !session_can_go_on(session, problem))
+        return error_move(error, STEAL(problem));
+    warn_left_out(session, problem);
+    return failed;
+}
+
+/* Also if it is on record, but the provider has refused the change. */
+static bool is_left_out(struct session *session)
+{
+    AUTO_JSON json_object *choices = ask_with_machine(session, NULL);
+    AUTO_JSON json_object *there = choices ? session_recorded(session, NULL) : NULL;
+    if (!there)
+        return false;
+    struct admission_change change = change_to(session, choices);
+    change.designed = record_resources(session->record);
+    AUTO_JSON json_object *openings = find_openings(&change, there);
+    return change.is_new || json_first_entry(openings);
+}
+
+bool session_admit_reader(struct session *session)
+{
+    if (record_is_leased(session->record) || record_is_interrupted(session->record) ||
+        !record_has_goal(session->record, "running") || !is_left_out(session))
+        return false;
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_SESSION struct session *worker = session_for_record(session->context, session->record, &problem);
+    if (worker)
+        worker->reason = FOR_UPDATE;
+    if (worker && !session_lock(worker, &problem) && !admit_machine(worker, &problem))
+        session_say(session, MEMORIES_EVENT_WARNING, "note", "the nodes' firewall lets this machine in from now on");
+    warn_left_out(session, problem);
+    return !problem;
+}

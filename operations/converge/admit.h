@@ -1,0 +1,20 @@
+/* admit.h - lets the addresses in from which a deployment is managed, before an update does anything else */
+#ifndef OPERATIONS_CONVERGE_ADMIT_H
+#define OPERATIONS_CONVERGE_ADMIT_H
+
+#include "operations/session/session.h"
+
+/* If an update lets other addresses in to manage the nodes, makes this change alone. */
+int session_admit(struct session *session, const struct blueprint *blueprint, memories_error **error);
+
+/* Records a spec that differs only in its firewall, for a deployment at rest. No node is touched. */
+int session_change_firewall(struct session *session, json_object *spec, memories_error **error);
+
+/* session_lock for work that needs the nodes. Of a shared deployment it refuses a later version than this one, and lets
+ * this machine in; if that fails, it only warns. */
+int session_enter(struct session *session, memories_error **error);
+/* For a session without the lease: lets this machine in to a shared deployment that is at rest. Returns whether the
+ * firewall has changed. */
+bool session_admit_reader(struct session *session);
+
+#endif

@@ -1,0 +1,84 @@
+/* environment.c - `environment` and `env_file` of a service, see compose.h */
+#include <string.h>
+
+#include "operations/tools/compose/compose.h"
+
+void environment_normalize(struct import *import, json_object *from)
+{
+    json_object *list = json_get_array(from, "environment");
+    if (!list)
+        return;
+    json_object *mapping = json_object_new_object();
+    for (size_t i = 0; i < json_count(list); i++) {
+        const char *line = compose_text(json_object_array_get_idx(list, i));
+        const char *equals = line ? strchr(line, '=') : NULL;
+        const char *name = equals ? import_format(import, "%.*s", (int)(equals - line), line) : line;
+        import_check(import, json_set_string(mapping, name ? name : "", equals ? equals + 1 : NULL));
+    }
+    import_check(import, json_set_new(from, "environment", mapping));
+}
+
+static void read_files(struct import_service *service, json_object *variables)
+{
+    struct import *import = service->import;
+    json_object *files = import_take_list(import, service->from, "env_file");
+    const char *key = import_format(import, "%s.env_file", service->key);
+    for (size_t i = 0; i < json_count(files); i++) {
+        json_object *entry = json_object_array_get_idx(files, i);
+        const char *path = compose_text(entry) ? compose_text(entry) : json_get_string(entry, "path");
+        const char *required = json_get_string(entry, "required");
+        bool is_raw = compose_is_among(json_get_string(entry, "format"), "raw");
+        if (!path)
+            import_note_wrong(import, key, "the path of a file");
+        else if (!variables_read_file(import, import_path(import, path), is_raw, variables) &&
+                 (!required || compose_is_true(required)))
+            import_note(import, key, "create it and import again", "there is no file %s, so its variables are missing",
+                        import_path(import, path));
+    }
+}
+
+static bool is_variable(const char *name)
+{
+    for (const char *at = name; *at; at++)
+        if ((unsigned char)*at <= ' ' || *at == '=' || *at == 0x7F)
+            return false;
+    return *name;
+}
+
+/* A variable without a value has the one that it has here, or is left out. */
+static void read_mapping(struct import_service *service, json_object *variables)
+{
+    struct import *import = service->import;
+    if (!json_get_object(service->from, "environment"))
+        return;
+    json_object *mapping = import_take(import, service->from, "environment");
+    json_each_member(mapping, name, value) {
+        const char *text = value ? compose_text(value) : variables_get(import, name);
+        json_object_object_del(variables, name);
+        if (text || !is_variable(name))
+            import_check(import, json_set_string(variables, name, text));
+        else if (value)
+            import_note_wrong(import, import_format(import, "%s.environment.%s", service->key, name), "a text");
+        else
+            import_note(import, import_format(import, "%s.environment.%s", service->key, name),
+                        "if the service needs it, add it under environment", "it has no value here, and is left out");
+    }
+}
+
+void environment_carry(struct import_service *service)
+{
+    struct import *import = service->import;
+    json_object *variables = import_keep(import, json_object_new_object());
+    if (!variables)
+        return;
+    read_files(service, variables);
+    read_mapping(service, variables);
+    json_each_member(variables, name, value) {
+        if (!is_variable(name)) { /* which may be anything, a password too */
+            import_note_wrong(import, import_format(import, "%s.environment", service->key), "NAME=VALUE for each");
+            continue;
+        }
+        import_check(import, json_set(json_ensure_object(service->to, "environment"), name, json_ref(value)));
+        passwords_remember(import, name, json_object_get_string(value));
+    }
+}

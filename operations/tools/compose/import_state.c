@@ -1,0 +1,135 @@
+/* import_state.c - the notes, the error and the memory of an import, see compose.h */
+#include <string.h>
+
+#include "operations/config/config.h"
+#include "operations/tools/compose/compose.h"
+
+/* Leaves room for a number in a name of 63 characters. */
+#define LABEL_LENGTH_MAX 56
+
+void import_check(struct import *import, int failed)
+{
+    if (failed && !import->error)
+        error_no_memory(&import->error);
+}
+
+void import_fail(struct import *import, const char *key, const char *hint, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    AUTO_FREE char *message = text_vformat(format, arguments);
+    va_end(arguments);
+    import_check(import, !message);
+    if (import->error)
+        return;
+    error_set(&import->error, MEMORIES_INVALID, "%s", message ? message : "");
+    error_where(&import->error, "%s%s%s", import->file, *key ? ": " : "", key);
+    error_hint(&import->error, "%s", hint);
+}
+
+void import_note(struct import *import, const char *key, const char *hint, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    AUTO_FREE char *text = text_vformat(format, arguments);
+    va_end(arguments);
+    json_object *note = json_object_new_object();
+    import_check(import, json_add(import->notes, note) || !text || json_set_string(note, "key", key) ||
+                             json_set_string(note, "text", text) || json_set_string(note, "hint", hint));
+}
+
+void import_note_wrong(struct import *import, const char *key, const char *expected)
+{
+    import_note(import, key, "correct it and import again, or write it into the configuration",
+                "it is left out: expected %s", expected);
+}
+
+bool import_spend(struct import *import, const char *key, size_t bytes)
+{
+    if (bytes > import->bytes_left)
+        import_fail(import, key, "put long texts into files",
+                    "variables, their files and `extends` add more than %u bytes of text", CONFIG_TEXT_BYTES_MAX);
+    else
+        import->bytes_left -= bytes;
+    return !import->error;
+}
+
+json_object *import_keep(struct import *import, json_object *value)
+{
+    int failed = !value || json_add(import->kept, value);
+    import_check(import, failed);
+    return failed ? NULL : value;
+}
+
+const char *import_finish(struct import *import, struct buffer *text)
+{
+    AUTO_FREE char *whole = buffer_take(text);
+    json_object *kept = import_keep(import, whole ? json_object_new_string(whole) : NULL);
+    return kept ? json_object_get_string(kept) : "";
+}
+
+const char *import_format(struct import *import, const char *format, ...)
+{
+    struct buffer text = { 0 };
+    va_list arguments;
+    va_start(arguments, format);
+    buffer_vprintf(&text, format, arguments);
+    va_end(arguments);
+    return import_finish(import, &text);
+}
+
+json_object *import_take(struct import *import, json_object *mapping, const char *key)
+{
+    json_object *value = json_get(mapping, key);
+    if (value)
+        value = import_keep(import, json_ref(value));
+    if (json_object_is_type(mapping, json_type_object))
+        json_object_object_del(mapping, key);
+    return value;
+}
+
+const char *import_take_text(struct import *import, json_object *mapping, const char *key)
+{
+    return json_get_string(mapping, key) ? compose_text(import_take(import, mapping, key)) : NULL;
+}
+
+json_object *import_take_list(struct import *import, json_object *mapping, const char *key)
+{
+    json_object *value = import_take(import, mapping, key);
+    if (!value || json_object_is_type(value, json_type_array))
+        return value;
+    json_object *list = import_keep(import, json_object_new_array());
+    import_check(import, json_add(list, json_ref(value)));
+    return list;
+}
+
+json_object *import_append(struct import *import, json_object *mapping, const char *key)
+{
+    json_object *list = json_get_array(mapping, key), *entry = json_object_new_object();
+    int failed = !entry || json_add(list ? list : json_set_new_array(mapping, key), entry);
+    import_check(import, failed);
+    return failed ? NULL : entry;
+}
+
+const char *import_path(struct import *import, const char *path)
+{
+    if (*path == '/' || !*import->directory)
+        return path;
+    return import_format(import, "%s%s", import->directory, path + (strncmp(path, "./", 2) ? 0 : 2));
+}
+
+const char *import_label(struct import *import, const char *text, const char *otherwise)
+{
+    char label[LABEL_LENGTH_MAX];
+    size_t length = 0;
+    for (; *text && length < sizeof label; text++) {
+        char letter = *text >= 'A' && *text <= 'Z' ? (char)(*text - 'A' + 'a') : *text;
+        if ((letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9'))
+            label[length++] = letter;
+        else if (length && label[length - 1] != '-')
+            label[length++] = '-';
+    }
+    if (length && label[length - 1] == '-')
+        length--;
+    return length ? import_format(import, "%.*s", (int)length, label) : otherwise;
+}

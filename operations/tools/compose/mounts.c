@@ -1,0 +1,331 @@
+/* mounts.c - `volumes`, `configs` and `secrets` of a service, see compose.h */
+#include <dirent.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "common/base/fnv.h"
+#include "common/base/utf8.h"
+#include "core/base/secret.h"
+#include "operations/tools/compose/compose.h"
+
+#define SECRETS_DIRECTORY "/run/secrets/"
+#define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
+#define SECRET_NAME_LENGTH_MAX 255
+#define FILE_BYTES_MAX (500 * 1024 - 1) /* Docker's limit */
+/* A directory with more entries, or with a Dockerfile, is taken for a program or its data, and not for its settings. */
+#define DIRECTORY_ENTRIES_MAX 20
+
+struct mount {
+    struct import_service *service;
+    json_object *targets; /* {path: true} of the service's mounts */
+    const char *key;
+};
+
+/* The path without empty parts and `.`; NULL, with a note, if nothing can be mounted there. */
+static const char *claim(const struct mount *mount, const char *path)
+{
+    struct import *import = mount->service->import;
+    struct buffer text = { 0 };
+    bool is_good = compose_is_absolute(path);
+    for (size_t length; is_good && *path; path += length) {
+        path += strspn(path, "/");
+        length = strcspn(path, "/");
+        is_good = length != 2 || strncmp(path, "..", 2) != 0;
+        if (length > (*path == '.'))
+            buffer_printf(&text, "/%.*s", (int)length, path);
+    }
+    const char *target = import_finish(import, &text);
+    if (!is_good || !*target) {
+        import_note_wrong(import, mount->key, "an absolute path in the container");
+        return NULL;
+    }
+    if (json_get(mount->targets, target)) {
+        import_note(import, mount->key, "if both are needed, give each a path of its own",
+                    "it is left out: something else is mounted at %s", target);
+        return NULL;
+    }
+    import_check(import, json_set_bool(mount->targets, target, true));
+    return target;
+}
+
+/* ---- Files ---- */
+
+/* Returns the entry; NULL with a note. */
+static json_object *add_file(const struct mount *mount, const char *path, const char *member, const char *value)
+{
+    struct import *import = mount->service->import;
+    const char *target = claim(mount, path);
+    if (!target || !import_spend(import, mount->key, strlen(value)))
+        return NULL;
+    const char *name = strncmp(target, SECRETS_DIRECTORY, strlen(SECRETS_DIRECTORY)) || strcmp(member, "content")
+                           ? NULL
+                           : target + strlen(SECRETS_DIRECTORY);
+    bool is_secret =
+        name && !name[strspn(name, NAME_CHARACTERS)] && strlen(name) <= SECRET_NAME_LENGTH_MAX && secret_name(value);
+    json_object *file = import_append(import, mount->service->to, is_secret ? "secrets" : "files");
+    import_check(import, json_set_string(file, is_secret ? "name" : "path", is_secret ? name : target) ||
+                             json_set_string(file, member, value));
+    return file;
+}
+
+static bool fits(const struct mount *mount, const char *what, long long bytes)
+{
+    if (bytes < 1 || bytes > FILE_BYTES_MAX)
+        import_note(mount->service->import, mount->key, "put it into the image",
+                    "%s is left out: it has %lld bytes, and Docker takes 1 to %d", what, bytes, FILE_BYTES_MAX);
+    return bytes >= 1 && bytes <= FILE_BYTES_MAX;
+}
+
+static bool is_private(const char *source)
+{
+    const char *dot = strrchr(source, '.');
+    return compose_is_among(dot, ".key .env") || (dot && dot - source >= 3 && !strcmp(dot - 3, "key.pem"));
+}
+
+static json_object *add_source(const struct mount *mount, const char *source, const char *target)
+{
+    struct import *import = mount->service->import;
+    struct stat status;
+    if (stat(source, &status) != 0 || !S_ISREG(status.st_mode)) {
+        import_note(import, mount->key, "create it and import again", "it is left out: there is no file %s", source);
+        return NULL;
+    }
+    if (!fits(mount, source, status.st_size))
+        return NULL;
+    const char *slash = strrchr(source, '/');
+    if (is_private(source))
+        return add_file(mount, target, "content", passwords_refer(import, mount->key, slash ? slash : source, source));
+    json_object *file = add_file(mount, target, "source", source);
+    if (file && status.st_mode & S_IXUSR)
+        import_check(import, json_set_string(file, "mode", "0555"));
+    return file;
+}
+
+/* Adds the paths of the files below `root`, each with a slash first. false: it is not a directory of settings, or has
+ * other things than files and directories. */
+static bool list_files(struct import *import, const char *root, const char *below, json_object *files, int *room)
+{
+    DIR *directory = opendir(import_format(import, "%s%s", root, below));
+    bool is_whole = directory != NULL;
+    for (struct dirent *entry; is_whole && (entry = readdir(directory));) {
+        if (compose_is_among(entry->d_name, ". .. .gitkeep .gitignore"))
+            continue;
+        const char *path = import_format(import, "%s/%s", below, entry->d_name);
+        struct stat status;
+        is_whole = (*room)-- > 0 && strcmp(entry->d_name, "Dockerfile") != 0 &&
+                   utf8_valid_bytes(path, strlen(path)) == strlen(path) &&
+                   !lstat(import_format(import, "%s%s", root, path), &status);
+        if (is_whole && S_ISREG(status.st_mode))
+            import_check(import, json_add_string(files, path));
+        else
+            is_whole = is_whole && S_ISDIR(status.st_mode) && list_files(import, root, path, files, room);
+    }
+    if (directory)
+        closedir(directory);
+    return is_whole;
+}
+
+/* ---- Volumes ---- */
+
+/* origin: what the file calls it. Services that name the same one get the same volume. */
+static void add_volume(const struct mount *mount, const char *origin, const char *path)
+{
+    struct import *import = mount->service->import;
+    const char *target = claim(mount, path), *label = import_label(import, origin, "data");
+    const char *name = label[1] ? label : import_format(import, "volume-%s", label);
+    const char *owner = json_get_string(import->volumes, name);
+    if (owner && strcmp(owner, origin) != 0)
+        name = import_format(import, "%s_%lx", name, (unsigned long)fnv1a_32(origin));
+    if (!target)
+        return;
+    json_object *volume = import_append(import, mount->service->to, "volumes");
+    import_check(import, json_set_string(import->volumes, name, origin) || json_set_string(volume, "name", name) ||
+                             json_set_string(volume, "path", target));
+}
+
+static int by_text(const void *one, const void *other)
+{
+    return strcmp(json_object_get_string(*(json_object *const *)one),
+                  json_object_get_string(*(json_object *const *)other));
+}
+
+/* Docker would create a directory that is missing, for the data of the container. */
+static void carry_directory(const struct mount *mount, const char *written, const char *target, bool is_read_only)
+{
+    struct import *import = mount->service->import;
+    const char *source = import_path(import, written);
+    json_object *files = import_keep(import, json_object_new_array());
+    int room = DIRECTORY_ENTRIES_MAX;
+    struct stat status;
+    if (strlen(source) > 1 && source[strlen(source) - 1] == '/')
+        source = import_format(import, "%.*s", (int)strlen(source) - 1, source);
+    if (!files || (!stat(source, &status) && !list_files(import, source, "", files, &room)) ||
+        !written[strspn(written, "./")]) {
+        import_note(import, mount->key, "put programs into the image, data into a volume, and settings under files",
+                    "it is left out: the nodes don't have the directory %s", source);
+    } else if (!json_count(files) && is_read_only) {
+        import_note(import, mount->key, "create it and import again", "it is left out: %s is missing or empty", source);
+    } else if (!json_count(files)) {
+        add_volume(mount, written, target);
+        import_note(import, mount->key, "if the service needs files there, create them and import again",
+                    "%s is missing or empty here, and has become a volume", source);
+    } else {
+        json_object_array_sort(files, by_text);
+        for (size_t i = 0; i < json_count(files); i++) {
+            const char *path = json_string_at(files, i);
+            add_source(mount, import_format(import, "%s%s", source, path), import_format(import, "%s%s", target, path));
+        }
+        import_note(import, mount->key, "if the service keeps data there, write a volume in their place",
+                    "the files in %s are carried over one by one, and can't be written to", source);
+    }
+}
+
+static void carry_bind(const struct mount *mount, const char *source, const char *target, bool is_read_only)
+{
+    struct import *import = mount->service->import;
+    struct stat status;
+    if (*source == '/' || *source == '~')
+        import_note(import, mount->key, "write a volume for data, and one of files for settings",
+                    "it is left out: containers don't get paths of their node, such as %s", source);
+    else if (!stat(import_path(import, source), &status) && !S_ISDIR(status.st_mode))
+        add_source(mount, import_path(import, source), target);
+    else
+        carry_directory(mount, source, target, is_read_only);
+}
+
+struct volume {
+    const char *type, *source, *target;
+    bool is_read_only;
+};
+
+/* [SOURCE:]TARGET[:OPTIONS], or a mapping. */
+static struct volume read_volume(struct import *import, json_object *entry, const char *key)
+{
+    const char *text = compose_text(entry), *colon = text ? strchr(text, ':') : NULL;
+    struct volume volume = { .target = text };
+    if (colon) {
+        const char *options = colon + 1 + strcspn(colon + 1, ":");
+        volume.source = import_format(import, "%.*s", (int)(colon - text), text);
+        volume.target = import_format(import, "%.*s", (int)(options - colon - 1), colon + 1);
+        volume.is_read_only = strstr(options, ":ro") || strstr(options, ",ro");
+    } else if (!text) {
+        volume.type = import_take_text(import, entry, "type");
+        volume.source = import_take_text(import, entry, "source");
+        volume.target = import_take_text(import, entry, "target");
+        volume.is_read_only = compose_is_true(import_take_text(import, entry, "read_only"));
+        leftovers_note(import, entry, key);
+    }
+    if (volume.source && !*volume.source)
+        volume.source = NULL;
+    if (!volume.type)
+        volume.type = volume.source && strchr("./~", *volume.source) ? "bind" : "volume";
+    return volume;
+}
+
+static void carry_volume(const struct mount *mount, json_object *entry)
+{
+    struct import *import = mount->service->import;
+    struct volume volume = read_volume(import, entry, mount->key);
+    if (!compose_is_absolute(volume.target)) {
+        import_note_wrong(import, mount->key, "an absolute path in the container");
+    } else if (!strcmp(volume.type, "bind") && volume.source) {
+        carry_bind(mount, volume.source, volume.target, volume.is_read_only);
+    } else if (strcmp(volume.type, "volume") != 0 || !volume.source) {
+        import_note(import, mount->key, "if what is written there has to outlive a task, write a volume with a name",
+                    "it is left out: only volumes with a name, and files, are mounted");
+    } else {
+        add_volume(mount, volume.source, volume.target);
+        if (volume.is_read_only)
+            import_note(import, mount->key, "take it out if the service must not write there",
+                        "the volume is not read-only");
+    }
+}
+
+/* ---- Configs and secrets ---- */
+
+static void carry_permissions(const struct mount *mount, json_object *entry, json_object *file)
+{
+    static const char *const owners[] = { "uid", "gid" };
+    struct import *import = mount->service->import;
+    for (size_t i = 0; i < ARRAY_COUNT(owners); i++) {
+        const char *text = import_take_text(import, entry, owners[i]);
+        int64_t number;
+        if (compose_read_integer(text, INT32_MAX, &number))
+            import_check(import, json_set_int(file, owners[i], number));
+        else if (text)
+            import_note_wrong(import, import_format(import, "%s.%s", mount->key, owners[i]), "a number");
+    }
+    const char *text = import_take_text(import, entry, "mode");
+    if (!text)
+        return;
+    char *end;
+    long mode = strtol(text + (strncmp(text, "0o", 2) ? 0 : 2), &end, *text == '0' ? 8 : 10);
+    if (*text && !*end && mode >= 0 && mode <= 0777)
+        import_check(import, json_set_string(file, "mode", import_format(import, "%04lo", (unsigned long)mode)));
+    else
+        import_note_wrong(import, import_format(import, "%s.mode", mount->key), "permissions such as 0440");
+}
+
+static json_object *add_secret(const struct mount *mount, const char *name, json_object *definition, const char *target)
+{
+    struct import *import = mount->service->import;
+    const char *file = json_get_string(definition, "file");
+    const char *reference = passwords_refer(import, import_format(import, "secrets.%s", name), name,
+                                            file ? import_path(import, file) : NULL);
+    return add_file(mount, *target == '/' ? target : import_format(import, SECRETS_DIRECTORY "%s", target), "content",
+                    reference);
+}
+
+static json_object *add_config(const struct mount *mount, json_object *definition, const char *target)
+{
+    struct import *import = mount->service->import;
+    const char *file = json_get_string(definition, "file"), *content = json_get_string(definition, "content");
+    const char *variable = json_get_string(definition, "environment");
+    target = *target == '/' ? target : import_format(import, "/%s", target);
+    if (file)
+        return add_source(mount, import_path(import, file), target);
+    if (variable && (content = variables_get(import, variable)))
+        passwords_remember(import, variable, content);
+    if (content)
+        return fits(mount, "it", (long long)strlen(content)) ? add_file(mount, target, "content", content) : NULL;
+    import_note(import, mount->key, "write it under files, with content or source",
+                "it is left out: its content is not known here");
+    return NULL;
+}
+
+/* NAME, or a mapping. kind: "configs" or "secrets". */
+static void carry_grant(const struct mount *mount, json_object *entry, const char *kind)
+{
+    struct import *import = mount->service->import;
+    const char *name = compose_text(entry) ? compose_text(entry) : import_take_text(import, entry, "source");
+    const char *target = import_take_text(import, entry, "target");
+    json_object *definition = name ? json_get_object(json_get(import->root, kind), name) : NULL;
+    if (!definition) {
+        import_note_wrong(import, mount->key, import_format(import, "the name of one of the file's %s", kind));
+        return;
+    }
+    json_object *file = strcmp(kind, "secrets") ? add_config(mount, definition, target ? target : name)
+                                                : add_secret(mount, name, definition, target ? target : name);
+    if (!file)
+        return;
+    carry_permissions(mount, entry, file);
+    leftovers_note(import, entry, mount->key);
+}
+
+void mounts_carry(struct import_service *service)
+{
+    static const char *const kinds[] = { "volumes", "configs", "secrets" };
+    struct import *import = service->import;
+    struct mount mount = { .service = service, .targets = import_keep(import, json_object_new_object()) };
+    for (size_t k = 0; k < ARRAY_COUNT(kinds); k++) {
+        json_object *list = import_take_list(import, service->from, kinds[k]);
+        for (size_t i = 0; i < json_count(list) && !import->error; i++) {
+            mount.key = import_format(import, "%s.%s[%zu]", service->key, kinds[k], i);
+            if (!strcmp(kinds[k], "volumes"))
+                carry_volume(&mount, json_object_array_get_idx(list, i));
+            else
+                carry_grant(&mount, json_object_array_get_idx(list, i), kinds[k]);
+        }
+    }
+}

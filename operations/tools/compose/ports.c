@@ -1,0 +1,111 @@
+/* ports.c - `ports` of a service, see compose.h */
+#include <string.h>
+
+#include "operations/tools/compose/compose.h"
+
+#define PORT_MAX 65535
+#define RANGE_PORTS_MAX 100
+#define PORT_BYTES 64 /* about, in the configuration */
+
+/* In the words of the long form; NULL for what is not given. */
+struct port {
+    const char *host_ip, *published, *target, *protocol;
+};
+
+struct range {
+    int64_t first, last;
+};
+
+/* Cuts what follows the last `separator` off *text, and returns it. NULL: there is none. */
+static const char *cut_last(struct import *import, const char **text, char separator)
+{
+    const char *found = *text ? strrchr(*text, separator) : NULL;
+    if (found)
+        *text = import_format(import, "%.*s", (int)(found - *text), *text);
+    return found ? found + 1 : NULL;
+}
+
+/* [[HOST_IP:]PUBLISHED:]TARGET[/PROTOCOL], or a mapping. */
+static struct port read_port(struct import *import, json_object *entry, const char *key)
+{
+    const char *rest = compose_text(entry);
+    struct port port = { 0 };
+    if (!rest) {
+        port.host_ip = import_take_text(import, entry, "host_ip");
+        port.published = import_take_text(import, entry, "published");
+        port.target = import_take_text(import, entry, "target");
+        port.protocol = import_take_text(import, entry, "protocol");
+        if (compose_is_among(json_get_string(entry, "mode"), "host"))
+            import_take(import, entry, "mode");
+        leftovers_note(import, entry, key);
+        return port;
+    }
+    port.protocol = cut_last(import, &rest, '/');
+    port.target = cut_last(import, &rest, ':');
+    if (!port.target) {
+        port.target = rest;
+        return port;
+    }
+    port.published = cut_last(import, &rest, ':');
+    *(port.published ? &port.host_ip : &port.published) = rest;
+    return port;
+}
+
+static bool read_range(struct import *import, const char *text, struct range *range)
+{
+    const char *last = cut_last(import, &text, '-');
+    return compose_read_integer(text, PORT_MAX, &range->first) &&
+           compose_read_integer(last ? last : text, PORT_MAX, &range->last) && range->first &&
+           range->first <= range->last;
+}
+
+static void publish(struct import_service *service, const char *key, int64_t published, int64_t target, bool is_udp)
+{
+    struct import *import = service->import;
+    const char *name = import_format(import, "%lld/%s", (long long)published, is_udp ? "udp" : "tcp");
+    const char *owner = json_get_string(import->published, name);
+    if (!owner && compose_is_among(name, "2376/tcp 2377/tcp 7946/tcp 7946/udp 4789/udp"))
+        owner = "the swarm itself";
+    if (owner) {
+        import_note(import, key, "publish another port under ports", "it is left out: port %s is used by %s", name,
+                    owner);
+        return;
+    }
+    json_object *port = import_append(import, service->to, "ports");
+    import_check(import, json_set_string(import->published, name, service->key) ||
+                             json_set_int(port, "published", published) ||
+                             (target != published && json_set_int(port, "target", target)) ||
+                             (is_udp && json_set_string(port, "protocol", "udp")));
+}
+
+/* A published port is open to everybody. So one that was meant for one address, or was not chosen, stays closed. */
+static void carry_port(struct import_service *service, json_object *entry, const char *key)
+{
+    static const char hint[] = "other services reach it all the same; for clients outside, add it under ports, and "
+                               "name who may connect under network.security.rules";
+    struct import *import = service->import;
+    struct port port = read_port(import, entry, key);
+    struct range target, published;
+    if (!read_range(import, port.target, &target) || (port.protocol && !compose_is_among(port.protocol, "tcp udp")))
+        import_note_wrong(import, key, "a port such as 8080:80 or 53:53/udp");
+    else if (port.host_ip && *port.host_ip && !compose_is_among(port.host_ip, "0.0.0.0 :: [::]"))
+        import_note(import, key, hint, "it is not published: a node publishes a port at all of its addresses");
+    else if (!port.published || !*port.published || !strcmp(port.published, "0"))
+        import_note(import, key, hint, "it is not published: no port of the node is named");
+    else if (!read_range(import, port.published, &published) || target.last - target.first >= RANGE_PORTS_MAX ||
+             (target.last > target.first && target.last - target.first != published.last - published.first))
+        import_note_wrong(import, key, "two ports, or two ranges of the same length, of at most 100");
+    else
+        for (int64_t i = 0; i <= target.last - target.first && import_spend(import, key, PORT_BYTES); i++)
+            publish(service, key, published.first + i, target.first + i, compose_is_among(port.protocol, "udp"));
+}
+
+void ports_carry(struct import_service *service)
+{
+    struct import *import = service->import;
+    json_object *ports = import_take_list(import, service->from, "ports");
+    for (size_t i = 0; i < json_count(ports); i++)
+        carry_port(service, json_object_array_get_idx(ports, i),
+                   import_format(import, "%s.ports[%zu]", service->key, i));
+    import_take(import, service->from, "expose"); /* services reach all ports of each other */
+}

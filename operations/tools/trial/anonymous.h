@@ -1,0 +1,40 @@
+/*
+ * anonymous.h - texts without what identifies an account or a person, for reports that others read
+ *
+ * Ids, projects, e-mail addresses and IP addresses are recognised by their form. Names have no form, so the first use
+ * of a word decides: what memories has sent first is its own and stays, and what the cloud has said first is replaced,
+ * in later requests too. A substitute has the form of the original and is the same each time. It is derived from a
+ * random key that is never written, so nobody can test a guess.
+ */
+#ifndef OPERATIONS_TOOLS_TRIAL_ANONYMOUS_H
+#define OPERATIONS_TOOLS_TRIAL_ANONYMOUS_H
+
+#include <json-c/json.h>
+
+/* What a text is, and so which of its words are replaced besides those with a form. */
+enum anonymous_kind {
+    ANONYMOUS_TERM,     /* the cloud's vocabulary, such as a state or a machine type: none */
+    ANONYMOUS_SENT,     /* a value from memories: those that were replaced before */
+    ANONYMOUS_PROSE,    /* a sentence from memories: hosts, names in single quotes, and those replaced before */
+    ANONYMOUS_MESSAGE,  /* a sentence from the cloud: also new names in quotes, paths, URLs and ARNs */
+    ANONYMOUS_RECEIVED, /* a value from the cloud: all new ones but numbers and times */
+    ANONYMOUS_TAG,      /* a value that users are free to choose: all new ones */
+    ANONYMOUS_ACCOUNT,  /* the name of an account or project: all */
+    ANONYMOUS_SECRET,   /* the whole text becomes "omitted-" and a number that is the same for equal texts */
+};
+
+/* The substitutes of one report, in bounded memory. For one thread at a time. NULL without memory. */
+struct anonymous *anonymous_new(void);
+void anonymous_free(struct anonymous *anonymous);
+
+/* Adds fixed substitutes: {text: what stands in its place}. 0 or MEMORIES_NO_MEMORY. */
+int anonymous_add_fixed(struct anonymous *anonymous, json_object *fixed);
+
+/* The names that were replaced so far are also replaced within those that memories derives from them, such as
+ * "payroll-us-west-2a". 0 or MEMORIES_NO_MEMORY. */
+int anonymous_replace_as_stems(struct anonymous *anonymous);
+
+/* New string; NULL without memory. */
+char *anonymous_text(struct anonymous *anonymous, const char *text, enum anonymous_kind kind);
+
+#endif

@@ -1,0 +1,109 @@
+/* client.c - requests to a trial's deployment, see client.h */
+#include "operations/tools/trial/client.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+
+/* Longer than a node gateway holds a request. */
+#define REQUEST_MS 100000
+#define PEM_BYTES_MAX 65536
+#define SCHEME "https://"
+
+static int read_pem(json_object *variables, const char *name, char **pem, memories_error **error)
+{
+    const char *path = json_get_string(variables, name);
+    size_t bytes;
+    *pem = path ? file_read(path, PEM_BYTES_MAX, &bytes, error) : NULL;
+    return path && !*pem ? MEMORIES_FAILED : 0;
+}
+
+int client_open(struct client *client, const struct trial *trial, memories_error **error)
+{
+    AUTO_JSON json_object *environment = trial_document(memories_environment(trial->context, trial->id, error), error);
+    json_object *variables = json_get_object(environment, "variables");
+    if (!environment || read_pem(variables, "MEMORIES_CA_CERTIFICATE", &client->authority, error) ||
+        read_pem(variables, "MEMORIES_CLIENT_CERTIFICATE", &client->certificate, error) ||
+        read_pem(variables, "MEMORIES_CLIENT_KEY", &client->key, error))
+        return MEMORIES_FAILED;
+    const char *url = json_get_string(variables, "MEMORIES_SERVER_URL");
+    const char *token = json_get_string(variables, "MEMORIES_SERVER_TOKEN");
+    if (!url || !token || !client->authority)
+        return error_set(error, MEMORIES_FAILED, "the deployment has no Memories Server that a client could ask");
+    client->url = strdup(url);
+    client->authorization = text_format("Authorization: Bearer %s", token);
+    client->cancel = &trial->context->cancel;
+    client->http = client->url && client->authorization ? http_client_new(error) : error_null(error);
+    return client->http ? 0 : MEMORIES_FAILED;
+}
+
+void client_close(struct client *client)
+{
+    http_client_free(client->http);
+    free(client->url);
+    free(client->authorization);
+    free(client->authority);
+    free(client->certificate);
+    free(client->key);
+}
+
+static int read_reply(const struct memories_http_request *request, const struct memories_http_response *response,
+                      json_object **reply, memories_error **error)
+{
+    if (!response->status)
+        return error_set(error, MEMORIES_FAILED, "%s %s got no answer: %s", request->method, request->url,
+                         response->error);
+    if (response->status / 100 != 2) {
+        error_set(error, MEMORIES_FAILED, "%s %s got the status %d", request->method, request->url, response->status);
+        error_cause(error, "%.300s", response->body);
+        return MEMORIES_FAILED;
+    }
+    return reply && !(*reply = json_parse(response->body, request->url, error)) ? MEMORIES_FAILED : 0;
+}
+
+static int ask(struct client *client, struct memories_http_request request, const char *authorization,
+               json_object **reply, memories_error **error)
+{
+    if (!request.url)
+        return error_no_memory(error);
+    const char *const headers[] = { "Connection: close", "Content-Type: application/json", authorization, NULL };
+    const struct http_identity identity = { client->authority, client->certificate, client->key };
+    const struct memories_http_request *const requests[] = { &request };
+    request.size = sizeof request;
+    request.timeout_ms = REQUEST_MS;
+    request.headers = headers;
+    request.body_bytes = request.body ? (uint32_t)strlen(request.body) : 0;
+    request.identity = "deployment";
+    struct http_responses responses;
+    int failed = http_send(client->http, requests, 1, &identity, client->cancel, &responses, error);
+    if (!failed)
+        failed = read_reply(&request, responses.items, reply, error);
+    http_responses_free(&responses);
+    return failed;
+}
+
+int client_ask_server(struct client *client, const char *method, const char *path, const char *body,
+                      json_object **reply, memories_error **error)
+{
+    AUTO_FREE char *url = text_format("%s%s", client->url, path);
+    const struct memories_http_request request = { .method = method, .url = url, .body = body };
+    return ask(client, request, client->authorization, reply, error);
+}
+
+int client_ask_engine(struct client *client, json_object *member, const char *method, const char *path,
+                      const char *body, json_object **reply, memories_error **error)
+{
+    const char *name = json_get_string(member, "name"), *address = json_get_string(member, "address");
+    if (!address || strncmp(address, SCHEME, strlen(SCHEME)) != 0)
+        return error_set(error, MEMORIES_FAILED, "the engine of %s has no address", name);
+    /* All workers share a certificate. */
+    AUTO_FREE char *url = text_format(SCHEME "%s%s", json_says(member, "role", "worker") ? "worker" : name, path);
+    const struct memories_http_request request = {
+        .method = method, .url = url, .body = body, .connect_to = address + strlen(SCHEME)
+    };
+    return ask(client, request, NULL, reply, error);
+}

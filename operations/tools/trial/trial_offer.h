@@ -1,0 +1,40 @@
+/* trial_offer.h - what a trial of a provider would deploy, and what that costs at most */
+#ifndef OPERATIONS_TOOLS_TRIAL_TRIAL_OFFER_H
+#define OPERATIONS_TOOLS_TRIAL_TRIAL_OFFER_H
+
+#include "operations/tools/trial/stages.h"
+
+/* After this time with one deployment no new step begins, unless the caller has set another limit. */
+#define TRIAL_LIMIT_MS 3600000
+
+/* The workload of the node: memories-server, which answers with this role. New reference. */
+json_object *trial_workload(const char *role);
+
+/* The provider that is tried, and where. */
+struct trial_target {
+    memories_config *config; /* a copy of the caller's, with a name. The other members are borrowed */
+    const struct plugin *provider;
+    json_object *described; /* "trial" of its description, or NULL */
+    json_object *cost;      /* {"currency", "per_hour"} of the short trial; NULL: no cost is known */
+};
+
+/* Fills a target that begins with zeros. The caller has to free its `config` in any case. */
+int trial_target_open(struct trial_target *target, memories_context *context, const memories_config *given,
+                      memories_error **error);
+/* What the provider's description says of a stage, or its "fallback". NULL: it says nothing. */
+json_object *trial_described(const struct trial_target *target, const struct stage *stage, bool is_fallback);
+
+/* The configuration of a deployment. The caller's keys count first, then the description's, then the stage's.
+ * described: of trial_described. is_changed: as the step "reconfigure" leaves it. */
+memories_config *trial_short_config(const struct trial_target *target, memories_error **error);
+memories_config *trial_stage_config(const struct trial_target *target, const struct stage *stage,
+                                    json_object *described, bool is_changed, memories_error **error);
+
+/* {"provider", "plugin", "topology", "name", "limit_s", "cost", "resources": [{"type", "title", "count"}], "notes"}.
+ * Asks the provider whether this deployment is possible, and changes nothing. New reference. */
+json_object *trial_short_offer(memories_context *context, const struct trial_target *target, memories_error **error);
+/* The same for the named stages: {"provider", "plugin", "name", "limit_s", "minutes", "cost", "stages"}. */
+json_object *trial_stages_offer(memories_context *context, const struct trial_target *target, const char *const *names,
+                                memories_error **error);
+
+#endif

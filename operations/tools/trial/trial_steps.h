@@ -1,0 +1,72 @@
+/* trial_steps.h - the steps of a trial, and what they share */
+#ifndef OPERATIONS_TOOLS_TRIAL_TRIAL_STEPS_H
+#define OPERATIONS_TOOLS_TRIAL_TRIAL_STEPS_H
+
+#include "common/base/text.h"
+#include "operations/context/context.h"
+#include "operations/tools/trial/delays.h"
+
+/* One deployment of a trial, from its creation to its deletion. The short trial has one, and so has each stage. */
+struct trial {
+    memories_context *context;
+    struct recorder *recorder;
+    memories_config *config;
+    memories_config *changed; /* what the step "reconfigure" makes of it; NULL in the short trial */
+    json_object *described;   /* what the provider's description says of the stage, or NULL */
+    char *id;                 /* of the deployment; NULL: there is none */
+    char *instance;           /* the provider's id of its node, or NULL */
+    bool works;               /* it was deployed without an error */
+    bool has_note;            /* its server has stored a note, which has to outlast all that follows */
+    int64_t until_ms;         /* of clock_monotonic_ms */
+    json_object *steps;       /* [{"name", "status", "text", "ms", "phases", "error"}] */
+    struct phases phases;     /* of the present step */
+    unsigned incident_count;  /* of retries, failures and warnings */
+    bool failed;              /* one of the steps has failed */
+    bool is_removed;          /* nothing is on record any more */
+};
+
+enum trial_phase {
+    TRIAL_DEPLOYS,
+    TRIAL_USES,       /* needs a deployment that works */
+    TRIAL_USES_NOTE,  /* needs the note too */
+    TRIAL_REMOVES,    /* done in any case, as long as there is a deployment */
+    TRIAL_LOOKS_BACK, /* done whenever the deployment was removed */
+};
+
+/* *text: what the step has seen. New string. MEMORIES_UNSUPPORTED skips the step, and is no failure. */
+typedef int trial_step_fn(struct trial *trial, char **text, memories_error **error);
+
+struct trial_step {
+    const char *name;  /* NULL ends a list */
+    const char *doing; /* for the operator */
+    trial_step_fn *run;
+    enum trial_phase phase;
+};
+
+/* trial_steps.c: the life of any deployment */
+trial_step_fn trial_deploy, trial_marks, trial_stop, trial_start, trial_change, trial_reconfigure, trial_back_up,
+    trial_recover, trial_delete, trial_look_again;
+/* server_steps.c: what a client of the Memories Server sees */
+trial_step_fn trial_store_note, trial_find_note, trial_update, trial_drain, trial_replace, trial_restart_network;
+/* report_steps.c: what the provider reports */
+trial_step_fn trial_status, trial_logs, trial_way_out, trial_metrics;
+
+/* What the nodes' bootstraps have written to their consoles: [{"node", "line"}]. New reference; NULL with an error. */
+json_object *trial_console(struct trial *trial, memories_error **error);
+
+/* What a private node writes to its log when it has installed a package. */
+#define TRIAL_WAY_OUT_LINE "the mirror was reached"
+
+bool trial_is_cancelled(const struct trial *trial);
+/* Pauses before another try. False if there is none: the deadline or the trial's time is over, or it is cancelled. */
+bool trial_pause(const struct trial *trial, int64_t deadline_ms);
+/* Ends a step that has succeeded, with its text. */
+int trial_saw(char **text, memories_error **error, const char *format, ...) PRINTF_LIKE(3, 4);
+/* 0 if a public call has returned a deployment, which is freed. */
+int trial_outcome(memories_deployment *deployment);
+/* Parses and frees what a public call has returned, which may be NULL. New reference. */
+json_object *trial_document(char *text, memories_error **error);
+/* The document of memories_status. New reference. */
+json_object *trial_ask_status(struct trial *trial, memories_error **error);
+
+#endif

@@ -1,0 +1,153 @@
+/* firewall.c - lets a deployment's nodes in to those that it uses, see uses.h */
+#include <arpa/inet.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/converge/admit.h"
+#include "operations/record/find.h"
+#include "operations/team/sharing.h"
+#include "operations/uses/uses.h"
+
+/* ---- The user's addresses ---- */
+
+static int add_block(json_object *blocks, const char *address)
+{
+    struct in_addr parsed;
+    if (!address || inet_pton(AF_INET, address, &parsed) != 1)
+        return 0;
+    AUTO_FREE char *block = text_format("%s/32", address);
+    return !block || (!json_has_string(blocks, block) && json_add_string(blocks, block));
+}
+
+/* A private address says nothing outside of a network that was made for the deployment. New reference. */
+static json_object *list_blocks(struct session *session, memories_error **error)
+{
+    bool shares_network = json_get_bool(session->provider->description, "shares_hosts", false);
+    AUTO_JSON json_object *resources = session_recorded(session, error), *blocks = json_object_new_array();
+    int failed = !resources || !blocks;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = json_at(resources, i), *outputs = json_get(resource, "outputs");
+        if (session_type_is(session, resource, "is_node"))
+            failed = add_block(blocks, json_get_string(outputs, "public_ip")) ||
+                     (shares_network && add_block(blocks, json_get_string(outputs, "private_address")));
+    }
+    return failed ? error_null(error) : STEAL(blocks);
+}
+
+/* ---- The other's firewall ---- */
+
+static bool needs_change(json_object *record, const char *user, json_object *blocks)
+{
+    json_object *spec = record_spec(record), *admitted = json_get(uses_get(spec, "users"), user);
+    if (record_has_goal(record, "deleted"))
+        return false;
+    return json_count(blocks) ? json_get(spec, "client_ports") && !json_equal(admitted, blocks) : admitted != NULL;
+}
+
+bool uses_is_shut_out(struct session *session, json_object *other)
+{
+    if (blueprint_is_on_this_machine(session->provider) || !json_get(record_spec(other), "client_ports"))
+        return false;
+    AUTO_JSON json_object *blocks = list_blocks(session, NULL);
+    return !json_has_strings(json_get(uses_get(record_spec(other), "users"), session->id), blocks);
+}
+
+static int change(struct session *other, const char *user, json_object *blocks, memories_error **error)
+{
+    other->reason = FOR_UPDATE;
+    other->is_on_behalf = true;
+    if (session_lock(other, error) || sharing_check_version(other, error))
+        return MEMORIES_FAILED;
+    if (!needs_change(other->record, user, blocks))
+        return 0;
+    if (!record_is_at_rest(other->record)) {
+        error_set(error, MEMORIES_CONFLICT, "%s has work that is not finished", other->id);
+        error_hint(error, "finish it with: memories resume %s", other->id);
+        return MEMORIES_CONFLICT;
+    }
+    AUTO_JSON json_object *spec = json_copy(record_spec(other->record)), *detail = json_object_new_object();
+    AUTO_FREE char *message =
+        text_format("the firewall %s %s in", json_count(blocks) ? "lets" : "no longer lets", user);
+    json_object *users = json_ensure_object(json_ensure_object(spec, USES), "users");
+    if (!message || json_set_string(detail, "message", message) || json_set(users, user, json_ref(blocks)))
+        return error_no_memory(error);
+    if (!json_count(blocks))
+        json_object_object_del(users, user);
+    int failed = session_change_firewall(other, spec, error);
+    if (!failed)
+        session_audit(other, "admit", STEAL(detail));
+    return failed;
+}
+
+/* blocks: NULL for none. Returns what has gone wrong, or NULL. */
+static memories_error *admit(struct session *session, const char *id, json_object *blocks)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *record = find_record(session->context, id, &problem);
+    if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND)
+        return STEAL(problem);
+    if (!record && json_count(blocks) && store_is_shared(session->store))
+        session_printf(session, MEMORIES_EVENT_WARNING, "admit",
+                       "%s is not on record here, so its firewall stays as it is; if another machine has it, run "
+                       "there: memories state push %s",
+                       id, id);
+    if (!text_equals(record_id(record), id) || !needs_change(record, session->id, blocks))
+        return NULL;
+    session_printf(session, MEMORIES_EVENT_PHASE, "admit", "changing the firewall of %s", id);
+    AUTO_SESSION struct session *other = session_for_record(session->context, record, &problem);
+    return other && !change(other, session->id, blocks, &problem) ? NULL : STEAL(problem);
+}
+
+/* ---- The steps ---- */
+
+/* The other's code and id must not pass for this deployment's: MEMORIES_BUSY would say that it has lost its lease. */
+static int refuse(const char *id, const memories_error *problem, memories_error **error)
+{
+    error_set(error, MEMORIES_FAILED, "the firewall of %s can't be opened to the nodes", id);
+    error_where(error, "config.uses");
+    error_cause(error, "%s", memories_error_message(problem));
+    error_hint(error, "try again when `memories status %s` says that it runs", id);
+    return MEMORIES_FAILED;
+}
+
+/* Nodes on this machine come by a join, or with its own address. What repairs a deployment is not held up by others. */
+int uses_enter(struct session *session, memories_error **error)
+{
+    json_object *ids = json_get(uses_get(record_spec(session->record), "used"), "ids");
+    if (!ids || blueprint_is_on_this_machine(session->provider))
+        return 0;
+    AUTO_JSON json_object *blocks = list_blocks(session, error);
+    for (size_t i = 0; blocks && i < json_count(ids); i++) {
+        const char *id = json_string_at(ids, i);
+        AUTO_ERROR memories_error *problem = admit(session, id, blocks);
+        if (problem && atomic_load(&session->context->cancel))
+            return session_cancelled(session, error);
+        if (problem && (session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE))
+            return refuse(id, problem, error);
+        if (problem)
+            session_printf(session, MEMORIES_EVENT_WARNING, "admit",
+                           "the firewall of %s has not followed the nodes: %s; try again with: memories resume %s", id,
+                           memories_error_message(problem), session->id);
+    }
+    return blocks ? 0 : MEMORIES_FAILED;
+}
+
+int uses_leave(struct session *session, memories_error **error)
+{
+    json_object *spec = record_spec(session->record), *ever = uses_get(spec, "ever");
+    bool is_deleted = record_has_goal(session->record, "deleted");
+    json_object *staying = is_deleted ? NULL : json_get(uses_get(spec, "used"), "ids");
+    for (size_t i = 0; i < json_count(ever); i++) {
+        const char *id = json_string_at(ever, i);
+        AUTO_ERROR memories_error *problem = json_has_string(staying, id) ? NULL : admit(session, id, NULL);
+        if (problem && atomic_load(&session->context->cancel))
+            return session_cancelled(session, error);
+        if (problem)
+            session_printf(
+                session, MEMORIES_EVENT_WARNING, "admit",
+                "the firewall of %s still lets the nodes' addresses in: %s; close it with: memories update %s", id,
+                memories_error_message(problem), is_deleted ? id : session->id);
+    }
+    return 0;
+}

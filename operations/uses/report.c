@@ -1,0 +1,162 @@
+/* report.c - warns of variables that no longer lead to a used deployment, see uses.h */
+#include <ctype.h>
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "core/base/secret.h"
+#include "operations/pki/tokens.h"
+#include "operations/record/find.h"
+#include "operations/session/session.h"
+#include "operations/uses/uses.h"
+
+/* ---- What has changed ---- */
+
+static bool has_address(json_object *variables, const char *address)
+{
+    json_each_member(variables, name, value) {
+        const char *text = json_object_get_string(value);
+        for (const char *at = text; (at = strstr(at, address)); at++)
+            if ((at == text || !isdigit((unsigned char)at[-1])) && !isdigit((unsigned char)at[strlen(address)]))
+                return true;
+    }
+    return false;
+}
+
+/* Variables for `client_ports` have the balancer's address, or else those of all nodes. */
+static bool has_moved(struct session *other, json_object *variables)
+{
+    AUTO_JSON json_object *resources = session_recorded(other, NULL);
+    bool lacks_node = false;
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_at(resources, i);
+        const char *address = json_get_string(json_get(resource, "outputs"), "address");
+        if (!address || !*address)
+            continue;
+        if (session_type_is(other, resource, "is_balancer"))
+            return !has_address(variables, address);
+        lacks_node |= session_type_is(other, resource, "is_node") && !has_address(variables, address);
+    }
+    return lacks_node;
+}
+
+/* A token that this machine lacks may still be the same. */
+static bool may_be_token(struct session *other, const char *value)
+{
+    json_object *names = tokens_of(record_spec(other->record));
+    for (size_t i = 0; i < json_count(names); i++) {
+        AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", json_string_at(names, i));
+        const char *token = reference ? secrets_get(other->secrets, reference, NULL, NULL) : NULL;
+        if (!token || text_equals(token, value))
+            return true;
+    }
+    return false;
+}
+
+static bool has_revoked(struct session *other, json_object *secrets, size_t index)
+{
+    AUTO_FREE char *prefix = text_format(USES_SECRETS_OF, index);
+    json_each_member(secrets, name, value) {
+        if (prefix && text_begins_with(name, prefix) && !may_be_token(other, json_object_get_string(value)))
+            return true;
+    }
+    return false;
+}
+
+/* By the records alone, so that a database which hangs holds nothing up. user: the record of a deployment that has the
+ * other one at this index of `uses`. NULL: its variables are good. */
+static const char *find_change(struct session *other, json_object *user, size_t index)
+{
+    json_object *used = uses_get(record_spec(user), "used");
+    const char *authority = secrets_get(other->secrets, "secret:ca/certificate", NULL, NULL);
+    if (authority && !json_says(json_at(json_get(used, "files"), index), "content", authority))
+        return "has a new certificate authority";
+    if (has_revoked(other, record_secrets(user), index))
+        return "has other passwords or tokens now";
+    bool is_listed = json_get(record_spec(other->record), "client_ports");
+    return is_listed && has_moved(other, json_get(used, "environment")) ? "has other addresses now" : NULL;
+}
+
+/* ---- In the user's status ---- */
+
+static int warn(json_object *entry, const char *trouble, const char *verb, const char *id)
+{
+    AUTO_FREE char *warning = text_format("the deployment that it uses as %s %s; run: memories %s %s",
+                                          json_get_string(entry, "name"), trouble, verb, id);
+    return !warning || json_set_string(entry, "warning", warning);
+}
+
+/* Gives the entry a "warning" if one is due. 0 or non-zero. */
+static int judge(struct session *session, size_t index, json_object *entry)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    const char *id = json_get_string(entry, "deployment_id");
+    AUTO_JSON json_object *record = find_record(session->context, id, &problem);
+    if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND)
+        return warn(entry, "has a record that can't be read", "show", id);
+    if (!text_equals(record_id(record), id) || record_has_goal(record, "deleted"))
+        return warn(entry, "is not on record any more, so deploy or recover it first", "update", session->id);
+    bool runs = record_has_goal(session->record, "running");
+    if (record_has_goal(record, "stopped"))
+        return runs && warn(entry, "is stopped", "start", id);
+    AUTO_SESSION struct session *other = session_for_record(session->context, record, NULL);
+    const char *change = other ? find_change(other, session->record, index) : NULL;
+    if (change)
+        return warn(entry, change, "update", session->id);
+    return runs && !record_is_leased(session->record) && uses_is_shut_out(session, record) &&
+           (json_set_bool(entry, "shut_out", true) ||
+            warn(entry, "has no firewall rule on record for some of the nodes", "resume", session->id));
+}
+
+int uses_report(struct session *session, json_object *status, memories_error **error)
+{
+    json_object *used = uses_get(record_spec(session->record), "used"), *names = json_get(used, "names");
+    for (size_t i = 0; i < json_count(names); i++) {
+        json_object *entry = json_add_new_object(json_ensure_array(status, "uses"));
+        int failed = json_set_string(entry, "name", json_string_at(names, i)) ||
+                     json_set_string(entry, "deployment_id", json_string_at(json_get(used, "ids"), i)) ||
+                     judge(session, i, entry);
+        const char *warning = json_get_string(entry, "warning");
+        if (failed || (warning && json_add_string(json_ensure_array(status, "warnings"), warning)))
+            return error_no_memory(error);
+    }
+    return 0;
+}
+
+/* ---- While the used one is changed ---- */
+
+static void warn_of_user(struct session *session, const char *id)
+{
+    AUTO_JSON json_object *user = find_record(session->context, id, NULL);
+    json_object *ids = json_get(uses_get(record_spec(user), "used"), "ids");
+    const char *name = record_name(user) ? record_name(user) : id;
+    bool runs = record_has_goal(session->record, "running");
+    for (size_t i = 0; i < json_count(ids); i++) {
+        if (!text_equals(json_string_at(ids, i), session->id))
+            continue;
+        const char *change = runs ? find_change(session, user, i) : NULL;
+        if (change)
+            session_printf(session, MEMORIES_EVENT_WARNING, "uses",
+                           "%s uses this deployment, which %s; run: memories update %s", name, change, name);
+        else if (!runs && record_has_goal(user, "running"))
+            session_printf(session, MEMORIES_EVENT_WARNING, "uses", "%s still uses this deployment", name);
+    }
+}
+
+/* Users on this machine need no rule, so the spec does not know them. */
+int uses_warn_of_users(struct session *session, memories_error **error)
+{
+    (void)error;
+    json_object *spec = record_spec(session->record), *admitted = uses_get(spec, "users");
+    if (!json_get(spec, "client_ports") || session->reason == FOR_DEPLOY)
+        return 0;
+    json_each_member(admitted, id, blocks)
+        warn_of_user(session, id);
+    struct store *store = context_store(session->context, NULL);
+    AUTO_JSON json_object *records = store ? store_deployment_list(store, true, NULL) : NULL;
+    for (size_t i = 0; i < json_count(records); i++)
+        if (!json_get(admitted, record_id(json_at(records, i))))
+            warn_of_user(session, record_id(json_at(records, i)));
+    return 0;
+}

@@ -1,0 +1,156 @@
+/* variables.c - reads what programs get of the deployments in config.uses, see uses.h */
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/bootstrap/notes.h"
+#include "operations/record/find.h"
+#include "operations/session/environment.h"
+#include "operations/uses/uses.h"
+
+#define WHERE "config.uses"
+
+struct reading {
+    const struct blueprint *blueprint;
+    const struct plugin *provider;
+    json_object *used, *secrets;
+};
+
+static int refuse(int code, const char *name, const char *reason, const char *hint, memories_error **error)
+{
+    error_set(error, code, "can't use %s: %s", name, reason);
+    error_hint(error, "%s", hint);
+    return code;
+}
+
+/* Only whole ids and names count: the beginning of an id could mean another deployment tomorrow. */
+static struct session *open_used(memories_context *context, const char *name, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *record = find_record(context, name, &problem);
+    int code = memories_error_code(problem);
+    if (text_equals(record_id(record), name) || text_equals(record_name(record), name))
+        return session_for_record(context, record, error);
+    if (problem && code != MEMORIES_NOT_FOUND && code != MEMORIES_INVALID)
+        error_move(error, STEAL(problem));
+    else
+        refuse(MEMORIES_NOT_FOUND, name, "there is no deployment of this name or id",
+               "deploy or recover it first, or name one that `memories list` shows", error);
+    return NULL;
+}
+
+/* On a colleague's machine the name may be that of a private deployment, to which the application must not turn. */
+static bool is_namesake(const struct blueprint *blueprint, const struct session *other, const char *name)
+{
+    json_object *before = json_get(blueprint->request, "used");
+    return json_has_string(json_get(before, "names"), name) && !json_has_string(json_get(before, "ids"), other->id) &&
+           !store_is_shared(other->store) &&
+           store_is_shared(find_store(blueprint->others, json_get_string(blueprint->request, "deployment")));
+}
+
+static int check_usable(const struct reading *reading, const struct session *other, const char *name,
+                        memories_error **error)
+{
+    if (json_says(reading->blueprint->request, "deployment", other->id))
+        return refuse(MEMORIES_INVALID, name, "it is this deployment", "leave it out", error);
+    if (is_namesake(reading->blueprint, other, name))
+        return refuse(MEMORIES_CONFLICT, name, "here that is the name of another deployment, which is not shared",
+                      "if you mean that one, share it by `memories state push`, or name its id", error);
+    if (blueprint_is_on_this_machine(other->provider) && !blueprint_is_on_this_machine(reading->provider))
+        return refuse(MEMORIES_INVALID, name, "only this machine reaches its nodes",
+                      "deploy both with the same provider", error);
+    if (!record_has_goal(other->record, "running"))
+        return refuse(MEMORIES_CONFLICT, name, "it does not run", "`memories start` starts a stopped one", error);
+    return 0;
+}
+
+static int add_variables(json_object *all, json_object *variables, const char *name, memories_error **error)
+{
+    if (!json_first_entry(variables))
+        return refuse(MEMORIES_INVALID, name, "it has no variables for clients",
+                      "connect to the addresses that `memories status` prints; on local, with network.join", error);
+    json_each_member(variables, variable, value) {
+        if (value && json_get(all, variable)) {
+            error_set(error, MEMORIES_INVALID, "can't use %s: one before it gives %s too", name, variable);
+            error_hint(error, "use one of them, and pass what `memories env` prints for the other as secrets");
+            return MEMORIES_INVALID;
+        }
+        if (value && json_set(all, variable, json_ref(value)))
+            return error_no_memory(error);
+    }
+    return 0;
+}
+
+static int read_one(const struct reading *reading, const char *name, memories_error **error)
+{
+    AUTO_SESSION struct session *other = open_used(reading->blueprint->others, name, error);
+    if (!other || check_usable(reading, other, name, error))
+        return MEMORIES_FAILED;
+    const char *beginning = json_get_string(reading->blueprint->topology->description, "used_files");
+    AUTO_FREE char *path = text_format("%s%s.crt", beginning, name);
+    AUTO_FREE char *prefix = text_format(USES_SECRETS_OF, json_count(json_get(reading->used, "ids")));
+    if (!path || !prefix)
+        return error_no_memory(error);
+    const struct environment_user user = { path, *path == '%', reading->secrets, prefix };
+    AUTO_JSON json_object *document = environment_describe(other, &user, error);
+    json_object *variables = json_get(document, "variables");
+    if (!variables || add_variables(json_ensure_object(reading->used, "environment"), variables, name, error))
+        return MEMORIES_FAILED;
+    const char *authority = secrets_get(other->secrets, "secret:ca/certificate", NULL, error);
+    if (!authority)
+        return MEMORIES_FAILED;
+    json_object *file = json_add_new_object(json_ensure_array(reading->used, "files"));
+    int failed = json_set_string(file, "path", path) || json_set_string(file, "content", authority) ||
+                 json_add_string(json_ensure_array(reading->used, "names"), name) ||
+                 json_add_string(json_ensure_array(reading->used, "ids"), other->id);
+    return failed ? error_no_memory(error) : 0;
+}
+
+/* An application has to be mendable while its database is away. */
+static int go_on_as_recorded(struct blueprint *blueprint, json_object *names, memories_error *problem,
+                             memories_error **error)
+{
+    int code = memories_error_code(problem);
+    if (code == MEMORIES_CANCELLED || code == MEMORIES_NO_MEMORY ||
+        !json_equal(names, json_get(json_get(blueprint->request, "used"), "names"))) {
+        error_where(&problem, WHERE);
+        return error_move(error, problem);
+    }
+    AUTO_FREE char *text = text_format("%s; the variables stay as they are", memories_error_message(problem));
+    memories_error_free(problem);
+    return notes_warn(blueprint->notes, WHERE, text) ? error_no_memory(error) : 0;
+}
+
+static int replace(struct blueprint *blueprint, const struct reading *reading)
+{
+    json_each_member(blueprint->secrets, name, value) {
+        if (!text_begins_with(name, USES_SECRET) && json_set(reading->secrets, name, json_ref(value)))
+            return MEMORIES_NO_MEMORY;
+    }
+    json_object_put(blueprint->secrets);
+    blueprint->secrets = json_ref(reading->secrets);
+    json_object_object_del(blueprint->request, "used");
+    return json_first_entry(reading->used) && json_set(blueprint->request, "used", json_ref(reading->used));
+}
+
+static int read_all(struct blueprint *blueprint, const struct plugin *provider, memories_error **error)
+{
+    json_object *names = uses_names(blueprint->topology, blueprint->config);
+    if (!json_count(names) && !json_get(blueprint->request, "used"))
+        return 0;
+    AUTO_JSON json_object *used = json_object_new_object(), *secrets = json_object_new_object();
+    if (!used || !secrets)
+        return error_no_memory(error);
+    const struct reading reading = { blueprint, provider, used, secrets };
+    for (size_t i = 0; i < json_count(names); i++) {
+        memories_error *problem = NULL;
+        if (read_one(&reading, json_string_at(names, i), &problem))
+            return go_on_as_recorded(blueprint, names, problem, error);
+    }
+    return replace(blueprint, &reading) ? error_no_memory(error) : 0;
+}
+
+void uses_read_again(struct blueprint *blueprint, memories_context *context)
+{
+    blueprint->others = context;
+    blueprint->read_used = read_all;
+}

@@ -1,3 +1,0 @@
-operations_sources += \
-	sdk/loops/autoscale.c \
-	sdk/loops/wait.c

@@ -1,1 +1,0 @@
-operations_sources += sdk/recover/recover.c
