@@ -54,9 +54,13 @@ upward_includes() {
         includes server | grep -v '^server/worker/' | upward_includes server)"
     # The library, the plugins and the command don't link common/service.
     base='common/(base|product)'
+    names='aws|azure|gcp|ssh|consensus|postgres|standalone|swarm|swarmed|docker|etcd|haproxy|patroni'
     rule "common/ uses only common/" "$(foreign_includes common common)"
     rule "node/ uses only common/" "$(foreign_includes node 'node|common')"
     rule "the kernel uses only common/" "$(foreign_includes core "core|$base")"
+    rule "the kernel knows no topology, provider or server by name" \
+        "$(grep -rniE --include='*.[ch]' --include='*.json' "\\b($names)\\b|[\"-]local[\".]|memories.server" core)"
+    rule "the kernel has at most 18,000 lines" "$(find core -name '*.[ch]' ! -name '*.json.c' -exec cat {} + | awk 'END { if (NR > 18000) print NR }')"
     rule "the operations use no program and no plugin" \
         "$(foreign_includes operations "operations|core|$base|node/memories_server\.py\.c")"
     rule "plugins use neither the core nor a program" "$(foreign_includes plugins "plugins|sdk/kit|$base" | grep -vE '^plugins/(providers/ssh|topologies/postgres)/')"

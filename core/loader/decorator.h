@@ -56,8 +56,8 @@ int32_t decorator_pass(const struct decorator *decorator, const struct invocatio
  * an error. */
 typedef struct decorator *decorator_maker(const struct plugin *plugin, void *data, memories_error **error);
 
-/* Adds a decorator to every plugin with this name that is loaded from now on. name: "local" means a plugin of either
- * kind, "provider-local" one of this kind, NULL all plugins. MEMORIES_CONFLICT if such a plugin is loaded already.
+/* Adds a decorator to every plugin with this name that is loaded from now on. name: "NAME" means a plugin of either
+ * kind, "provider-NAME" one of this kind, NULL all plugins. MEMORIES_CONFLICT if such a plugin is loaded already.
  * `data` must live as long as the process. */
 int loader_decorate(const char *name, decorator_maker *make, void *data, memories_error **error);
 

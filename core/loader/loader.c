@@ -248,7 +248,7 @@ static int check_description(const struct plugin *plugin, json_object *descripti
     return check_actions(plugin, json_get(description, "actions"), error);
 }
 
-/* Whether a name such as "local" or "provider-local" means the plugin. */
+/* Whether a name of the form "NAME" or "provider-NAME" means the plugin. */
 static bool is_called(const struct plugin *plugin, const char *name)
 {
     const char *kind = plugin_kind_name(plugin->kind);

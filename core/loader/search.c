@@ -182,7 +182,7 @@ static enum load_failure find(uint32_t kind, const char *name, const char *searc
     return *path ? LOAD_OK : refuse_unknown(kind, name, search_path, error);
 }
 
-/* name: "local" means either kind, "provider-local" one of this kind. */
+/* name: "NAME" means either kind, "provider-NAME" one of this kind. */
 enum load_failure loader_find(const char *name, const char *search_path, memories_error **error)
 {
     static const uint32_t kinds[] = { MEMORIES_PLUGIN_PROVIDER, MEMORIES_PLUGIN_TOPOLOGY };
@@ -238,7 +238,7 @@ const struct plugin *loader_open_isolated(uint32_t kind, const char *name, const
 
 struct listing {
     json_object *entries;
-    json_object *first; /* {"provider-local": the path of the first file with this name} */
+    json_object *first; /* {"provider-NAME": the path of the first file with this name} */
 };
 
 static char *module_name(uint32_t kind, const char *name)

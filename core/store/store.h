@@ -47,7 +47,7 @@ int64_t store_now_ms(const struct store *store);
  *  "membership": nodes that came after the others, and those that are being replaced (operations/change/membership.h),
  *  "scaled": {"up_ms", "down_ms"}: when nodes were last added, and last removed,
  *  "secrets": {name: value}: the secrets to which the configuration refers as `secret:NAME`,
- *  "recovered": what is known of a deployment that was found without a record (sdk/recover), or null};
+ *  "recovered": what is known of a deployment that was found without a record (memories_recover), or null};
  * what is read has "revision" besides, which grows with each lease, and "leased": whether a living process works on it,
  * and if so "holder": {"pid", "user", "host", "since"}, with "program" and "reason" if the work has a purpose;
  * if not, "last_work" as in memories_records */

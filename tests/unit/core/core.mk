@@ -1,5 +1,10 @@
 # Tests of the kernel, in the folders that it has.
 
+# All of the kernel, and nothing above it. Libtool keeps an archive between the two options only if all is one word.
+check_PROGRAMS += %D%/test_kernel
+%C%_test_kernel_LDFLAGS = $(AM_LDFLAGS) -Wl,--whole-archive,core/.libs/libcore.a,--no-whole-archive
+%C%_test_kernel_LDADD = $(core_libs) $(CHECK_LIBS)
+
 check_PROGRAMS += %D%/base/test_file %D%/base/test_hint_parts
 %C%_base_test_file_LDADD = $(unit_libs)
 %C%_base_test_hint_parts_LDADD = $(unit_libs)

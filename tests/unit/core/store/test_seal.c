@@ -186,6 +186,18 @@ static void expect_clean(void)
     ck_assert(!stands_somewhere("hunter2"));
 }
 
+START_TEST(harmless_keys_stay_readable)
+{
+    static const char *const keys[] = { "region", "isolation", NULL };
+    restore_first_release();
+    struct store *store = store_open(directory, _i ? keys : NULL, NULL);
+    AUTO_JSON json_object *audit = store_audit_list(store, "standalone-local-20261218-165925", STORE_ALL, NULL);
+    ck_assert_str_eq(json_get_string(json_get(json_at(audit, 0), "detail"), "isolation"), _i ? "process" : "(secret)");
+    store_close(store);
+    ck_assert(!stands_somewhere("hunter2"));
+}
+END_TEST
+
 START_TEST(what_the_first_release_wrote_is_cleaned)
 {
     restore_first_release();
@@ -255,6 +267,7 @@ int main(void)
     tcase_add_test(tests, a_lost_key_is_told_and_not_replaced);
     tcase_add_test(tests, another_stores_key_is_refused);
     tcase_add_test(tests, what_the_first_release_wrote_is_cleaned);
+    tcase_add_loop_test(tests, harmless_keys_stay_readable, 0, 2);
     tcase_add_test(tests, it_is_cleaned_after_a_kill_at_any_moment);
     tcase_add_test(tests, an_older_memories_at_work_is_waited_for);
     suite_add_tcase(suite, tests);
