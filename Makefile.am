@@ -7,6 +7,17 @@ AM_CFLAGS = -std=gnu17 -fvisibility=hidden $(WARNINGS) $(C_WARNINGS) $(SANITIZE)
 AM_CXXFLAGS = -std=c++17 $(WARNINGS) $(SANITIZE)
 AM_LDFLAGS = $(SANITIZE) $(SANITIZE_LDFLAGS)
 
+# Two short cuts, each worth a tenth of a build. The compiler notes which headers an object needs: automake's way first has
+# configure write a file for each. And libtool does not compile, unless it is asked for static libraries too.
+%.o %.lo: private override CPPFLAGS += -MMD -MP -MT $@ -MF $@.d
+find_dependencies = find agent bench cli common core node operations plugins sdk server tests -name '*o.d' 2>/dev/null
+-include $(shell $(find_dependencies))
+mostlyclean-local:
+	$(find_dependencies) -delete || :
+if ONLY_SHARED
+%.lo: private LIBTOOL = $(LIBTOOL_SHELL) $(srcdir)/scripts/compile-pic.sh
+endif
+
 bin_PROGRAMS =
 pkglibexec_PROGRAMS =
 lib_LTLIBRARIES =
@@ -18,7 +29,7 @@ check_PROGRAMS =
 EXTRA_PROGRAMS =
 check_LTLIBRARIES =
 check_DATA =
-EXTRA_DIST = README.md LICENSE
+EXTRA_DIST = README.md LICENSE scripts/compile-pic.sh
 CLEANFILES =
 BUILT_SOURCES =
 dist_man_MANS =

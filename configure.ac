@@ -3,7 +3,7 @@ AC_INIT([memories], [1.1.0], [https://github.com/memories-dev/memories/issues], 
 AC_CONFIG_SRCDIR([include/memories/plugin.h])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIRS([m4])
-AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-dist-gzip dist-xz -Wall -Wno-portability parallel-tests])
+AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-dependencies no-dist-gzip dist-xz -Wall -Wno-portability parallel-tests])
 AM_SILENT_RULES([yes])
 
 dnl The ABI of plugins (include/memories/plugin.h) and of the library.
@@ -21,9 +21,10 @@ AS_CASE([$ac_cv_prog_cc_c11], [no], [AC_MSG_ERROR([a C17 compiler is needed (apt
 AM_PROG_AR
 LT_PREREQ([2.4.6])
 LT_INIT([dlopen disable-static pic-only])
-dnl Libtool is a shell script that runs for each object and each link: dash takes half the time of bash.
+dnl Libtool is a shell script that runs for each link: dash takes half the time of bash.
 AC_PATH_PROG([LIBTOOL_SHELL], [dash], [$SHELL])
 LIBTOOL='$(LIBTOOL_SHELL) $(top_builddir)/libtool'
+AM_CONDITIONAL([ONLY_SHARED], [test "x$enable_shared:$enable_static" = xyes:no])
 AC_PROG_SED
 AC_PROG_MKDIR_P
 PKG_PROG_PKG_CONFIG([0.29])
@@ -42,6 +43,8 @@ AM_CONDITIONAL([STATIC_PLUGINS], [test "x$enable_static_plugins" = xyes])
 AC_CHECK_TOOL([OBJCOPY], [objcopy])
 AS_IF([test -z "$OBJCOPY"], [AC_MSG_ERROR([objcopy not found: install the package binutils])])
 AM_CONDITIONAL([FUZZING], [test "x$enable_fuzzing" = xyes])
+
+AC_ARG_VAR([SERVER_CFLAGS], [further compiler flags for the code that the Memories Server runs, behind CFLAGS])
 
 dnl Every dependency is a Debian package; a missing one is named.
 AC_DEFUN([NEED_PACKAGE], [PKG_CHECK_MODULES([$1], [$2], [],

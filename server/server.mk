@@ -78,3 +78,8 @@ image: $(image_DATA)
 	@cat server/image/id
 .PHONY: image
 CLEANFILES += $(image_archive) $(gateway_archive) $(static_server) server/image/id
+
+# With SERVER_CFLAGS, a build that optimizes little to save time (quickstart.sh) has a server as fast as any.
+server_objects = $(server_memories_server_OBJECTS) $(server_libserver_a_OBJECTS) $(node_libingress_a_OBJECTS) \
+	$(common_service_libservice_a_OBJECTS) $(common_base_libbase_la_OBJECTS)
+$(server_objects): private override CFLAGS += $(SERVER_CFLAGS)
