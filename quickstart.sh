@@ -1,17 +1,23 @@
 #!/bin/sh
 # quickstart.sh - installs what is missing, builds memories, and deploys examples/server.yaml on this machine, and stores a note
 #
-# For Debian 12, as root or as a user with sudo. Running it again changes nothing that is already there.
-# Its arguments go to configure.
+# For Debian 12 or 13, as root or as a user with sudo. Running it again changes nothing that is already there.
+# Its arguments go to configure. Without CFLAGS it optimizes only the server fully, and keeps no debugging information: the
+# rest mostly waits for nodes, and so compiles in two thirds of the time.
 . "$(dirname "$0")/scripts/common.sh"
 
 # shellcheck disable=SC2086 # lists of words on purpose
 install_packages $build_packages $run_packages
 
-say "Building in $build"
+say "Configuring in $build"
 copy_sources
+case " $* ${CFLAGS+CFLAGS=}" in *' CFLAGS='*) ;; *) set -- CFLAGS=-Og SERVER_CFLAGS=-O2 "$@" ;; esac
 configure_in "$build/tree" --prefix="$build/install" "$@"
-run make -s -C "$build/tree" -j "$jobs"
+
+say "Building"
+make_in "$build/tree"
+
+say "Installing into $build/install"
 run make -s -C "$build/tree" install >"$build/install.log" 2>&1 || { cat "$build/install.log"; fail "make install failed"; }
 memories=$build/install/bin/memories
 
