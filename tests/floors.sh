@@ -39,16 +39,18 @@ upward_calls() {
         }' | sort
 }
 
-symbols() { objects "$@" | xargs "${NM:-nm}" -A -g; }
+# shellcheck disable=SC2086 # NM may have options
+symbols() { objects "$@" | xargs ${NM:-nm} -A -g; }
 
-symbols sdk operations core common >"$test_dir/library"
-prints_nothing upward_calls "$(floors operations core common)" <"$test_dir/library"
+# sdk/check/watch defines functions of the C library, to see what plugins call.
+symbols sdk operations core common | grep -v "^$builddir/sdk/check/watch/" >"$test_dir/library"
+equal "$(upward_calls "$(floors operations core common)" <"$test_dir/library")" ""
 symbols agent common >"$test_dir/agent"
-prints_nothing upward_calls "$(floors agent common)" <"$test_dir/agent"
+equal "$(upward_calls "$(floors agent common)" <"$test_dir/agent")" ""
 symbols server/worker server/notes common >"$test_dir/worker"
-prints_nothing upward_calls "$(floors server/worker && echo server/notes && floors common)" <"$test_dir/worker"
+equal "$(upward_calls "$(floors server/worker && echo server/notes && floors common)" <"$test_dir/worker")" ""
 symbols server node common | grep -v "^$builddir/server/worker/" >"$test_dir/server"
-prints_nothing upward_calls "$(floors server node common)" <"$test_dir/server"
+equal "$(upward_calls "$(floors server node common)" <"$test_dir/server")" ""
 
 # The check can fail: with the kernel on top, the operations call upward.
 upward_calls "$(floors core operations common)" <"$test_dir/library" | finds '^operations/.* uses engine_run of core/engine$'
@@ -56,4 +58,4 @@ upward_calls "$(floors core operations common)" <"$test_dir/library" | finds '^o
 # Each function of the library comes from the kernel or the operations, and so nothing of sdk/ is linked into it.
 awk -v top="^$builddir/(core|operations)/" '$1 ~ top && $(NF - 1) == "T" { print $NF }' "$test_dir/library" | sort -u >"$test_dir/own"
 grep -v '^#' "$srcdir/tests/abi/symbols.list" | sort >"$test_dir/public"
-prints_nothing comm -23 "$test_dir/public" "$test_dir/own"
+equal "$(comm -23 "$test_dir/public" "$test_dir/own")" ""

@@ -1,4 +1,4 @@
-/* context.c - the calls that create, set up, cancel and free a context */
+/* context.c - the calls that create, set up and free a context, and that interrupt the work of another */
 #include "operations/context/context.h"
 
 #include <pthread.h>
@@ -168,12 +168,6 @@ void memories_context_free(memories_context *context)
     json_object_put(context->isolated);
     context_free_plugins(context);
     free(context);
-}
-
-void memories_cancel(memories_context *context)
-{
-    if (context)
-        atomic_store(atomic_load(&context->holds_cancel) ? &context->cancel_held : &context->cancel, 1);
 }
 
 int memories_interrupt(memories_context *context, const char *id, memories_error **error)

@@ -207,6 +207,11 @@ memories_backup_file *backup_source_ref(memories_backup_file *source)
     return source;
 }
 
+const char *memories_backup_file_json(const memories_backup_file *file)
+{
+    return file ? file->description : NULL;
+}
+
 void memories_backup_file_free(memories_backup_file *source)
 {
     if (!source || atomic_fetch_sub(&source->references, 1) > 1)

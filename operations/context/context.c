@@ -15,6 +15,12 @@
 #include "core/base/json.h"
 #include "operations/config/config.h"
 
+void memories_cancel(memories_context *context)
+{
+    if (context)
+        atomic_store(atomic_load(&context->holds_cancel) ? &context->cancel_held : &context->cancel, 1);
+}
+
 void context_hold_cancel(memories_context *context)
 {
     if (!atomic_load(&context->cancel))

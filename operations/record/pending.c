@@ -3,7 +3,9 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/record/record.h"
 
@@ -78,4 +80,19 @@ bool pending_changes_programs(json_object *record)
 bool pending_restarts_nodes(json_object *record)
 {
     return json_get_array(pending_get(record, PENDING_RESTART), "nodes");
+}
+
+int pending_refuse_moving(json_object *record, memories_error **error)
+{
+    json_object *mark = pending_get(record, PENDING_MOVE);
+    if (!mark)
+        return 0;
+    const char *id = record_id(record), *verb = json_get_string(mark, "verb");
+    error_set(error, MEMORIES_CONFLICT, "the %s of %s is not finished", verb, id);
+    error_where(error, "%s", json_get_string(mark, "address"));
+    if (text_equals(verb, "push"))
+        error_hint(error, "finish it with this shared state: memories state push %s", id);
+    else
+        error_hint(error, "finish it with this shared state: memories state pull %s", id);
+    return MEMORIES_CONFLICT;
 }

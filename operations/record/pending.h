@@ -11,6 +11,8 @@
 
 #include <json-c/json.h>
 
+#include <memories/memories.h>
+
 enum pending {
     PENDING_REPLACING,   /* [names] of nodes to be deleted and created again (operations/realize/release.h) */
     PENDING_SURVIVOR,    /* the name of the node with which a new cluster begins, as memories_heal has it */
@@ -26,8 +28,8 @@ enum pending {
     PENDING_SHIPPED,     /* the reverse: goes when the nodes may lack their shipments (operations/realize/ship.h) */
     PENDING_SERVER_ARRIVED, /* true: nodes have got the Memories Server (operations/realize/ship_server.h) */
     PENDING_ACTION,         /* {"name", "sealed": the order, encrypted}, see operations/realize/action.h */
-    PENDING_MOVE,           /* {"verb", …}: it may be in shared state too, so no work begins (shared_refuse_moving) */
-    PENDING_REFERENCES,     /* {fingerprint in an earlier store: that in this one}, see operations/api/export.h */
+    PENDING_MOVE,       /* {"verb", …}: it may be in shared state too, so no work begins (pending_refuse_moving) */
+    PENDING_REFERENCES, /* {fingerprint in an earlier store: that in this one}, see operations/api/export.h */
     PENDING_ORIGIN, /* {"number", …}: to be kept with the configuration as a release (operations/change/releases.h) */
 };
 
@@ -50,5 +52,7 @@ bool pending_is_restoring(json_object *record, const char *phase);
 bool pending_changes_programs(json_object *record);
 /* Whether nodes take turns for a restart. */
 bool pending_restarts_nodes(json_object *record);
+/* MEMORIES_CONFLICT if a push or pull of this record was interrupted. */
+int pending_refuse_moving(json_object *record, memories_error **error);
 
 #endif

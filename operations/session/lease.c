@@ -125,7 +125,7 @@ int session_lock(struct session *session, memories_error **error)
     json_object *config = record_config(record);
     bool is_stale = session->follows_record && !json_object_equal(config, record_config(session->record));
     session_use_record(session, record);
-    if ((failed = shared_refuse_moving(record, error)) || (failed = shared_load_secrets(session->store, error)))
+    if ((failed = pending_refuse_moving(record, error)) || (failed = shared_load_secrets(session->store, error)))
         return failed;
     secrets_forget(session->secrets); /* the former holder may have replaced them */
     return is_stale ? session_use_config(session, config, error) : 0;

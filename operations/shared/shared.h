@@ -26,8 +26,6 @@ bool shared_knows(memories_context *context, const char *id);
 bool shared_is_configured(memories_context *context);
 void shared_close(memories_context *context);
 
-/* MEMORIES_CONFLICT if a push or pull of this record was interrupted. */
-int shared_refuse_moving(json_object *record, memories_error **error);
 /* The content of secrets/ID, as the files of a deployment that comes into a shared store. New reference. */
 json_object *shared_secrets_read(const memories_context *context, const char *id, memories_error **error);
 

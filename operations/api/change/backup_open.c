@@ -38,11 +38,6 @@ int memories_backup_file_unseal(memories_context *context, memories_backup_file 
     return failed;
 }
 
-const char *memories_backup_file_json(const memories_backup_file *file)
-{
-    return file ? file->description : NULL;
-}
-
 /* ---- Its configuration ---- */
 
 static int fill_config(memories_config *config, memories_context *context, const struct backup_file *file,

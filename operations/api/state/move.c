@@ -67,21 +67,6 @@ static int write_mark(struct move *move, json_object *mark, memories_error **err
     return store_deployment_update(move->own.store, move->id, move->own.lease->fence, changes, error);
 }
 
-int shared_refuse_moving(json_object *record, memories_error **error)
-{
-    json_object *mark = pending_get(record, PENDING_MOVE);
-    if (!mark)
-        return 0;
-    const char *id = record_id(record), *verb = json_get_string(mark, "verb");
-    error_set(error, MEMORIES_CONFLICT, "the %s of %s is not finished", verb, id);
-    error_where(error, "%s", json_get_string(mark, "address"));
-    if (text_equals(verb, "push"))
-        error_hint(error, "finish it with this shared state: memories state push %s", id);
-    else
-        error_hint(error, "finish it with this shared state: memories state pull %s", id);
-    return MEMORIES_CONFLICT;
-}
-
 /* Takes the lease of this machine's record, and the mark of an interrupted call that this one repeats. */
 static int hold_own(struct move *move, memories_error **error)
 {
@@ -92,7 +77,7 @@ static int hold_own(struct move *move, memories_error **error)
     move->mark = json_ref(pending_get(move->own.record, PENDING_MOVE));
     bool is_same = text_equals(json_get_string(move->mark, "verb"), move->verb) &&
                    text_equals(json_get_string(move->mark, "address"), place_address(move->state->place));
-    return is_same ? 0 : shared_refuse_moving(move->own.record, error);
+    return is_same ? 0 : pending_refuse_moving(move->own.record, error);
 }
 
 static int remove_own(struct move *move, memories_error **error)
@@ -284,7 +269,7 @@ static void tell_if_half_moved(const struct move *move, memories_error **error)
 {
     memories_error *more = NULL;
     AUTO_JSON json_object *record = store_deployment_find(move->context->store, move->id, NULL);
-    if (shared_refuse_moving(record, &more))
+    if (pending_refuse_moving(record, &more))
         error_chain(error, more);
 }
 
