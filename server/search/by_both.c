@@ -112,10 +112,16 @@ static double most_from_context(const struct hybrid *hybrid)
     return fmin(ANSWER_SHARE * cohesion * gain, CONTEXT_GAIN_MAX);
 }
 
-/* What a note's own vector has to gain at least, for a place among the best. */
-static double gain_needed(const struct hybrid *hybrid, double text_score)
+/* Only a hit of the text gains from its context. */
+static double context_bound(const struct hybrid *hybrid, double text_score)
 {
-    return shortlist_threshold(&hybrid->shortlist) - text_score - (text_score > 0 ? hybrid->context_max : 0);
+    return text_score > 0 ? hybrid->context_max : 0;
+}
+
+/* What a note's own vector has to gain at least, for a place among the best. */
+static double gain_needed(const struct hybrid *hybrid, double text_score, double context)
+{
+    return shortlist_threshold(&hybrid->shortlist) - text_score - context;
 }
 
 /* The least cosine that gains so much, whatever the note's length. */
@@ -125,17 +131,23 @@ static double cosine_for(const struct hybrid *hybrid, double gain)
     return hybrid->baseline.mean + deviations * hybrid->baseline.deviation;
 }
 
+/* The least cosine with which a note of this text score may win, whatever its length and context. */
+static double cosine_needed(const struct hybrid *hybrid, double text_score)
+{
+    return cosine_for(hybrid, gain_needed(hybrid, text_score, context_bound(hybrid, text_score)));
+}
+
 static void raise_floor(struct hybrid *hybrid)
 {
-    hybrid->collector.floor = cosine_for(hybrid, gain_needed(hybrid, hybrid->text_max));
+    hybrid->collector.floor = cosine_needed(hybrid, hybrid->text_max);
     double likely_text = hybrid->text_max > HIGH_TEXT_SCORE ? AIMED_TEXT_SHARE * hybrid->text_max : 0;
-    hybrid->collector.aim = cosine_for(hybrid, gain_needed(hybrid, 0) - likely_text);
+    hybrid->collector.aim = cosine_for(hybrid, gain_needed(hybrid, 0, 0) - likely_text);
 }
 
 static bool may_win(const struct hybrid *hybrid, const struct contender *contender, double text_score)
 {
     const struct sample *sample = &contender->sample;
-    double needed = shortlist_threshold(&hybrid->shortlist) - text_score - contender->context;
+    double needed = gain_needed(hybrid, text_score, contender->context);
     if (!has_vector(sample))
         return text_score > 0 && needed <= 0;
     double highest = sample->estimate.cosine + sample->estimate.error;
@@ -153,20 +165,21 @@ static bool wants(const struct collector *collector, struct spot spot, float cos
 {
     const struct hybrid *hybrid = (const struct hybrid *)collector;
     float text_score = unseen_text_bound(hybrid, view_position(spot.part, spot.slot));
-    return cosine >= cosine_for(hybrid, gain_needed(hybrid, text_score));
+    return cosine >= cosine_needed(hybrid, text_score);
 }
 
 /* ---- The search ---- */
 
-/* Whether the note may win, by all but its exact text score. Only a hit with a vector gains from its context. */
+/* Whether the note may win, by all but its exact text score. Without a vector it gains nothing from its context. */
 static bool contends(const struct hybrid *hybrid, const struct sample *sample, struct contender *contender)
 {
     float text_score = unseen_text_bound(hybrid, sample->position);
-    *contender = (struct contender){ *sample, text_score > 0 && has_vector(sample) ? hybrid->context_max : 0 };
+    *contender = (struct contender){ *sample, has_vector(sample) ? context_bound(hybrid, text_score) : 0 };
     if (!may_win(hybrid, contender, text_score))
         return false;
-    if (contender->context > 0)
-        contender->context = gain_from_context(hybrid, sample->spot);
+    if (contender->context <= 0)
+        return true;
+    contender->context = gain_from_context(hybrid, sample->spot);
     return may_win(hybrid, contender, text_score);
 }
 
