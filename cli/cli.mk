@@ -11,6 +11,7 @@ cli_libcli_la_SOURCES = \
 	cli/help.c cli/help.h \
 	cli/interrupt.c cli/interrupt.h \
 	cli/main.c \
+	cli/options.c \
 	cli/passphrase.c cli/passphrase.h \
 	cli/progress.c cli/progress.h \
 	cli/report.c cli/report.h \

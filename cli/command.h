@@ -1,7 +1,7 @@
 /*
  * command.h - the description of commands and options
  *
- * commands.c describes every command and option once. The parser, --help, `memories help --json`, completion, and the
+ * commands.c and options.c describe each of them once. The parser, --help, `memories help --json`, completion, and the
  * test that the man pages are complete all use this description.
  */
 #ifndef CLI_COMMAND_H

@@ -1,4 +1,4 @@
-/* help.c - the texts of --help, from the descriptions in commands.c */
+/* help.c - the texts of --help, from the descriptions in commands.c and options.c */
 #include "cli/help.h"
 
 #include <stdio.h>

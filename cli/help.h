@@ -1,4 +1,4 @@
-/* help.h - the texts of --help, from the descriptions in commands.c */
+/* help.h - the texts of --help, from the descriptions in commands.c and options.c */
 #ifndef CLI_HELP_H
 #define CLI_HELP_H
 
