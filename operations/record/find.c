@@ -28,6 +28,16 @@ static json_object *refuse_several(const char *word, const char *one, const char
     return NULL;
 }
 
+/* A deployment that this machine has never had may be a team's. */
+static void point_to_team(struct store *store, const char *id, memories_error *not_found)
+{
+    bool is_gone = false;
+    if (store_audit_knows_deleted(store, id, &is_gone, NULL) || is_gone)
+        return;
+    free(STEAL(not_found->hint));
+    error_hint(&not_found, "`memories list` shows those of this machine; for a team's, set MEMORIES_STATE");
+}
+
 json_object *find_record(memories_context *context, const char *id, memories_error **error)
 {
     struct store *store = context_store(context, error);
@@ -39,8 +49,8 @@ json_object *find_record(memories_context *context, const char *id, memories_err
         return STEAL(own);
     int code = memories_error_code(problem);
     if (code == MEMORIES_NOT_FOUND && !shared_is_configured(context)) {
-        error_set(error, code, "%s", memories_error_message(problem));
-        error_hint(error, "`memories list` shows those of this machine; for a team's, set MEMORIES_STATE");
+        point_to_team(store, id, problem);
+        error_move(error, STEAL(problem));
         return NULL;
     }
     bool is_exact = false, is_gone = false;

@@ -84,6 +84,8 @@ contains "$err" 'there is no deployment "nothing"'
 contains "$err" "for a team's, set MEMORIES_STATE"
 expect 0 memories delete "$second" --json
 equal "$(json 'd["deployment_id"], d["status"]')" "('$second', 'deleted')"
+expect 4 memories show "$second"
+echo "$err" | lacks MEMORIES_STATE
 expect 0 memories show "${id%?}"
 
 is_running() { expect 0 memories status "$1" --json; [ "$(json 'd["status"]')" = running ]; }
