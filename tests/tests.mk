@@ -13,7 +13,7 @@ crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 # tests/tiers.txt says how often a test runs.
 sanitized_tests = $(check_PROGRAMS)
 plain_tests = tests/assertions.sh tests/failed_tests.sh tests/floors.sh tests/lists.sh tests/pool.sh tests/style.sh tests/tiers.sh
-plain_tests += tests/lint.sh tests/manual.sh tests/packages.sh tests/relocation.sh tests/tarball.sh
+plain_tests += tests/lint.sh tests/manual.sh tests/packages.sh tests/relocation.sh tests/tarball.sh tests/version.sh
 system_tests =
 
 include tests/plugins/plugins.mk

@@ -1,5 +1,5 @@
 # What holds on every cloud, against one simulator or several.
 sanitized_tests += %D%/architecture.sh %D%/exec.sh %D%/later.sh %D%/operators.sh %D%/programs.sh %D%/subnets.sh
 sanitized_tests += %D%/console.sh %D%/ids.sh %D%/quota.sh %D%/too_early.sh
-plain_tests += %D%/guide.sh %D%/moved.sh %D%/simulated_balancer.sh %D%/trial.sh
+plain_tests += %D%/guide.sh %D%/moved.sh %D%/release_number.sh %D%/simulated_balancer.sh %D%/trial.sh
 sanitized_tests += %D%/trial_stages.sh

@@ -15,4 +15,4 @@ EXTRA_DIST += %D%/postgres.sh
 EXTRA_DIST += %D%/acme.sh %D%/acme_gateways.sh %D%/sites.sh
 EXTRA_DIST += %D%/django.sh %D%/django_site.sh %D%/router.sh
 EXTRA_DIST += %D%/acme.sh
-EXTRA_DIST += %D%/team_walk.py
+EXTRA_DIST += %D%/other_release.sh %D%/team_walk.py
