@@ -13,6 +13,7 @@
 #include "operations/bootstrap/server.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/bundle/pack.h"
+#include "operations/team/sharing.h"
 
 /* Adds the file that a server or a gateway implies: the gateway is the server's program with other options. */
 static int add_implied(json_object *files, json_object *shipment)
@@ -107,4 +108,35 @@ int own_programs_add(const struct own_programs *programs, const char *node, json
         json_object_object_del(file, "program");
     }
     return failed;
+}
+
+/* ---- For a team ---- */
+
+static bool are_pinned(json_object *spec)
+{
+    return json_get(spec, "pinned") && (json_get(spec, "memories_server") || json_get(spec, "load_balancer"));
+}
+
+static bool are_shipped(json_object *shipment)
+{
+    json_object *files = json_get_array(shipment, "files");
+    for (size_t i = 0; i < json_count(files); i++)
+        if (json_get(json_at(files, i), "program"))
+            return true;
+    return shipment_is_server(shipment) || shipment_has_gateway(shipment);
+}
+
+bool own_programs_are_used(json_object *record)
+{
+    json_object *nodes = record_nodes(record);
+    for (size_t i = 0; i < json_count(nodes); i++)
+        if (are_shipped(shipment_of(json_at(nodes, i))))
+            return true;
+    return are_pinned(record_spec(record));
+}
+
+int own_programs_note_pinned(struct session *session, memories_error **error)
+{
+    bool is_newly_pinned = session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE;
+    return is_newly_pinned && are_pinned(record_spec(session->record)) ? sharing_note_version(session, error) : 0;
 }

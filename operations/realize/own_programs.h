@@ -19,4 +19,9 @@ void own_programs_close(struct own_programs *programs);
 /* Adds to the copy of a node's shipment those that it needs. 0 or MEMORIES_NO_MEMORY. */
 int own_programs_add(const struct own_programs *programs, const char *node, json_object *shipment);
 
+/* Whether the nodes of a record run any: by their shipments, or as images that the topology has pinned. */
+bool own_programs_are_used(json_object *record);
+/* The step that tells a team of the images that a deployment or an update has pinned. ship_nodes tells of the rest. */
+int own_programs_note_pinned(struct session *session, memories_error **error);
+
 #endif

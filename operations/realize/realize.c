@@ -20,6 +20,7 @@
 #include "operations/realize/deletion.h"
 #include "operations/realize/forget_secrets.h"
 #include "operations/realize/orphans.h"
+#include "operations/realize/own_programs.h"
 #include "operations/realize/release.h"
 #include "operations/realize/renew.h"
 #include "operations/realize/reservation.h"
@@ -178,6 +179,7 @@ struct step {
 
 static const struct step to_running[] = {
     { action_drop_if_moot, ALWAYS },
+    { own_programs_note_pinned, ALWAYS },
     { fetch_bundles, ALWAYS },
     { session_prepare_secrets, ALWAYS },
     { find_leaving, ALWAYS },

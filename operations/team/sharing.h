@@ -1,7 +1,7 @@
 /*
  * sharing.h - what the machines that share a deployment know of each other
  *
- * For a deployment that is not shared, all of it does nothing, and returns NULL or 0.
+ * With the session of a deployment that is not shared, a function does nothing, and returns NULL or 0.
  */
 #ifndef OPERATIONS_TEAM_SHARING_H
 #define OPERATIONS_TEAM_SHARING_H
@@ -18,6 +18,8 @@ json_object *sharing_other_keeper(const struct session *session);
 
 /* Records that the nodes get programs of this version of memories. */
 int sharing_note_version(struct session *session, memories_error **error);
+/* Adds that record to the files with which a deployment enters shared state. */
+int sharing_add_version(json_object *files, memories_error **error);
 /* MEMORIES_UNSUPPORTED if they have got those of a later one. */
 int sharing_check_version(const struct session *session, memories_error **error);
 

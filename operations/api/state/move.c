@@ -20,12 +20,14 @@
 #include "operations/api/state/hold.h"
 #include "operations/api/state/verb.h"
 #include "operations/bundle/intake.h"
+#include "operations/realize/own_programs.h"
 #include "operations/record/find.h"
 #include "operations/record/pending.h"
 #include "operations/record/record.h"
 #include "operations/shared/bundles.h"
 #include "operations/shared/secrets.h"
 #include "operations/shared/shared.h"
+#include "operations/team/sharing.h"
 
 #define TOKEN_BYTES 8
 
@@ -164,6 +166,8 @@ static int begin_log(struct move *move, memories_error **error)
     if (is_live(move) || (name && team_find(move->state->team, name, &other)))
         return refuse_taken(place_address(move->state->place), is_live(move) ? move->id : name, error);
     AUTO_JSON json_object *files = shared_secrets_read(move->context, move->id, error);
+    if (files && own_programs_are_used(record) && sharing_add_version(files, error))
+        return MEMORIES_FAILED;
     struct replica *replica = files ? replica_new(move->state, move->id, name, error) : NULL;
     if (!replica || convert_releases(move, error) || bundles_upload_all(replica, move->own.store, error))
         return MEMORIES_FAILED;

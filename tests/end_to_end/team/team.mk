@@ -2,7 +2,7 @@
 sanitized_tests += %D%/verbs.sh
 system_tests += %D%/files.sh
 sanitized_tests += %D%/lease.sh
-plain_tests += %D%/places.sh
+plain_tests += %D%/places.sh %D%/releases.sh
 sanitized_tests += %D%/tampering.sh
 system_tests += %D%/rotation_walk.sh %D%/walk.sh
 system_tests += %D%/hosts.sh %D%/machines.sh
