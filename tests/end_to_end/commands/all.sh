@@ -222,7 +222,7 @@ expect 0 memories delete slow
 # ---- the program itself ----
 
 expect 0 memories version --json
-equal "$(json "$keys")" "version library_version abi"
+equal "$(json "$keys" | sed 's/ commit$//')" "version library_version abi"
 mkdir -m 700 "$test_dir/plugins"
 echo "no object" >"$test_dir/plugins/provider-broken.so"
 expect 0 memories plugins --json --plugin-path "$MEMORIES_PLUGIN_PATH:$test_dir/plugins"
