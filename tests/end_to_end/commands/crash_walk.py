@@ -140,8 +140,9 @@ def namespaces_and_links(network):
 
 def cgroups(network):
     found = set()
-    for pattern in ("/sys/fs/cgroup/memories/", "/sys/fs/cgroup/*/memories/"):
-        found |= {os.path.basename(directory.rstrip("/")) for directory in glob.glob(f"{pattern}{network}/*/")}
+    for mount in ("/sys/fs/cgroup", "/sys/fs/cgroup/*"):
+        for above in (f"/memories/{network}/", f"/memories.{network}."):
+            found |= {directory.rstrip("/").partition(above)[2] for directory in glob.glob(f"{mount}{above}*/")}
     return found
 
 

@@ -1,4 +1,4 @@
-/* cgroup.c - a node's cgroup: the same path in every hierarchy that is mounted, v1 and v2 alike */
+/* cgroup.c - a node's cgroup in every hierarchy that is mounted, see cgroup.h */
 #include "plugins/providers/local/node/cgroup.h"
 
 #include <dirent.h>
@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "common/base/clock.h"
@@ -17,6 +18,12 @@
 #include "plugins/providers/local/node/record.h"
 
 #define LEAF "supervisor"
+
+/* The weight of one program, which is also that of a new cgroup: cpu.shares in v1, cpu.weight in v2. */
+#define PROGRAM_SHARES 1024
+#define PROGRAM_WEIGHT 100
+/* cpu.weight ends at 10000. */
+#define PROGRAMS_MAX 100
 
 /* mountinfo writes blanks and backslashes as \ooo. */
 static void unescape(char *text)
@@ -104,7 +111,7 @@ static int add_mount(struct cgroups *groups, char *line)
     if (!items)
         return -1;
     groups->items = items;
-    struct cgroup_hierarchy added = { strdup(mount), unified, STEAL(controllers), false };
+    struct cgroup_hierarchy added = { .mount = strdup(mount), .unified = unified, .controllers = STEAL(controllers) };
     groups->items[groups->count++] = added;
     return added.mount ? 0 : -1;
 }
@@ -174,30 +181,62 @@ static void delegate_controllers(const struct cgroup_hierarchy *hierarchy, const
     }
 }
 
-/* Creates each level of `path`. An empty level may disappear in between, when another node is deleted. */
-static int make_levels(const struct cgroup_hierarchy *hierarchy, const char *path, char *directory, size_t size)
+/* The directory of the cgroup `path`. */
+static void locate(const struct cgroup_hierarchy *hierarchy, const char *path, bool is_flat, char directory[PATH_MAX])
+{
+    char name[NODE_CGROUP_LENGTH_MAX + 1];
+    snprintf(name, sizeof name, "%s", path);
+    for (char *slash; is_flat && (slash = strchr(name, '/'));)
+        *slash = '.';
+    snprintf(directory, PATH_MAX, "%s/%s", hierarchy->mount, name);
+}
+
+static bool may_be_flat(const struct cgroup_hierarchy *hierarchy, const char *path)
+{
+    return has_word(hierarchy->controllers, "cpu") && strlen(path) <= NAME_MAX;
+}
+
+/* Whether init or this process is in the root cgroup. Other members say nothing, for the kernel's threads always are. */
+static bool has_programs_in_root(const struct cgroup_hierarchy *hierarchy)
+{
+    AUTO_FREE char *members = read_value(hierarchy->mount, "cgroup.procs");
+    for (char *state, *line = members ? strtok_r(members, "\n", &state) : NULL; line;
+         line = strtok_r(NULL, "\n", &state))
+        if (atoi(line) == 1 || atoi(line) == getpid())
+            return true;
+    return false;
+}
+
+/* Creates `directory` and each level above it. An empty level may disappear in between, when another node is deleted. */
+static int make_levels(const struct cgroup_hierarchy *hierarchy, const char *directory)
 {
     for (int attempt = 0;; attempt++) {
-        size_t length = (size_t)snprintf(directory, size, "%s", hierarchy->mount);
-        const char *rest = path;
         int result = 0;
-        while (*rest && !result) {
-            AUTO_FREE char *parent = strdup(directory);
-            size_t word = strcspn(rest, "/");
-            if (!parent || length + word + 2 > size) {
-                errno = parent ? ENAMETOOLONG : ENOMEM;
-                return -1;
-            }
-            length += (size_t)snprintf(directory + length, size - length, "/%.*s", (int)word, rest);
+        for (size_t length = strlen(hierarchy->mount); directory[length] && !result;) {
+            char parent[PATH_MAX], level[PATH_MAX];
+            snprintf(parent, sizeof parent, "%.*s", (int)length, directory);
+            length += 1 + strcspn(directory + length + 1, "/");
+            snprintf(level, sizeof level, "%.*s", (int)length, directory);
             delegate_controllers(hierarchy, parent);
-            result = mkdir(directory, 0755) && errno != EEXIST ? -1 : 0;
+            result = mkdir(level, 0755) && errno != EEXIST ? -1 : 0;
             if (!result)
-                prepare_level(hierarchy, parent, directory);
-            rest += word + (rest[word] == '/');
+                prepare_level(hierarchy, parent, level);
         }
         if (!result || errno != ENOENT || attempt == 100)
             return result;
     }
+}
+
+/* The file is missing if the kernel does not schedule by groups, or the controller could not be delegated. Then the
+ * node's programs compete by themselves, which is what the weight is for. */
+static int set_weight(const struct cgroup_hierarchy *hierarchy, const char *directory, uint32_t programs)
+{
+    if (!has_word(hierarchy->controllers, "cpu"))
+        return 0;
+    char value[16];
+    snprintf(value, sizeof value, "%u",
+             MIN(programs, PROGRAMS_MAX) * (hierarchy->unified ? PROGRAM_WEIGHT : PROGRAM_SHARES));
+    return write_value(directory, hierarchy->unified ? "cpu.weight" : "cpu.shares", value) && errno != ENOENT ? -1 : 0;
 }
 
 static int limit_processors(const struct cgroup_hierarchy *hierarchy, const char *directory, uint32_t vcpus)
@@ -216,17 +255,21 @@ static void first_note(struct node_error *note, int number, const char *what, co
         node_fail_errno(note, number, "can't %s cgroup %s", what, directory);
 }
 
-void cgroups_join(struct cgroups *groups, const char *path, uint32_t vcpus, struct node_error *note)
+void cgroups_join(struct cgroups *groups, const char *path, struct cgroup_share share, struct node_error *note)
 {
     note->code = MEMORIES_OK;
     for (size_t i = 0; i < groups->count; i++) {
         struct cgroup_hierarchy *hierarchy = &groups->items[i];
+        hierarchy->is_flat = may_be_flat(hierarchy, path) && has_programs_in_root(hierarchy);
         char directory[PATH_MAX];
-        if (make_levels(hierarchy, path, directory, sizeof directory)) {
+        locate(hierarchy, path, hierarchy->is_flat, directory);
+        if (make_levels(hierarchy, directory)) {
             first_note(note, errno, "make", directory);
             continue;
         }
-        if (limit_processors(hierarchy, directory, vcpus))
+        if (set_weight(hierarchy, directory, share.programs))
+            first_note(note, errno, "set the CPU weight of", directory);
+        if (limit_processors(hierarchy, directory, share.vcpus))
             first_note(note, errno, "limit the CPUs of", directory);
         hierarchy->joined = !write_value(directory, "cgroup.procs", "0");
         if (!hierarchy->joined)
@@ -240,13 +283,13 @@ void cgroups_step_down(const struct cgroups *groups, const char *path)
         const struct cgroup_hierarchy *hierarchy = &groups->items[i];
         if (!hierarchy->unified || !hierarchy->joined || !*hierarchy->controllers)
             continue;
-        char directory[PATH_MAX];
-        snprintf(directory, sizeof directory, "%s/%s/" LEAF, hierarchy->mount, path);
-        if (mkdir(directory, 0755) && errno != EEXIST)
+        char directory[PATH_MAX], leaf[PATH_MAX + sizeof "/" LEAF];
+        locate(hierarchy, path, hierarchy->is_flat, directory);
+        snprintf(leaf, sizeof leaf, "%s/" LEAF, directory);
+        if (mkdir(leaf, 0755) && errno != EEXIST)
             continue;
-        if (write_value(directory, "cgroup.procs", "0"))
+        if (write_value(leaf, "cgroup.procs", "0"))
             continue;
-        snprintf(directory, sizeof directory, "%s/%s", hierarchy->mount, path);
         delegate_controllers(hierarchy, directory);
     }
 }
@@ -259,7 +302,7 @@ static int open_meter(const struct cgroups *groups, const char *path, const char
         if (!hierarchy->joined || !has_word(hierarchy->controllers, controller))
             continue;
         char directory[PATH_MAX];
-        snprintf(directory, sizeof directory, "%s/%s", hierarchy->mount, path);
+        locate(hierarchy, path, hierarchy->is_flat, directory);
         *unified = hierarchy->unified;
         return open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
     }
@@ -320,16 +363,24 @@ static void thaw_tree(int parent, const char *name, int directory)
     each_child(directory, thaw_tree);
 }
 
+static void thaw_at(const struct cgroup_hierarchy *hierarchy, const char *path, bool is_flat)
+{
+    char directory[PATH_MAX];
+    locate(hierarchy, path, is_flat, directory);
+    AUTO_FD int opened = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (opened >= 0)
+        thaw_tree(-1, NULL, opened);
+}
+
 void cgroups_thaw(const struct cgroups *groups, const char *path)
 {
     for (size_t i = 0; i < groups->count; i++) {
-        if (!has_word(groups->items[i].controllers, "freezer"))
+        const struct cgroup_hierarchy *hierarchy = &groups->items[i];
+        if (!has_word(hierarchy->controllers, "freezer"))
             continue;
-        char directory[PATH_MAX];
-        snprintf(directory, sizeof directory, "%s/%s", groups->items[i].mount, path);
-        AUTO_FD int opened = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        if (opened >= 0)
-            thaw_tree(-1, NULL, opened);
+        thaw_at(hierarchy, path, false);
+        if (may_be_flat(hierarchy, path))
+            thaw_at(hierarchy, path, true);
     }
 }
 
@@ -358,25 +409,35 @@ static int remove_tree(const char *path)
     return rmdir(path) && errno != ENOENT ? -1 : 0;
 }
 
-int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t deadline_ms, struct node_error *error)
+static int32_t remove_at(const struct cgroup_hierarchy *hierarchy, const char *path, bool is_flat, int64_t deadline_ms,
+                         struct node_error *error)
 {
-    for (size_t i = 0; i < groups->count; i++) {
-        char directory[PATH_MAX];
-        size_t mount = strlen(groups->items[i].mount);
-        snprintf(directory, sizeof directory, "%s/%s", groups->items[i].mount, path);
-        /* While its processes end, a cgroup can't be deleted (EBUSY), and v1 does not tell when they have ended. */
-        while (remove_tree(directory)) {
-            if (errno != EBUSY || clock_monotonic_ms() > deadline_ms)
-                return node_fail_errno(error, errno, "can't remove cgroup %s", directory);
-            poll(NULL, 0, 2);
-        }
-        for (char *slash; (slash = strrchr(directory, '/')) > directory + mount;) {
-            *slash = '\0';
-            if (rmdir(directory) && errno != ENOENT)
-                break;
-        }
+    char directory[PATH_MAX];
+    locate(hierarchy, path, is_flat, directory);
+    /* While its processes end, a cgroup can't be deleted (EBUSY), and v1 does not tell when they have ended. */
+    while (remove_tree(directory)) {
+        if (errno != EBUSY || clock_monotonic_ms() > deadline_ms)
+            return node_fail_errno(error, errno, "can't remove cgroup %s", directory);
+        poll(NULL, 0, 2);
+    }
+    for (char *slash; (slash = strrchr(directory, '/')) > directory + strlen(hierarchy->mount);) {
+        *slash = '\0';
+        if (rmdir(directory) && errno != ENOENT)
+            break;
     }
     return MEMORIES_OK;
+}
+
+int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t deadline_ms, struct node_error *error)
+{
+    int32_t failed = MEMORIES_OK;
+    for (size_t i = 0; i < groups->count && !failed; i++) {
+        const struct cgroup_hierarchy *hierarchy = &groups->items[i];
+        failed = remove_at(hierarchy, path, false, deadline_ms, error);
+        if (!failed && may_be_flat(hierarchy, path))
+            failed = remove_at(hierarchy, path, true, deadline_ms, error);
+    }
+    return failed;
 }
 
 bool cgroup_path_valid(const char *path)

@@ -1,8 +1,13 @@
 /*
- * cgroup.h - a node's cgroup: the same path in every hierarchy that is mounted, v1 and v2 alike
+ * cgroup.h - a node's cgroup in every hierarchy that is mounted, v1 and v2 alike
  *
  * Machines have v1 hierarchies (one for each controller or a few), one v2 hierarchy, or both ("hybrid": v1 has the
  * controllers, and v2 only groups processes).
+ *
+ * The scheduler divides CPU time among siblings, so all that lies below one cgroup weighs as much as one sibling of it.
+ * Where the top of the CPU hierarchy has only groups, such as systemd's slices, that is fair. Where programs run in the
+ * root cgroup, all nodes together would weigh as one program. There a node's cgroup is *flat*: it lies at the top, as
+ * "a.b.c" for the path "a/b/c". Everywhere else it lies at its path.
  */
 #ifndef LOCAL_NODE_CGROUP_H
 #define LOCAL_NODE_CGROUP_H
@@ -19,6 +24,7 @@ struct cgroup_hierarchy {
     char
         *controllers; /* v1: "cpu,cpuacct" or "name=systemd"; v2: "" or as in cgroup.controllers, separated by blanks */
     bool joined;      /* this process was moved into the node's cgroup here */
+    bool is_flat;     /* and that cgroup lies at the top */
 };
 
 struct cgroups {
@@ -30,9 +36,15 @@ struct cgroups {
 int cgroups_read(struct cgroups *groups);
 void cgroups_free(struct cgroups *groups);
 
+/* What a node gets of the machine's CPU time. */
+struct cgroup_share {
+    uint32_t vcpus;    /* at most so many CPUs; 0: no limit */
+    uint32_t programs; /* on a busy machine it weighs as much as so many programs; at least 1 */
+};
+
 /* Creates the cgroup `path` in each hierarchy and moves this process there. If that fails in one, `note` has the first
- * reason, and the others are still tried. `vcpus`: a limit of processors; 0: none. */
-void cgroups_join(struct cgroups *groups, const char *path, uint32_t vcpus, struct node_error *note);
+ * reason, and the others are still tried. */
+void cgroups_join(struct cgroups *groups, const char *path, struct cgroup_share share, struct node_error *note);
 /* In a v2 hierarchy, a cgroup that contains processes can't give controllers to cgroups below it. So this moves the
  * process one level down, and a container engine in the node can create cgroups beside it. It is called after the
  * cgroup namespace was created, whose root is the present cgroup. */
@@ -55,7 +67,7 @@ void cgroup_meters_close(struct cgroup_meters *meters);
 void cgroups_thaw(const struct cgroups *groups, const char *path);
 
 /* Kills all processes in the cgroup `path`, and deletes it with the cgroups below it and with parents that are then
- * empty. */
+ * empty. Both of its places are cleared, flat and nested. */
 int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t deadline_ms, struct node_error *error);
 
 /* A cgroup path as node.json may name it: relative, printable, without "." and "..". */

@@ -225,6 +225,7 @@ static void read_service(struct reader *reader, json_object *from, size_t index,
         wrong(reader, where, "user", "the name of an account");
     service->is_apart = json_object_get_boolean(json_object_object_get(from, "apart"));
     service->has_low_ports = json_object_get_boolean(json_object_object_get(from, "low_ports"));
+    service->manages_children = json_object_get_boolean(json_object_object_get(from, "manages_children"));
     definition->has_users |= service->user != NULL;
     service->restart = read_restart(reader, from, where);
     service->start_delay_ms = (uint32_t)read_number(reader, from, where, "start_delay_ms", 0, 86400000);

@@ -33,6 +33,9 @@
 #define ANSWER_MS 5000
 #define END_MS 30000
 
+/* A container engine, a database or a booted machine keeps several programs busy. */
+#define PROGRAMS_OF_A_MANAGER 4
+
 struct launch {
     char *path;    /* of the node's directory, without symbolic links */
     int directory; /* the same, opened */
@@ -259,6 +262,15 @@ static int32_t take_node(struct launch *launch, const char *directory, bool *run
     return sweep_node(launch->alive, launch->path, clock_monotonic_ms() + SWEEP_MS, error);
 }
 
+/* As how many programs the scheduler counts the node. */
+static uint32_t count_programs(const struct node_definition *definition)
+{
+    uint32_t programs = 0;
+    for (size_t i = 0; i < definition->service_count; i++)
+        programs += definition->machine_root || definition->services[i].manages_children ? PROGRAMS_OF_A_MANAGER : 1;
+    return programs ? programs : 1;
+}
+
 static int32_t enter_cgroup(struct launch *launch, struct node_error *error)
 {
     const struct node_definition *definition = &launch->definition;
@@ -271,7 +283,8 @@ static int32_t enter_cgroup(struct launch *launch, struct node_error *error)
     if (cgroups_read(&launch->groups))
         return node_fail_errno(error, errno, "can't list the mounted cgroup hierarchies");
     struct node_error note;
-    cgroups_join(&launch->groups, definition->cgroup, definition->vcpus, &note);
+    struct cgroup_share share = { .vcpus = definition->vcpus, .programs = count_programs(definition) };
+    cgroups_join(&launch->groups, definition->cgroup, share, &note);
     if (!note.code)
         return MEMORIES_OK;
     char text[sizeof note.message + sizeof note.cause + 8];

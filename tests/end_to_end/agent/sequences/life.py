@@ -41,8 +41,6 @@ class Life:
         os.environ["MEMORIES_STATE_DIR"] = str(self.state)
         if subject.config.get("isolation") == "process":  # these nodes need no cgroups, which would outlive a kill
             run("mount", "-t", "tmpfs", "-o", "ro", "memories", "/sys/fs/cgroup")
-        elif os.path.ismount("/sys/fs/cgroup/cpu"):  # there all nodes of this machine get as much time as one process
-            run("umount", "/sys/fs/cgroup/cpu")
         self.store_disk = machine.Disk(directory / "store.img", self.state)
         self.disks = {"nodes": machine.Disk(directory / "nodes.img", self.state / "local"),
                       "backups": machine.Disk(directory / "backups.img", directory / "vault")}

@@ -23,7 +23,8 @@ check_LTLIBRARIES += %D%/node/libfixture.la
 %C%_node_libfixture_la_CFLAGS = $(unit_cflags)
 node_test_libs = %D%/node/libfixture.la common/base/libbase.la $(CHECK_LIBS) $(JSON_C_LIBS) -lpthread
 
-check_PROGRAMS += %D%/node/test_isolation %D%/node/test_log_expiry %D%/node/test_metrics %D%/node/test_node
+check_PROGRAMS += %D%/node/test_cgroup %D%/node/test_isolation %D%/node/test_log_expiry %D%/node/test_metrics %D%/node/test_node
+%C%_node_test_cgroup_LDADD = $(node_test_libs)
 %C%_node_test_isolation_LDADD = $(node_test_libs)
 %C%_node_test_log_expiry_LDADD = $(node_test_libs)
 %C%_node_test_metrics_LDADD = $(node_test_libs)

@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/text.h"
 #include "tests/unit/plugins/providers/local/node/node_fixture.h"
 
 /* A cgroup path that no other test uses. */
@@ -29,11 +30,12 @@ static char wanted_cgroup[64];
 
 static int look_at(const char *path, const struct stat *info, int type, struct FTW *where)
 {
-    found_cgroups += type == FTW_D && !strcmp(path + where->base, wanted_cgroup);
+    const char *rest = text_after(path + where->base, wanted_cgroup);
+    found_cgroups += type == FTW_D && rest && (!*rest || *rest == '.');
     return 0;
 }
 
-/* In how many hierarchies the first part of own_cgroup exists. */
+/* In how many hierarchies the first part of own_cgroup exists, or its flat form. */
 static int count_cgroups(void)
 {
     snprintf(wanted_cgroup, sizeof wanted_cgroup, "memories-test-%d", getpid());
@@ -259,6 +261,49 @@ START_TEST(a_start_that_fails_leaves_no_cgroup)
 }
 END_TEST
 
+/* Version 1 of the CPU hierarchy, if this process is in its root cgroup; NULL otherwise. */
+static const char *cpu_hierarchy_without_slices(void)
+{
+    static const char mount[] = "/sys/fs/cgroup/cpu";
+    char *own = read_below("/proc/self", "cgroup");
+    bool is_in_root = strstr(own, ":cpu:/\n") || strstr(own, ":cpu,cpuacct:/\n");
+    free(own);
+    if (is_in_root && exists_below(mount, "cpu.shares") && has_cgroups())
+        return mount;
+    printf("skipped: this process is not in the root of a CPU hierarchy of version 1\n");
+    return NULL;
+}
+
+#define SLEEPER(name, more) "{'name': '" name "', 'command': ['sleep', '1000']" more "}"
+static const struct {
+    const char *services;
+    int programs;
+} weights[] = {
+    { "", 1 },
+    { SLEEPER("a", "") ", " SLEEPER("b", ""), 2 },
+    { SLEEPER("a", ", 'manages_children': true") ", " SLEEPER("b", ""), 5 },
+};
+
+START_TEST(a_node_weighs_as_its_programs_beside_those_of_the_machine)
+{
+    const char *mount = cpu_hierarchy_without_slices();
+    if (!mount)
+        return;
+    const char *node =
+        node_make("n", "'cgroup': '%s', 'bootstrap': {'services': [%s]}", own_cgroup(), weights[_i].services);
+    node_must_start(node);
+    char top[128];
+    snprintf(top, sizeof top, "%s/memories-test-%d.deployment.n", mount, getpid());
+    char *shares = read_below(top, "cpu.shares"), *members = read_below(top, "cgroup.procs");
+    ck_assert_int_eq(atoi(shares), weights[_i].programs * 1024);
+    ck_assert_str_ne(members, "");
+    free(shares);
+    free(members);
+    node_must_stop(node);
+    ck_assert_int_eq(count_cgroups(), 0);
+}
+END_TEST
+
 START_TEST(processors_are_limited)
 {
     if (!has_cgroups() || sysconf(_SC_NPROCESSORS_ONLN) < 2)
@@ -291,6 +336,8 @@ int main(int argc, char **argv)
     tcase_add_loop_test(test_case, a_cgroup_is_made_measured_and_removed, 0, 2);
     tcase_add_test(test_case, a_cgroup_finds_what_hides_its_environment);
     tcase_add_test(test_case, a_start_that_fails_leaves_no_cgroup);
+    tcase_add_loop_test(test_case, a_node_weighs_as_its_programs_beside_those_of_the_machine, 0,
+                        sizeof weights / sizeof *weights);
     tcase_add_test(test_case, processors_are_limited);
     Suite *suite = suite_create("node_isolation");
     suite_add_tcase(suite, test_case);
