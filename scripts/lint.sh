@@ -61,7 +61,7 @@ copy_scripts() {
 if clang-format --version 2>/dev/null | grep -qv ' version 14\.'; then
     echo "skipped: the layout of C, which needs clang-format 14"
 else
-    grep '\.[ch]$' "$work/all" | grep -v -e '^tests/abi/[0-9]' -e '\.json\.c$' -e '\.py\.c$' |
+    grep '\.[ch]$' "$work/all" | grep -v -e '^tests/abi/[0-9]' -e '^tests/kit/[0-9]' -e '\.json\.c$' -e '\.py\.c$' |
         lint clang-format clang-format --dry-run -Werror || failed=1
 fi
 copy_scripts

@@ -69,6 +69,10 @@ ${CC:-cc} -std=gnu17 -Wall -Wextra -Werror -fPIC -fvisibility=hidden -shared -Wl
     $(pkg-config --cflags --libs memories-kit) -o postgres/topology-postgres.so
 quietly memories-plugin check postgres/topology-postgres.so
 
+# A plugin that uses Jansson.
+. "$srcdir/tests/kit/jansson/plugin.sh"
+if has_jansson; then try_jansson_plugin; else echo "skipped: Jansson (apt-get install libjansson-dev)"; fi
+
 # Consensus on machines in memory. A path without memories' own plugins is told with them.
 cloudlet=$(dirname "$(find "$work" -name provider-cloudlet.so -path '*plain*' | sed -n 1p)")
 MEMORIES_PLUGIN_PATH=$cloudlet memories plan "$srcdir/examples/consensus.yaml" --provider cloudlet 2>"$work/out" || true

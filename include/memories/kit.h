@@ -2,7 +2,7 @@
  * memories/kit.h - the library for authors of plugins: all of its headers
  *
  * A plugin links it statically: pkg-config --cflags --libs memories-kit. Source that compiles with one version 1.x
- * compiles with the later ones. memories-kit(3) has the rules, and the reserved names.
+ * compiles with the later ones. memories-kit(3) has the rules, and names.h tells of the short names.
  */
 #ifndef MEMORIES_KIT_H
 #define MEMORIES_KIT_H
@@ -18,6 +18,7 @@
 #include <memories/kit/http.h>
 #include <memories/kit/json.h>
 #include <memories/kit/machine.h>
+#include <memories/kit/names.h>
 #include <memories/kit/quote.h>
 #include <memories/kit/run.h>
 #include <memories/kit/spec.h>

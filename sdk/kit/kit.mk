@@ -12,6 +12,7 @@ kitinclude_HEADERS += include/memories/kit/etcd.h
 kitinclude_HEADERS += include/memories/kit/http.h
 kitinclude_HEADERS += include/memories/kit/json.h
 kitinclude_HEADERS += include/memories/kit/machine.h
+kitinclude_HEADERS += include/memories/kit/names.h
 kitinclude_HEADERS += include/memories/kit/quote.h
 kitinclude_HEADERS += include/memories/kit/run.h
 kitinclude_HEADERS += include/memories/kit/spec.h

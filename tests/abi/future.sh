@@ -23,26 +23,26 @@ build() {
     name=$1
     shift
     memories-plugin new provider "$name" >/dev/null
-    sed -i 's/^    \.logs = logs,/&\n    .more = more,/; s/^static const struct memories_provider_ops ops/static int32_t more(struct memories_call *call) { return plugin_host->result(call, "{}"); }\n\n&/' \
+    sed -i 's/^    \.logs = logs,/&\n    .more = more,/; s/^static const struct memories_provider_ops ops/static int32_t more(struct memories_call *call) { return memories_kit_plugin_host->result(call, "{}"); }\n\n&/' \
         "provider-$name/provider.c"
     for change; do sed -i "$change" "provider-$name/provider.c"; done
     make -s -C "provider-$name" -f plain.mk CC="${CC:-cc} -I$test_dir/next" >log 2>&1 || fail "$name: $(cat log)"
     plugin=$test_dir/provider-$name/provider-$name.so
 }
 
-build looks 's/^    \*opened = instance;/    if (MEMORIES_HAS(plugin_host, memories_host, more)) plugin_host->more(call);\n&/'
+build looks 's/^    \*opened = instance;/    if (MEMORIES_HAS(memories_kit_plugin_host, memories_host, more)) memories_kit_plugin_host->more(call);\n&/'
 expect 0 memories-plugin dump --json "$plugin"
 contains "$out" "\"abi\":\"1.$next\",\"needs\":\"1.0\",\"fits\":true"
 expect 0 memories-plugin check "$plugin"
 contains "$out" ' 0 failed, 0 skipped'
 
 build needs "s/MEMORIES_THREADS_SERIALISED, 0,/MEMORIES_THREADS_SERIALISED, $next,/" \
-    's/^    \*opened = instance;/    plugin_host->more(call);\n&/'
+    's/^    \*opened = instance;/    memories_kit_plugin_host->more(call);\n&/'
 expect 0 memories-plugin dump --deps "$plugin"
 equal "$out" "memories-plugin-abi-1 (>= 1.$next)"
 expect 1 memories-plugin check "$plugin"
 contains "$out" "failed load: $plugin: it needs plugin ABI 1.$next or later, this memories has 1.$minor"
 
-build trusts 's/^    \*opened = instance;/    plugin_host->more(call);\n&/'
+build trusts 's/^    \*opened = instance;/    memories_kit_plugin_host->more(call);\n&/'
 expect 1 memories-plugin check "$plugin"
 contains "$out" 'failed old-core: open: it read behind the end of the host table of the oldest core that it runs on'

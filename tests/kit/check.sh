@@ -130,7 +130,7 @@ command -v pkg-config >/dev/null || skip "the rest: pkg-config is not installed"
 MEMORIES_TEMPLATE_DIR=$srcdir/sdk/templates PKG_CONFIG_PATH=$builddir/core
 export MEMORIES_TEMPLATE_DIR PKG_CONFIG_PATH
 memories-plugin new provider far >/dev/null
-sed -i '/^static int32_t prepare(/,/^}/s/^    AUTO_JSON json_object \*document/    if (!getenv("FAR_KEY")) return plugin_fail(call, MEMORIES_DENIED, NULL, "set FAR_KEY", "no key");\n&/' provider-far/provider.c
+sed -i '/^static int32_t prepare(/,/^}/s/^    MEMORIES_KIT_AUTO_JSON json_object \*document/    if (!getenv("FAR_KEY")) return memories_kit_plugin_fail(call, MEMORIES_DENIED, NULL, "set FAR_KEY", "no key");\n&/' provider-far/provider.c
 make -s -C provider-far -f plain.mk CC="${CC:-cc}" >/dev/null
 far=$test_dir/provider-far/provider-far.so
 expect 3 memories-plugin check "$far"
@@ -162,8 +162,8 @@ cat >ask.c <<'END'
     get.url = getenv("NEAR_URL");
     const struct memories_http_request *requests[] = { &get };
     const struct memories_http_response *responses[1];
-    if (plugin_host->http(call, requests, 1, responses) || responses[0]->status != 200)
-        return plugin_fail(call, MEMORIES_TRANSIENT, NULL, NULL, "the service does not answer");
+    if (memories_kit_plugin_host->http(call, requests, 1, responses) || responses[0]->status != 200)
+        return memories_kit_plugin_fail(call, MEMORIES_TRANSIENT, NULL, NULL, "the service does not answer");
 END
 sed -i -e '/^static int32_t prepare(/,/^{/{/^{/r ask.c
 }' provider-near/provider.c
@@ -175,6 +175,6 @@ equal "$code" 0
 
 # A topology may ask for the secrets that every deployment has.
 memories-plugin new topology sealed >/dev/null
-sed -i '/^static int32_t converge(/,/^{/s/^{/&\n    if (!plugin_host->secret(call, "secret:ca\/certificate", NULL)) return MEMORIES_NOT_FOUND;/' topology-sealed/topology.c
+sed -i '/^static int32_t converge(/,/^{/s/^{/&\n    if (!memories_kit_plugin_host->secret(call, "secret:ca\/certificate", NULL)) return MEMORIES_NOT_FOUND;/' topology-sealed/topology.c
 make -s -C topology-sealed -f plain.mk CC="${CC:-cc}" >/dev/null
 expect 0 memories-plugin check topology-sealed/topology-sealed.so

@@ -7,11 +7,15 @@ sanitized_tests += tests/kit/usage.sh
 plain_tests += tests/kit/broken_provider.sh
 plain_tests += tests/kit/broken_topology.sh
 plain_tests += tests/kit/debian.sh
+plain_tests += tests/kit/jansson.sh
 plain_tests += tests/kit/library.sh
 plain_tests += tests/kit/mistakes.sh
 plain_tests += tests/kit/new.sh
 plain_tests += tests/kit/pages.sh
 plain_tests += tests/kit/reference.sh
+plain_tests += tests/kit/short_names.sh
+EXTRA_DIST += tests/kit/1.0/names.txt tests/kit/1.0/topology.c
+EXTRA_DIST += tests/kit/jansson/plugin.sh tests/kit/jansson/topology.c tests/kit/jansson/variables.c tests/kit/jansson/variables.h
 EXTRA_DIST += tests/kit/broken.sh tests/kit/life.c tests/kit/mistakes.py tests/kit/mistakes.txt
 
 # The library's scripts for machines that exist.

@@ -15,23 +15,22 @@ compile() {
 symbols() { ${NM:-nm} --defined-only "$@" | awk '$3 ~ /^[a-z][a-z0-9_]*$/ { print $3 }' | sort -u; }
 
 grep -v '^#' "$srcdir/sdk/kit/symbols.list" | sort >public
-symbols -g "$archive" | diff public -
+${NM:-nm} --defined-only -g "$archive" | awk 'NF == 3 && $3 !~ /^__/ { print $3 }' | sort | diff public -
+lacks -v '^memories_kit_' public
 sed -nE '/^(static|typedef)/d; s/^extern .*[ *](\w+);$/\1/p; s/^[a-z][a-z0-9_ *]*[ *](\w+)\(.*/\1/p' \
     "$srcdir"/include/memories/kit/*.h | sort | diff public -
 
-# The manual names each function and macro, and reserves its prefix.
+# The manual names each function and macro.
 sed 's/\\f[A-Z]//g' "$srcdir"/docs/man/memories-kit*.3 >manual
-sed -nE '/_H$/d; s/^#define (\w+).*/\1/p' "$srcdir"/include/memories/kit/*.h | cat public - >names
-sed -n '/^\.SS Reserved names/,/^\.RE/p' manual >reserved
+sed -nE '/_H$/d; /SHORT_NAME/d; s/^#define (MEMORIES_\w+).*/\1/p' "$srcdir"/include/memories/kit/*.h | cat public - >names
 while read -r name; do
     grep -qw "$name" manual || fail "the manual lacks $name"
-    grep -qiw "${name%%_*}_" reserved || fail "the prefix of $name is not reserved"
 done <names
 
 # Its prototypes agree with the headers, and its macros are there.
 sed -n '/^\.EX/,/^\.EE/p' "$srcdir/docs/man/memories-kit.3" |
     sed -E '/^\./d; /\{$/,/^\};/d; s/^#define (\w+).*/#ifndef \1\n#error \1\n#endif/' >manual.c
-compile -include memories/kit.h manual.c -o manual.so
+compile -DMEMORIES_KIT_NO_SHORT_NAMES -include memories/kit.h manual.c -o manual.so
 
 # An author uses every public name, and has a function by each internal one. The plugin shows none of the kit's.
 symbols "$archive" | comm -23 - public >internal

@@ -71,7 +71,7 @@ def check_harmed(file, cases, changes):
 
 def check_told_once():
     """The other cases go on after a pause, and can't after an endless wait."""
-    for wait, others in ("usleep(1000);", "passed"), ("while (plugin_host->now_ms(call)) {}", "skipped"):
+    for wait, others in ("usleep(1000);", "passed"), ("while (memories_kit_plugin_host->now_ms(call)) {}", "skipped"):
         cases = check_harmed("provider.c", "old-core,create,life", [f"int32_t code = one(&work); => {wait} …"])
         assert [case["outcome"] for case in cases] == [others, "failed", others], cases
         (failure,) = cases[1]["findings"]

@@ -4,18 +4,24 @@
 
 #include <json-c/json.h>
 
+#include <memories/kit/names.h>
+
 #ifdef __cplusplus
 extern "C" {
 #endif
 
-/* For AUTO_JSON. */
-static inline void json_cleanup(json_object **json)
+/* For MEMORIES_KIT_AUTO_JSON. */
+static inline void memories_kit_json_cleanup(json_object **json)
 {
     json_object_put(*json);
 }
 
-/* AUTO_JSON json_object *request = plugin_parse(…); */
-#define AUTO_JSON __attribute__((cleanup(json_cleanup), unused))
+/* MEMORIES_KIT_AUTO_JSON json_object *request = memories_kit_plugin_parse(…); */
+#define MEMORIES_KIT_AUTO_JSON __attribute__((cleanup(memories_kit_json_cleanup), unused))
+
+#ifndef MEMORIES_KIT_NO_SHORT_NAMES
+#define AUTO_JSON MEMORIES_KIT_AUTO_JSON
+#endif
 
 #ifdef __cplusplus
 }

@@ -3,16 +3,22 @@
 #define MEMORIES_KIT_QUOTE_H
 
 #include <memories/kit/buffer.h>
+#include <memories/kit/names.h>
 
 #ifdef __cplusplus
 extern "C" {
 #endif
 
 /* Adds one word of a POSIX shell's command: 'it'\''s' */
-void quote_shell(struct buffer *text, const char *string);
+void memories_kit_quote_shell(struct memories_kit_buffer *text, const char *string);
 
 /* A string of JSON that YAML 1.1, too, reads as this text: cloud-init takes a #cloud-config for that. */
-void quote_json(struct buffer *text, const char *string);
+void memories_kit_quote_json(struct memories_kit_buffer *text, const char *string);
+
+#ifndef MEMORIES_KIT_NO_SHORT_NAMES
+MEMORIES_KIT_SHORT_NAME(quote_shell);
+MEMORIES_KIT_SHORT_NAME(quote_json);
+#endif
 
 #ifdef __cplusplus
 }

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <memories/kit/names.h>
 #include <memories/plugin.h>
 
 #ifdef __cplusplus
@@ -17,22 +18,28 @@ extern "C" {
 #endif
 
 /* It grows: fill it with designated initializers. */
-struct ssh_login {
+struct memories_kit_ssh_login {
     const char *destination;    /* as ssh takes it: an address, USER@HOST, a name of its configuration */
     const char *user;           /* NULL: as the destination or the configuration says */
     const char *const *options; /* further arguments of ssh, the last one NULL; or NULL */
     const char *host_key_alias; /* the name of the host key in known_hosts, where addresses are reused; or NULL */
     bool is_preexisting;        /* the provider has not created the machine, so its host key is never accepted as new */
     bool may_be_root;           /* `sudo -n` is left out if the login turns out to be root's */
-    const char *layout;         /* as in struct linux_node */
+    const char *layout;         /* as in struct memories_kit_linux_node */
 };
 
 /* Answers the parsed request of the slot `enter`: sets the call's result, or reports the error. */
-int32_t ssh_enter(struct memories_call *call, json_object *request, const struct ssh_login *login);
+int32_t memories_kit_ssh_enter(struct memories_call *call, json_object *request,
+                               const struct memories_kit_ssh_login *login);
 
 /* The words, for host->run, of a command that has root's `sh` on the machine run its standard input, and that asks no
  * questions. They are in the call's memory. NULL: no memory. */
-const char *const *ssh_root_shell(struct memories_call *call, const struct ssh_login *login);
+const char *const *memories_kit_ssh_root_shell(struct memories_call *call, const struct memories_kit_ssh_login *login);
+
+#ifndef MEMORIES_KIT_NO_SHORT_NAMES
+MEMORIES_KIT_SHORT_NAME(ssh_enter);
+MEMORIES_KIT_SHORT_NAME(ssh_root_shell);
+#endif
 
 #ifdef __cplusplus
 }

@@ -79,6 +79,18 @@ static void check_exports(struct check *check, const struct elf *elf)
                      count > 5 ? ", …" : "");
 }
 
+/* Both libraries define json_object_get, and the linker takes the first. */
+static void check_json_order(struct check *check, const struct elf *elf)
+{
+    bool has_jansson = false;
+    for (size_t i = 0; i < elf->needed_count; i++) {
+        has_jansson = has_jansson || text_begins_with(elf->needed[i], "libjansson.");
+        if (has_jansson && text_begins_with(elf->needed[i], "libjson-c."))
+            check_advise(check, NULL, "link json-c first, and see \"Jansson\" in memories-kit(3)",
+                         "it is linked with Jansson before json-c: calls of json-c's json_object_get reach Jansson's");
+    }
+}
+
 void case_linking(struct check *check)
 {
     memories_error *error = NULL;
@@ -91,6 +103,7 @@ void case_linking(struct check *check)
         if (is_of_the_core(elf->needed[i]))
             check_fail(check, NULL, "leave it out of the link: services of the core come in struct memories_host",
                        "it is linked with %s", elf->needed[i]);
+    check_json_order(check, elf);
     check_exports(check, elf);
     if (!elf->bind_now)
         check_advise(check, NULL, "link with -Wl,-z,now (and -Wl,-z,defs)",

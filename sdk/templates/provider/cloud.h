@@ -1,9 +1,9 @@
 /*
  * cloud.h - the service behind this provider: here, machines and networks in the memory of this process
  *
- * Replace this part by HTTP requests (plugin_http), a library, or a device. Two things have to stay, because the
- * provider relies on them: objects have their deployment and key as soon as they exist, and a token that was used
- * before gives the same object again.
+ * Replace this part by HTTP requests (memories_kit_plugin_http), a library, or a device. Two things have to stay,
+ * because the provider relies on them: objects have their deployment and key as soon as they exist, and a token that
+ * was used before gives the same object again.
  *
  * This plugin says that it allows only one call at a time, so nothing here needs a lock.
  */

@@ -1,12 +1,13 @@
 /*
  * provider.c - the provider "@NAME@": answers the core with the functions of cloud.h
  *
- * memories-provider(3) says what each slot has to do, and `memories-plugin check` checks it. The functions plugin_…,
- * json_… and their like are in memories-kit(3). This file is valid C11 and C++20.
+ * memories-provider(3) says what each slot has to do, and `memories-plugin check` checks it. The functions
+ * memories_kit_… are in memories-kit(3). This file is valid C11 and C++20.
  */
 #include <stdlib.h>
 #include <string.h>
 
+#define MEMORIES_KIT_NO_SHORT_NAMES
 #include <memories/kit.h>
 
 #include "cloud.h"
@@ -40,7 +41,7 @@ MEMORIES_PLUGIN_DESCRIPTION(
 
 static int32_t describe(struct memories_call *call)
 {
-    return plugin_host->result(call, description);
+    return memories_kit_plugin_host->result(call, description);
 }
 
 static void close_instance(void *opened)
@@ -52,18 +53,19 @@ static void close_instance(void *opened)
 
 static int32_t open_instance(struct memories_call *call, const char *request, void **opened)
 {
-    AUTO_JSON json_object *document = plugin_parse(call, request, "request of open");
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of open");
     if (!document)
         return MEMORIES_INTERNAL;
-    const char *deployment = json_get_string(document, "deployment");
+    const char *deployment = memories_kit_json_get_string(document, "deployment");
     struct instance *instance = (struct instance *)calloc(1, sizeof *instance);
     if (instance) {
         instance->deployment = deployment ? strdup(deployment) : NULL;
-        instance->machine_limit = json_get_int(json_get_object(document, "config"), "machine_limit", 100);
+        instance->machine_limit =
+            memories_kit_json_get_int(memories_kit_json_get_object(document, "config"), "machine_limit", 100);
     }
     if (!instance || (deployment && !instance->deployment)) {
         free(instance);
-        return plugin_no_memory(call);
+        return memories_kit_plugin_no_memory(call);
     }
     *opened = instance;
     return MEMORIES_OK;
@@ -73,7 +75,7 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
 
 static const char *cidr_of(json_object *spec)
 {
-    const char *cidr = json_get_string(json_get(spec, "network"), "cidr");
+    const char *cidr = memories_kit_json_get_string(memories_kit_json_get(spec, "network"), "cidr");
     return cidr ? cidr : DEFAULT_NETWORK;
 }
 
@@ -83,76 +85,83 @@ static int add_notes(json_object *notes, json_object *node)
     static const char *const ignored[] = { "instance_type", "machine_type", "vm_size", NULL };
     int failed = 0;
     for (const char *const *key = ignored; *key; key++) {
-        if (!json_get(json_get(node, "machine"), *key))
+        if (!memories_kit_json_get(memories_kit_json_get(node, "machine"), *key))
             continue;
-        json_object *note = json_add_new_object(notes);
-        failed |= json_set_string(note, "where", *key);
-        failed |= json_set_string(note, "text", "it has no effect: all machines of @NAME@ are alike");
+        json_object *note = memories_kit_json_add_new_object(notes);
+        failed |= memories_kit_json_set_string(note, "where", *key);
+        failed |= memories_kit_json_set_string(note, "text", "it has no effect: all machines of @NAME@ are alike");
     }
     return failed;
 }
 
 static int choose(json_object *chosen, const char *name, const char *address)
 {
-    json_object *choice = json_set_new_object(chosen, name);
-    int failed = json_set_string(choice, "address", address);
-    return failed | json_add_string(json_set_new_array(choice, "addresses"), address);
+    json_object *choice = memories_kit_json_set_new_object(chosen, name);
+    int failed = memories_kit_json_set_string(choice, "address", address);
+    return failed | memories_kit_json_add_string(memories_kit_json_set_new_array(choice, "addresses"), address);
 }
 
 /* An address stays as long as the network has it. So does that of a node which is leaving, and may still run. */
-static int keep_choices(json_object *earlier, struct block network, json_object *chosen, json_object *taken)
+static int keep_choices(json_object *earlier, struct memories_kit_block network, json_object *chosen,
+                        json_object *taken)
 {
     int failed = 0;
     struct json_object_iter node;
     json_object_object_foreachC(earlier, node) {
-        const char *address = json_get_string(node.val, "address");
+        const char *address = memories_kit_json_get_string(node.val, "address");
         uint32_t number;
-        if (address && block_address_parse(address, &number) && block_contains(network, number))
-            failed |= choose(chosen, node.key, address) | json_set_bool(taken, address, true);
+        if (address && memories_kit_block_address_parse(address, &number) &&
+            memories_kit_block_contains(network, number))
+            failed |= choose(chosen, node.key, address) | memories_kit_json_set_bool(taken, address, true);
     }
     return failed;
 }
 
-static int32_t choose_all(struct memories_call *call, struct block network, json_object *nodes, json_object *earlier)
+static int32_t choose_all(struct memories_call *call, struct memories_kit_block network, json_object *nodes,
+                          json_object *earlier)
 {
-    AUTO_JSON json_object *result = json_object_new_object(), *taken = json_object_new_object();
-    json_object *chosen = json_set_new_object(json_set_new_object(result, "choices"), "nodes");
-    json_object *notes = json_set_new_array(result, "notes");
+    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object(), *taken = json_object_new_object();
+    json_object *choices = memories_kit_json_set_new_object(result, "choices");
+    json_object *chosen = memories_kit_json_set_new_object(choices, "nodes");
+    json_object *notes = memories_kit_json_set_new_array(result, "notes");
     int failed = earlier ? keep_choices(earlier, network, chosen, taken) : 0;
     uint32_t next = FIRST_HOST;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_at(nodes, i), "name");
-        failed = add_notes(notes, json_at(nodes, i));
-        if (!name || json_get(chosen, name))
+    for (size_t i = 0; !failed && i < memories_kit_json_count(nodes); i++) {
+        const char *name = memories_kit_json_get_string(memories_kit_json_at(nodes, i), "name");
+        failed = add_notes(notes, memories_kit_json_at(nodes, i));
+        if (!name || memories_kit_json_get(chosen, name))
             continue;
-        char address[BLOCK_TEXT_BYTES];
+        char address[MEMORIES_KIT_BLOCK_TEXT_BYTES];
         do
-            block_address_format(network.address + next++, address);
-        while (json_get(taken, address));
-        if (next >= block_size(network)) /* the last address is for broadcasts */
-            return plugin_fail(call, MEMORIES_INVALID, "config.network.cidr", "give a larger network",
-                               "the network has no address left for %s", name);
+            memories_kit_block_address_format(network.address + next++, address);
+        while (memories_kit_json_get(taken, address));
+        if (next >= memories_kit_block_size(network)) /* the last address is for broadcasts */
+            return memories_kit_plugin_fail(call, MEMORIES_INVALID, "config.network.cidr", "give a larger network",
+                                            "the network has no address left for %s", name);
         failed |= choose(chosen, name, address);
     }
-    return plugin_result(call, failed ? NULL : json_ref(result));
+    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(result));
 }
 
 static int32_t prepare(void *opened, struct memories_call *call, const char *request)
 {
     const struct instance *instance = (const struct instance *)opened;
-    AUTO_JSON json_object *document = plugin_parse(call, request, "request of prepare");
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of prepare");
     if (!document)
         return MEMORIES_INTERNAL;
-    json_object *spec = json_get(document, "spec"), *nodes = json_get(spec, "nodes");
-    struct block network;
-    if (!block_parse(cidr_of(spec), &network))
-        return plugin_fail(call, MEMORIES_INVALID, "config.network.cidr", "give one such as " DEFAULT_NETWORK,
-                           "\"%s\" is not an IPv4 network", cidr_of(spec));
-    if (json_count(nodes) > (size_t)instance->machine_limit)
-        return plugin_fail(call, MEMORIES_QUOTA, "config.machine_limit", "raise machine_limit, or ask for fewer nodes",
-                           "%zu nodes are wanted and %lld machines allowed", json_count(nodes),
-                           (long long)instance->machine_limit);
-    return choose_all(call, network, nodes, json_get_object(json_get(document, "choices"), "nodes"));
+    json_object *spec = memories_kit_json_get(document, "spec"), *nodes = memories_kit_json_get(spec, "nodes");
+    struct memories_kit_block network;
+    if (!memories_kit_block_parse(cidr_of(spec), &network))
+        return memories_kit_plugin_fail(call, MEMORIES_INVALID, "config.network.cidr",
+                                        "give one such as " DEFAULT_NETWORK, "\"%s\" is not an IPv4 network",
+                                        cidr_of(spec));
+    if (memories_kit_json_count(nodes) > (size_t)instance->machine_limit)
+        return memories_kit_plugin_fail(call, MEMORIES_QUOTA, "config.machine_limit",
+                                        "raise machine_limit, or ask for fewer nodes",
+                                        "%zu nodes are wanted and %lld machines allowed",
+                                        memories_kit_json_count(nodes), (long long)instance->machine_limit);
+    json_object *earlier = memories_kit_json_get_object(memories_kit_json_get(document, "choices"), "nodes");
+    return choose_all(call, network, nodes, earlier);
 }
 
 /* ---- Lower: the spec in this provider's own objects ---- */
@@ -160,47 +169,52 @@ static int32_t prepare(void *opened, struct memories_call *call, const char *req
 /* Adds a resource. Returns its inputs, which are empty; borrowed. NULL without memory. */
 static json_object *add_resource(json_object *resources, const char *key, const char *type, const char *node)
 {
-    json_object *resource = json_add_new_object(resources);
-    int failed = json_set_string(resource, "key", key);
-    failed |= json_set_string(resource, "type", type);
-    failed |= json_set_string(resource, "node", node);
-    json_object *inputs = json_set_new_object(resource, "inputs");
+    json_object *resource = memories_kit_json_add_new_object(resources);
+    int failed = memories_kit_json_set_string(resource, "key", key);
+    failed |= memories_kit_json_set_string(resource, "type", type);
+    failed |= memories_kit_json_set_string(resource, "node", node);
+    json_object *inputs = memories_kit_json_set_new_object(resource, "inputs");
     return failed ? NULL : inputs;
 }
 
 static int add_network(json_object *resources, json_object *spec)
 {
     json_object *inputs = add_resource(resources, "network", NETWORK_TYPE, NULL);
-    int failed = json_set_string(inputs, "cidr", cidr_of(spec));
-    return failed | json_set(inputs, "firewall", json_ref(json_get(json_get(spec, "network"), "firewall")));
+    json_object *firewall = memories_kit_json_get(memories_kit_json_get(spec, "network"), "firewall");
+    int failed = memories_kit_json_set_string(inputs, "cidr", cidr_of(spec));
+    return failed | memories_kit_json_set(inputs, "firewall", memories_kit_json_ref(firewall));
 }
 
 /* The network's id is only known when the network exists. {"$output": …} makes the core wait for it and put it in. */
 static int add_machine(struct memories_call *call, json_object *resources, json_object *node, json_object *chosen)
 {
     static const char *const copied[] = { "hardware", "bootstrap", NULL };
-    const char *name = json_get_string(node, "name");
-    json_object *inputs = add_resource(resources, plugin_format(call, "node/%s", name), MACHINE_TYPE, name);
-    int failed = json_set_new(inputs, "network", json_tokener_parse("{\"$output\": [\"network\", \"id\"]}"));
-    failed |= json_set_string(inputs, "address", json_get_string(json_get(chosen, name), "address"));
-    failed |= json_take_members(inputs, node, copied);
+    const char *name = memories_kit_json_get_string(node, "name");
+    const char *address = memories_kit_json_get_string(memories_kit_json_get(chosen, name), "address");
+    const char *key = memories_kit_plugin_format(call, "node/%s", name);
+    json_object *inputs = add_resource(resources, key, MACHINE_TYPE, name);
+    json_object *network_id = json_tokener_parse("{\"$output\": [\"network\", \"id\"]}");
+    int failed = memories_kit_json_set_new(inputs, "network", network_id);
+    failed |= memories_kit_json_set_string(inputs, "address", address);
+    failed |= memories_kit_json_take_members(inputs, node, copied);
     return failed;
 }
 
 static int32_t lower(void *opened, struct memories_call *call, const char *request)
 {
     (void)opened;
-    AUTO_JSON json_object *document = plugin_parse(call, request, "request of lower");
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of lower");
     if (!document)
         return MEMORIES_INTERNAL;
-    json_object *spec = json_get(document, "spec"), *nodes = json_get(spec, "nodes");
-    AUTO_JSON json_object *result = json_object_new_object();
-    int failed = json_set_int(result, "version", 1);
-    json_object *resources = json_set_new_array(result, "resources");
+    json_object *spec = memories_kit_json_get(document, "spec"), *nodes = memories_kit_json_get(spec, "nodes");
+    json_object *chosen = memories_kit_json_get(memories_kit_json_get(document, "choices"), "nodes");
+    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
+    int failed = memories_kit_json_set_int(result, "version", 1);
+    json_object *resources = memories_kit_json_set_new_array(result, "resources");
     failed |= add_network(resources, spec);
-    for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed = add_machine(call, resources, json_at(nodes, i), json_get(json_get(document, "choices"), "nodes"));
-    return plugin_result(call, failed ? NULL : json_ref(result));
+    for (size_t i = 0; !failed && i < memories_kit_json_count(nodes); i++)
+        failed = add_machine(call, resources, memories_kit_json_at(nodes, i), chosen);
+    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(result));
 }
 
 /* ---- Batches ---- */
@@ -215,23 +229,23 @@ struct work {
 
 static int32_t fail_operation(const struct work *work, int32_t code, const char *hint, const char *message)
 {
-    return plugin_operation_fail(work->call, work->index, code, work->operation->key, hint, "%s", message);
+    return memories_kit_plugin_operation_fail(work->call, work->index, code, work->operation->key, hint, "%s", message);
 }
 
 /* The outputs: what other resources need to know about the object, and what this provider needs to find it again. */
 static json_object *outputs_of(const struct cloud_object *object)
 {
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    int failed = json_set_string(outputs, "id", object->id);
+    MEMORIES_KIT_AUTO_JSON json_object *outputs = json_object_new_object();
+    int failed = memories_kit_json_set_string(outputs, "id", object->id);
     if (object->address) {
-        failed |= json_set_string(outputs, "instance_id", object->id);
-        failed |= json_set_string(outputs, "address", object->address);
-        failed |= json_set_string(outputs, "private_address", object->address);
-        failed |= json_set_string(outputs, "public_ip", NULL);
-        failed |= json_set_string(outputs, "zone", NULL);
-        failed |= json_set_string(outputs, "machine_type", "memory");
+        failed |= memories_kit_json_set_string(outputs, "instance_id", object->id);
+        failed |= memories_kit_json_set_string(outputs, "address", object->address);
+        failed |= memories_kit_json_set_string(outputs, "private_address", object->address);
+        failed |= memories_kit_json_set_string(outputs, "public_ip", NULL);
+        failed |= memories_kit_json_set_string(outputs, "zone", NULL);
+        failed |= memories_kit_json_set_string(outputs, "machine_type", "memory");
     }
-    return failed ? NULL : json_ref(outputs);
+    return failed ? NULL : memories_kit_json_ref(outputs);
 }
 
 static uint32_t state_of(const struct cloud_object *object, int64_t now_ms)
@@ -247,12 +261,12 @@ static uint32_t state_of(const struct cloud_object *object, int64_t now_ms)
 static int32_t answer(const struct work *work, const struct cloud_object *object)
 {
     if (!object)
-        return plugin_operation_result(work->call, work->index, MEMORIES_STATE_ABSENT, NULL, 0);
-    uint32_t state = state_of(object, plugin_host->monotonic_ms(work->call));
+        return memories_kit_plugin_operation_result(work->call, work->index, MEMORIES_STATE_ABSENT, NULL, 0);
+    uint32_t state = state_of(object, memories_kit_plugin_host->monotonic_ms(work->call));
     json_object *outputs = outputs_of(object);
     if (!outputs)
-        return plugin_no_memory(work->call);
-    return plugin_operation_result(work->call, work->index, state, outputs, CLOUD_BOOT_MS);
+        return memories_kit_plugin_no_memory(work->call);
+    return memories_kit_plugin_operation_result(work->call, work->index, state, outputs, CLOUD_BOOT_MS);
 }
 
 /* By the recorded id; by the token if the answer to create was lost; by the key only if there is neither, because a
@@ -260,8 +274,8 @@ static int32_t answer(const struct work *work, const struct cloud_object *object
 static struct cloud_object *find(const struct work *work)
 {
     const struct memories_operation *operation = work->operation;
-    AUTO_JSON json_object *outputs = operation->outputs ? json_tokener_parse(operation->outputs) : NULL;
-    const char *id = json_get_string(outputs, "id");
+    MEMORIES_KIT_AUTO_JSON json_object *outputs = operation->outputs ? json_tokener_parse(operation->outputs) : NULL;
+    const char *id = memories_kit_json_get_string(outputs, "id");
     if (id)
         return cloud_find_id(id);
     if (operation->token && *operation->token)
@@ -273,9 +287,9 @@ static struct cloud_object *find(const struct work *work)
 static int32_t create_object(const struct work *work, const char *address, const char *user_data)
 {
     const struct memories_operation *operation = work->operation;
-    const char *name = plugin_format(work->call, "%s/%s", work->instance->deployment, operation->key);
+    const char *name = memories_kit_plugin_format(work->call, "%s/%s", work->instance->deployment, operation->key);
     struct cloud_order order = {
-        .name = plugin_short_name(work->call, name, CLOUD_NAME_MAX),
+        .name = memories_kit_plugin_short_name(work->call, name, CLOUD_NAME_MAX),
         .deployment = work->instance->deployment,
         .key = operation->key,
         .type = operation->type,
@@ -283,10 +297,10 @@ static int32_t create_object(const struct work *work, const char *address, const
         .address = address,
         .user_data = user_data,
         .on = operation->power_on != 0,
-        .now_ms = plugin_host->monotonic_ms(work->call),
+        .now_ms = memories_kit_plugin_host->monotonic_ms(work->call),
     };
     struct cloud_object *object = order.name ? cloud_create(&order) : NULL;
-    return object ? answer(work, object) : plugin_no_memory(work->call);
+    return object ? answer(work, object) : memories_kit_plugin_no_memory(work->call);
 }
 
 /* The same token gives the same machine again, so the limit does not apply to it. */
@@ -296,29 +310,29 @@ static int32_t create_machine(const struct work *work)
     if (!known && cloud_count(MACHINE_TYPE) >= work->instance->machine_limit)
         return fail_operation(work, MEMORIES_QUOTA, "delete a deployment, or raise machine_limit",
                               "no more machines are allowed");
-    AUTO_JSON json_object *inputs = json_tokener_parse(work->operation->inputs);
-    const char *address = json_get_string(inputs, "address");
+    MEMORIES_KIT_AUTO_JSON json_object *inputs = json_tokener_parse(work->operation->inputs);
+    const char *address = memories_kit_json_get_string(inputs, "address");
     if (!address)
         return fail_operation(work, MEMORIES_INVALID, NULL, "a machine needs the input address");
-    struct linux_node node = {
-        .bootstrap = json_get(inputs, "bootstrap"),
+    struct memories_kit_linux_node node = {
+        .bootstrap = memories_kit_json_get(inputs, "bootstrap"),
         .access_address = address,
-        .hostname = text_after(work->operation->key, "node/"),
+        .hostname = memories_kit_text_after(work->operation->key, "node/"),
     };
     /* This fetches the secrets. They go to the machine alone: never into outputs, logs, progress or errors. */
     const char *user_data;
-    int32_t code = linux_cloud_config(work->call, &node, &user_data);
+    int32_t code = memories_kit_linux_cloud_config(work->call, &node, &user_data);
     if (code)
         return code;
-    plugin_host->progress(work->call, work->index, "starting");
+    memories_kit_plugin_host->progress(work->call, work->index, "starting");
     return create_object(work, address, user_data);
 }
 
 static int32_t create_one(const struct work *work)
 {
-    if (text_equals(work->operation->type, MACHINE_TYPE))
+    if (memories_kit_text_equals(work->operation->type, MACHINE_TYPE))
         return create_machine(work);
-    if (text_equals(work->operation->type, NETWORK_TYPE))
+    if (memories_kit_text_equals(work->operation->type, NETWORK_TYPE))
         return create_object(work, NULL, NULL);
     return fail_operation(work, MEMORIES_UNSUPPORTED, NULL, "@NAME@ has no resources of this type");
 }
@@ -352,7 +366,7 @@ static int32_t power_one(const struct work *work)
     if (object && !object->address)
         return fail_operation(work, MEMORIES_UNSUPPORTED, NULL, "a network can't be switched on or off");
     if (object)
-        cloud_switch(object, work->operation->power_on != 0, plugin_host->monotonic_ms(work->call));
+        cloud_switch(object, work->operation->power_on != 0, memories_kit_plugin_host->monotonic_ms(work->call));
     return answer(work, object);
 }
 
@@ -362,13 +376,13 @@ static int32_t each(void *opened, struct memories_call *call, const struct memor
                     size_t count, int32_t (*one)(const struct work *work))
 {
     const struct instance *instance = (const struct instance *)opened;
-    plugin_begin();
+    memories_kit_plugin_begin();
     if (!instance->deployment)
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
-                           "this instance of @NAME@ was opened without a deployment");
+        return memories_kit_plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL,
+                                        "this instance of @NAME@ was opened without a deployment");
     for (size_t i = 0; i < count; i++) {
-        if (plugin_host->cancelled(call))
-            return plugin_fail(call, MEMORIES_CANCELLED, NULL, NULL, "stopped on request");
+        if (memories_kit_plugin_host->cancelled(call))
+            return memories_kit_plugin_fail(call, MEMORIES_CANCELLED, NULL, NULL, "stopped on request");
         struct work work = { instance, call, operations[i], i };
         int32_t code = one(&work);
         if (code)
@@ -412,43 +426,45 @@ static int32_t power(void *opened, struct memories_call *call, const struct memo
 static int add_discovered(json_object *resources, const struct cloud_object *object, int64_t now_ms)
 {
     static const char *const states[] = { "absent", "pending", "ready", "stopped", "broken" };
-    json_object *resource = json_add_new_object(resources);
-    int failed = json_set_string(resource, "deployment", object->deployment);
-    failed |= json_set_string(resource, "key", object->key);
-    failed |= json_set_string(resource, "type", object->type);
-    failed |= json_set_string(resource, "node", text_after(object->key, "node/"));
-    failed |= json_set_string(resource, "token", object->token); /* by which the core recognizes a duplicate */
-    failed |= json_set_string(resource, "state", states[state_of(object, now_ms)]);
-    failed |= json_set_new(resource, "outputs", outputs_of(object));
+    json_object *resource = memories_kit_json_add_new_object(resources);
+    int failed = memories_kit_json_set_string(resource, "deployment", object->deployment);
+    failed |= memories_kit_json_set_string(resource, "key", object->key);
+    failed |= memories_kit_json_set_string(resource, "type", object->type);
+    failed |= memories_kit_json_set_string(resource, "node", memories_kit_text_after(object->key, "node/"));
+    /* By the token the core recognizes a duplicate. */
+    failed |= memories_kit_json_set_string(resource, "token", object->token);
+    failed |= memories_kit_json_set_string(resource, "state", states[state_of(object, now_ms)]);
+    failed |= memories_kit_json_set_new(resource, "outputs", outputs_of(object));
     return failed;
 }
 
 static int32_t discover(void *opened, struct memories_call *call, const char *request)
 {
     (void)opened;
-    AUTO_JSON json_object *document = plugin_parse(call, request, "request of discover");
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of discover");
     if (!document)
         return MEMORIES_INTERNAL;
-    const char *deployment = json_get_string(document, "deployment");
-    AUTO_JSON json_object *result = json_object_new_object();
-    json_object *resources = json_set_new_array(result, "resources");
-    json_object *chosen = json_set_new_object(json_set_new_object(result, "choices"), "nodes");
+    const char *deployment = memories_kit_json_get_string(document, "deployment");
+    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
+    json_object *resources = memories_kit_json_set_new_array(result, "resources");
+    json_object *choices = memories_kit_json_set_new_object(result, "choices");
+    json_object *chosen = memories_kit_json_set_new_object(choices, "nodes");
     int failed = !resources;
     for (const struct cloud_object *object = cloud_all(); !failed && object; object = object->next) {
-        if (deployment && !text_equals(deployment, object->deployment))
+        if (deployment && !memories_kit_text_equals(deployment, object->deployment))
             continue;
-        failed = add_discovered(resources, object, plugin_host->monotonic_ms(call));
-        const char *node = text_after(object->key, "node/");
+        failed = add_discovered(resources, object, memories_kit_plugin_host->monotonic_ms(call));
+        const char *node = memories_kit_text_after(object->key, "node/");
         if (deployment && node) /* `memories recover` needs what prepare has chosen */
             failed |= choose(chosen, node, object->address);
     }
-    return plugin_result(call, failed ? NULL : json_ref(result));
+    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(result));
 }
 
 /* The machine that belongs to a resource of the request. NULL for a network, or if it does not exist any more. */
 static const struct cloud_object *machine_of(json_object *resource)
 {
-    const char *id = json_get_string(json_get_object(resource, "outputs"), "id");
+    const char *id = memories_kit_json_get_string(memories_kit_json_get_object(resource, "outputs"), "id");
     const struct cloud_object *object = id ? cloud_find_id(id) : NULL;
     return object && object->address ? object : NULL;
 }
@@ -457,34 +473,36 @@ static const struct cloud_object *machine_of(json_object *resource)
  * beginning. */
 static int add_points(json_object *points, const char *metric, int64_t since_ms, json_object *document, int64_t now_ms)
 {
-    int64_t start_ms = json_get_int(document, "start_ms", 0), end_ms = json_get_int(document, "end_ms", 0);
-    int64_t period_ms = 1000 * json_get_int(document, "period_s", 300);
+    int64_t start_ms = memories_kit_json_get_int(document, "start_ms", 0);
+    int64_t end_ms = memories_kit_json_get_int(document, "end_ms", 0);
+    int64_t period_ms = 1000 * memories_kit_json_get_int(document, "period_s", 300);
     double value = strcmp(metric, "memory_usage") ? 0.0 : (double)sizeof(struct cloud_object) / 1e9;
     int failed = 0;
     if (since_ms > start_ms)
         start_ms += (since_ms - start_ms + period_ms - 1) / period_ms * period_ms;
     for (int64_t at_ms = start_ms; !failed && at_ms < end_ms && at_ms <= now_ms; at_ms += period_ms) {
-        json_object *point = json_add_new_object(points);
-        failed = json_set_int(point, "timestamp_ms", at_ms);
-        failed |= json_set_new(point, "value", json_object_new_double(value));
+        json_object *point = memories_kit_json_add_new_object(points);
+        failed = memories_kit_json_set_int(point, "timestamp_ms", at_ms);
+        failed |= memories_kit_json_set_new(point, "value", json_object_new_double(value));
     }
     return failed;
 }
 
 static int add_metric(struct memories_call *call, json_object *list, const char *metric, json_object *document)
 {
-    json_object *resources = json_get_array(document, "resources");
-    int64_t now_ms = plugin_host->now_ms(call), age_ms;
+    json_object *resources = memories_kit_json_get_array(document, "resources");
+    int64_t now_ms = memories_kit_plugin_host->now_ms(call), age_ms;
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    for (size_t i = 0; !failed && i < memories_kit_json_count(resources); i++) {
+        json_object *resource = memories_kit_json_at(resources, i);
         const struct cloud_object *machine = machine_of(resource);
         if (!machine)
             continue;
-        age_ms = plugin_host->monotonic_ms(call) - machine->created_ms;
-        json_object *series = json_add_new_object(list);
-        failed = json_set_string(series, "node", json_get_string(resource, "node"));
-        failed |= add_points(json_set_new_array(series, "points"), metric, now_ms - age_ms, document, now_ms);
+        age_ms = memories_kit_plugin_host->monotonic_ms(call) - machine->created_ms;
+        json_object *series = memories_kit_json_add_new_object(list);
+        failed = memories_kit_json_set_string(series, "node", memories_kit_json_get_string(resource, "node"));
+        json_object *points = memories_kit_json_set_new_array(series, "points");
+        failed |= add_points(points, metric, now_ms - age_ms, document, now_ms);
     }
     return failed;
 }
@@ -492,21 +510,21 @@ static int add_metric(struct memories_call *call, json_object *list, const char 
 static int32_t metrics(void *opened, struct memories_call *call, const char *request)
 {
     (void)opened;
-    AUTO_JSON json_object *document = plugin_parse(call, request, "request of metrics");
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of metrics");
     if (!document)
         return MEMORIES_INTERNAL;
-    if (json_get_int(document, "period_s", 300) <= 0)
-        return plugin_fail(call, MEMORIES_INVALID, "period_s", "ask for a period of one second or more",
-                           "a point takes no time");
-    json_object *names = json_get_array(document, "metrics");
-    AUTO_JSON json_object *result = json_object_new_object();
-    json_object *metrics_found = json_set_new_object(result, "metrics");
+    if (memories_kit_json_get_int(document, "period_s", 300) <= 0)
+        return memories_kit_plugin_fail(call, MEMORIES_INVALID, "period_s", "ask for a period of one second or more",
+                                        "a point takes no time");
+    json_object *names = memories_kit_json_get_array(document, "metrics");
+    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
+    json_object *metrics_found = memories_kit_json_set_new_object(result, "metrics");
     int failed = !metrics_found;
-    for (size_t i = 0; !failed && i < json_count(names); i++) {
-        const char *metric = json_string_at(names, i);
-        failed = add_metric(call, json_set_new_array(metrics_found, metric), metric, document);
+    for (size_t i = 0; !failed && i < memories_kit_json_count(names); i++) {
+        const char *metric = memories_kit_json_string_at(names, i);
+        failed = add_metric(call, memories_kit_json_set_new_array(metrics_found, metric), metric, document);
     }
-    return plugin_result(call, failed ? NULL : json_ref(result));
+    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(result));
 }
 
 /* Sends the last `lines` lines (0: all) of one machine. Returns non-zero if the listener wants no more. */
@@ -516,7 +534,7 @@ static int32_t send_log(struct memories_call *call, const char *node, const stru
     uint32_t wanted = lines > 0 && lines < kept ? (uint32_t)lines : kept;
     for (uint32_t i = machine->log_count - wanted; i != machine->log_count; i++) {
         const char *line = machine->log[i % CLOUD_LOG_LINES];
-        if (plugin_host->stream(call, node, line, strlen(line)))
+        if (memories_kit_plugin_host->stream(call, node, line, strlen(line)))
             return 1;
     }
     return 0;
@@ -526,17 +544,17 @@ static int32_t send_log(struct memories_call *call, const char *node, const stru
 static int32_t logs(void *opened, struct memories_call *call, const char *request)
 {
     (void)opened;
-    AUTO_JSON json_object *document = plugin_parse(call, request, "request of logs");
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of logs");
     if (!document)
         return MEMORIES_INTERNAL;
-    const char *wanted = json_get_string(document, "node");
-    json_object *resources = json_get_array(document, "resources");
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
-        const char *node = json_get_string(resource, "node");
+    const char *wanted = memories_kit_json_get_string(document, "node");
+    json_object *resources = memories_kit_json_get_array(document, "resources");
+    for (size_t i = 0; i < memories_kit_json_count(resources); i++) {
+        json_object *resource = memories_kit_json_at(resources, i);
+        const char *node = memories_kit_json_get_string(resource, "node");
         const struct cloud_object *machine = machine_of(resource);
         if (machine && node && (!wanted || !strcmp(wanted, node)) &&
-            send_log(call, node, machine, json_get_int(document, "lines", 0)))
+            send_log(call, node, machine, memories_kit_json_get_int(document, "lines", 0)))
             break;
     }
     return MEMORIES_OK;
@@ -547,7 +565,7 @@ static int32_t logs(void *opened, struct memories_call *call, const char *reques
 static const struct memories_provider_ops ops = {
     .size = sizeof ops,
     .reserved = 0,
-    .init = plugin_init,
+    .init = memories_kit_plugin_init,
     .describe = describe,
     .open = open_instance,
     .close = close_instance,

@@ -3,11 +3,12 @@
  *
  * `plan` turns a configuration into a spec. It is pure: the same request gives the same result, and it looks at nothing
  * outside. `converge` and `status` ask the nodes, and `act` runs a command on them. memories-topology(3) says what each
- * slot has to do, and `memories-plugin check` checks it. The functions plugin_…, spec_… and their like are in
- * memories-kit(3). This file is valid C11 and C++20.
+ * slot has to do, and `memories-plugin check` checks it. The functions memories_kit_… are in memories-kit(3).
+ * This file is valid C11 and C++20.
  */
 #include <stdio.h>
 
+#define MEMORIES_KIT_NO_SHORT_NAMES
 #include <memories/kit.h>
 
 #define NODES 2
@@ -37,46 +38,49 @@ MEMORIES_PLUGIN_DESCRIPTION(
 
 static int32_t describe(struct memories_call *call)
 {
-    return plugin_host->result(call, description);
+    return memories_kit_plugin_host->result(call, description);
 }
 
 /* ---- Plan ---- */
 
-static void add_node(struct spec *spec, const char *role, int port)
+static void add_node(struct memories_kit_spec *spec, const char *role, int port)
 {
-    json_object *bootstrap = spec_add_node(spec, role, role, NULL);
-    json_object *service = json_add_new_object(json_set_new_array(bootstrap, "services"));
-    spec->failed |= json_set_string(service, "name", "@NAME@");
-    json_object *command = json_set_new_array(service, "command");
-    spec->failed |= json_add_all(command, json_get(spec->config, "command"));
-    if (!json_count(command)) /* so that an empty configuration works */
-        SPEC_ADD_WORDS(spec, command, "sleep", "infinity");
-    spec->failed |= json_set_string(json_set_new_object(service, "environment"), "ROLE", role);
-    spec->failed |= json_set_string(service, "restart", "always");
+    json_object *bootstrap = memories_kit_spec_add_node(spec, role, role, NULL);
+    json_object *service = memories_kit_json_add_new_object(memories_kit_json_set_new_array(bootstrap, "services"));
+    spec->failed |= memories_kit_json_set_string(service, "name", "@NAME@");
+    json_object *command = memories_kit_json_set_new_array(service, "command");
+    spec->failed |= memories_kit_json_add_all(command, memories_kit_json_get(spec->config, "command"));
+    if (!memories_kit_json_count(command)) /* so that an empty configuration works */
+        MEMORIES_KIT_SPEC_ADD_WORDS(spec, command, "sleep", "infinity");
+    json_object *environment = memories_kit_json_set_new_object(service, "environment");
+    spec->failed |= memories_kit_json_set_string(environment, "ROLE", role);
+    spec->failed |= memories_kit_json_set_string(service, "restart", "always");
     if (port)
-        spec->failed |= json_add(json_set_new_array(bootstrap, "ports"), json_object_new_int(port));
+        spec->failed |=
+            memories_kit_json_add(memories_kit_json_set_new_array(bootstrap, "ports"), json_object_new_int(port));
 }
 
 static int32_t plan(struct memories_call *call, const char *request)
 {
-    AUTO_SPEC struct spec spec;
-    int32_t code = spec_begin(&spec, call, request, "@NAME@");
+    MEMORIES_KIT_AUTO_SPEC struct memories_kit_spec spec;
+    int32_t code = memories_kit_spec_begin(&spec, call, request, "@NAME@");
     if (code)
         return code;
     /* The machine that runs memories must reach the port that converge asks. */
-    json_object *health = json_get(spec.config, "health");
-    int port = (int)json_get_int(health, "port", 0);
-    struct spec_opening opening = { "health", "tcp", SPEC_OPERATORS, &port, 1 };
-    code = spec_network(&spec, &opening, port ? 1 : 0);
+    json_object *health = memories_kit_json_get(spec.config, "health");
+    int port = (int)memories_kit_json_get_int(health, "port", 0);
+    struct memories_kit_spec_opening opening = { "health", "tcp", MEMORIES_KIT_SPEC_OPERATORS, &port, 1 };
+    code = memories_kit_spec_network(&spec, &opening, port ? 1 : 0);
     if (code)
         return code;
     for (size_t i = 0; i < NODES; i++)
         add_node(&spec, roles[i], port);
     /* The two nodes are never changed at the same time. */
-    spec.failed |= json_set_int(json_set_new_object(spec.document, "rollout"), "max_unavailable", 1);
+    json_object *rollout = memories_kit_json_set_new_object(spec.document, "rollout");
+    spec.failed |= memories_kit_json_set_int(rollout, "max_unavailable", 1);
     /* The core ignores this member; converge gets it back with the spec. */
-    spec.failed |= json_set(spec.document, "health", json_ref(health));
-    return spec_finish(&spec);
+    spec.failed |= memories_kit_json_set(spec.document, "health", memories_kit_json_ref(health));
+    return memories_kit_spec_finish(&spec);
 }
 
 /* ---- Converge and status ---- */
@@ -93,41 +97,43 @@ static int32_t ask(struct memories_call *call, json_object *health, struct membe
     struct memories_http_request requests[NODES];
     const struct memories_http_response *responses[NODES];
     struct member *asked[NODES];
-    const char *path = json_get_string(health, "path");
+    const char *path = memories_kit_json_get_string(health, "path");
     size_t count = 0;
     for (size_t i = 0; i < NODES; i++) {
         if (members[i].problem)
             continue;
-        const char *authority = http_authority(call, members[i].address, (int)json_get_int(health, "port", 0));
-        const char *url = authority ? plugin_format(call, "http://%s%s", authority, path ? path : "/") : NULL;
-        requests[count] = http_node_request(url, authority, NULL);
+        const char *authority =
+            memories_kit_http_authority(call, members[i].address, (int)memories_kit_json_get_int(health, "port", 0));
+        const char *url =
+            authority ? memories_kit_plugin_format(call, "http://%s%s", authority, path ? path : "/") : NULL;
+        requests[count] = memories_kit_http_node_request(url, authority, NULL);
         asked[count++] = &members[i];
     }
-    int32_t code = count ? http_send_all(call, requests, count, responses) : MEMORIES_OK;
+    int32_t code = count ? memories_kit_http_send_all(call, requests, count, responses) : MEMORIES_OK;
     for (size_t i = 0; !code && i < count; i++)
         if (responses[i]->status / 100 != 2)
-            asked[i]->problem = http_problem(call, responses[i]);
+            asked[i]->problem = memories_kit_http_problem(call, responses[i]);
     return code;
 }
 
 /* The state of an "unseen" node is only the last one on record. What is not known is not healthy. */
 static const char *problem_of(json_object *node, const struct member *member)
 {
-    if (json_get_bool(node, "unseen", false))
+    if (memories_kit_json_get_bool(node, "unseen", false))
         return "its provider can't see it";
-    if (!text_equals(member->state, "ready"))
+    if (!memories_kit_text_equals(member->state, "ready"))
         return member->state ? member->state : "absent";
     return member->address ? NULL : "it has no address";
 }
 
 static int32_t look(struct memories_call *call, json_object *document, struct member members[NODES])
 {
-    json_object *health = json_get(json_get(document, "spec"), "health");
+    json_object *health = memories_kit_json_get(memories_kit_json_get(document, "spec"), "health");
     for (size_t i = 0; i < NODES; i++) {
-        json_object *node = json_find(json_get(document, "nodes"), "name", roles[i]);
+        json_object *node = memories_kit_json_find(memories_kit_json_get(document, "nodes"), "name", roles[i]);
         members[i].name = members[i].role = roles[i];
-        members[i].state = json_get_string(node, "state");
-        members[i].address = json_get_string(json_get(node, "outputs"), "address");
+        members[i].state = memories_kit_json_get_string(node, "state");
+        members[i].address = memories_kit_json_get_string(memories_kit_json_get(node, "outputs"), "address");
         members[i].problem = problem_of(node, &members[i]);
     }
     return health ? ask(call, health, members) : MEMORIES_OK;
@@ -136,35 +142,36 @@ static int32_t look(struct memories_call *call, json_object *document, struct me
 /* result: what the command prints, borrowed; NULL if it could not be built. */
 static int32_t done(struct memories_call *call, json_object *result)
 {
-    AUTO_JSON json_object *answer = json_object_new_object();
-    int failed = json_set_bool(answer, "done", true);
-    failed |= json_set_new(answer, "result", json_ref(result));
-    return plugin_result(call, failed ? NULL : json_ref(answer));
+    MEMORIES_KIT_AUTO_JSON json_object *answer = json_object_new_object();
+    int failed = memories_kit_json_set_bool(answer, "done", true);
+    failed |= memories_kit_json_set_new(answer, "result", memories_kit_json_ref(result));
+    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(answer));
 }
 
 /* The core calls again later, so that the plugin never waits. */
 static int32_t not_yet(struct memories_call *call, const char *message)
 {
-    AUTO_JSON json_object *answer = json_object_new_object();
-    int failed = json_set_bool(answer, "done", false);
-    failed |= json_set_string(answer, "message", message);
-    failed |= json_set_int(answer, "poll_after_ms", 50);
-    return plugin_result(call, failed ? NULL : json_ref(answer));
+    MEMORIES_KIT_AUTO_JSON json_object *answer = json_object_new_object();
+    int failed = memories_kit_json_set_bool(answer, "done", false);
+    failed |= memories_kit_json_set_string(answer, "message", message);
+    failed |= memories_kit_json_set_int(answer, "poll_after_ms", 50);
+    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(answer));
 }
 
 static int32_t converge(struct memories_call *call, const char *request)
 {
-    AUTO_JSON json_object *document = plugin_parse(call, request, "request of converge");
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of converge");
     struct member members[NODES];
     int32_t code = document ? look(call, document, members) : MEMORIES_INTERNAL;
     if (code)
         return code;
     for (size_t i = 0; i < NODES; i++)
         if (members[i].problem)
-            return not_yet(call, plugin_format(call, "waiting for %s: %s", members[i].name, members[i].problem));
-    AUTO_JSON json_object *result = json_object_new_object();
-    int failed = json_set_string(result, "primary_node", members[0].name);
-    failed |= json_set_string(result, "standby_node", members[1].name);
+            return not_yet(call,
+                           memories_kit_plugin_format(call, "waiting for %s: %s", members[i].name, members[i].problem));
+    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
+    int failed = memories_kit_json_set_string(result, "primary_node", members[0].name);
+    failed |= memories_kit_json_set_string(result, "standby_node", members[1].name);
     return done(call, failed ? NULL : result);
 }
 
@@ -173,7 +180,7 @@ static const char *judge(const struct member members[NODES])
     size_t working = 0, stopped = 0;
     for (size_t i = 0; i < NODES; i++) {
         working += members[i].problem == NULL;
-        stopped += text_equals(members[i].problem, "stopped");
+        stopped += memories_kit_text_equals(members[i].problem, "stopped");
     }
     if (stopped == NODES)
         return "stopped";
@@ -182,27 +189,27 @@ static const char *judge(const struct member members[NODES])
 
 static int add_member(json_object *list, const struct member *member)
 {
-    json_object *entry = json_add_new_object(list);
-    int failed = json_set_string(entry, "name", member->name);
-    failed |= json_set_string(entry, "role", member->role);
-    failed |= json_set_bool(entry, "healthy", !member->problem);
-    failed |= json_set_string(entry, "address", member->address);
-    return failed | json_set_string(entry, "message", member->problem);
+    json_object *entry = memories_kit_json_add_new_object(list);
+    int failed = memories_kit_json_set_string(entry, "name", member->name);
+    failed |= memories_kit_json_set_string(entry, "role", member->role);
+    failed |= memories_kit_json_set_bool(entry, "healthy", !member->problem);
+    failed |= memories_kit_json_set_string(entry, "address", member->address);
+    return failed | memories_kit_json_set_string(entry, "message", member->problem);
 }
 
 static int32_t status(struct memories_call *call, const char *request)
 {
-    AUTO_JSON json_object *document = plugin_parse(call, request, "request of status");
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of status");
     struct member members[NODES];
     int32_t code = document ? look(call, document, members) : MEMORIES_INTERNAL;
     if (code)
         return code;
-    AUTO_JSON json_object *result = json_object_new_object();
-    int failed = json_set_string(result, "status", judge(members));
-    json_object *list = json_set_new_array(result, "members");
+    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
+    int failed = memories_kit_json_set_string(result, "status", judge(members));
+    json_object *list = memories_kit_json_set_new_array(result, "members");
     for (size_t i = 0; i < NODES; i++)
         failed |= add_member(list, &members[i]);
-    return plugin_result(call, failed ? NULL : json_ref(result));
+    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(result));
 }
 
 /* ---- Actions: memories action ID disk path=/var ---- */
@@ -214,31 +221,33 @@ static int32_t show_disks(struct memories_call *call, const char *path)
     struct memories_command commands[NODES];
     const struct memories_command_result *results[NODES];
     for (size_t i = 0; i < NODES; i++)
-        commands[i] = plugin_command(roles[i], words, NULL);
-    int32_t code = plugin_run(call, commands, NODES, results);
+        commands[i] = memories_kit_plugin_command(roles[i], words, NULL);
+    int32_t code = memories_kit_plugin_run(call, commands, NODES, results);
     if (code)
         return code;
-    AUTO_JSON json_object *result = json_object_new_object();
+    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
     int failed = 0;
     for (size_t i = 0; i < NODES; i++) {
-        const char *problem = plugin_run_problem(call, results[i]);
+        const char *problem = memories_kit_plugin_run_problem(call, results[i]);
         unsigned percent;
         if (problem || sscanf(results[i]->output, "%*[^\n]%3u", &percent) != 1)
-            return plugin_fail(call, MEMORIES_FAILED, roles[i], "check the path, and see `memories status`",
-                               "df has failed on %s (%s)", roles[i], problem ? problem : "it printed no number");
-        failed |= json_set_string(result, roles[i], plugin_format(call, "%u%% full", percent));
+            return memories_kit_plugin_fail(call, MEMORIES_FAILED, roles[i],
+                                            "check the path, and see `memories status`", "df has failed on %s (%s)",
+                                            roles[i], problem ? problem : "it printed no number");
+        failed |=
+            memories_kit_json_set_string(result, roles[i], memories_kit_plugin_format(call, "%u%% full", percent));
     }
     return done(call, failed ? NULL : result);
 }
 
 static int32_t act(struct memories_call *call, const char *request)
 {
-    AUTO_JSON json_object *document = plugin_parse(call, request, "request of act");
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of act");
     if (!document)
         return MEMORIES_INTERNAL;
-    if (json_says(document, "action", "disk"))
-        return show_disks(call, json_get_string(json_get(document, "arguments"), "path"));
-    return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the topology @NAME@ has no such action");
+    if (memories_kit_json_says(document, "action", "disk"))
+        return show_disks(call, memories_kit_json_get_string(memories_kit_json_get(document, "arguments"), "path"));
+    return memories_kit_plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the topology @NAME@ has no such action");
 }
 
 /* ---- The plugin ---- */
@@ -246,7 +255,7 @@ static int32_t act(struct memories_call *call, const char *request)
 static const struct memories_topology_ops ops = {
     .size = sizeof ops,
     .reserved = 0,
-    .init = plugin_init,
+    .init = memories_kit_plugin_init,
     .describe = describe,
     .plan = plan,
     .converge = converge,

@@ -196,7 +196,8 @@ static bool may_be_flat(const struct cgroup_hierarchy *hierarchy, const char *pa
     return has_word(hierarchy->controllers, "cpu") && strlen(path) <= NAME_MAX;
 }
 
-/* Whether init or this process is in the root cgroup. Other members say nothing, for the kernel's threads always are. */
+/* Whether init or this process is in the root cgroup. Other members say nothing, for the kernel's threads always are.
+ */
 static bool has_programs_in_root(const struct cgroup_hierarchy *hierarchy)
 {
     AUTO_FREE char *members = read_value(hierarchy->mount, "cgroup.procs");
@@ -207,7 +208,8 @@ static bool has_programs_in_root(const struct cgroup_hierarchy *hierarchy)
     return false;
 }
 
-/* Creates `directory` and each level above it. An empty level may disappear in between, when another node is deleted. */
+/* Creates `directory` and each level above it. An empty level may disappear in between, when another node is deleted.
+ */
 static int make_levels(const struct cgroup_hierarchy *hierarchy, const char *directory)
 {
     for (int attempt = 0;; attempt++) {
