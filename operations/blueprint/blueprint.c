@@ -24,6 +24,7 @@
 #include "operations/blueprint/warnings.h"
 #include "operations/bootstrap/architecture.h"
 #include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/gateway.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/bootstrap/server.h"
@@ -285,7 +286,8 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
 /* A provider would make a balancer for gateways that need none, unless it knows such. New reference. */
 static json_object *spec_for(const struct plugin *provider, json_object *spec)
 {
-    AUTO_JSON json_object *opened = uses_with_rule(spec), *stripped = shipments_strip(opened);
+    AUTO_JSON json_object *opened = uses_with_rule(spec), *rewritten = explicit_apply(opened);
+    AUTO_JSON json_object *stripped = shipments_strip(rewritten);
     if (!json_get_bool(json_get(stripped, "load_balancer"), "direct", false) ||
         json_get_bool(provider->description, "direct_gateways", false))
         return STEAL(stripped);
@@ -369,8 +371,8 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
     return failed;
 }
 
-/* From spec and choices to resources. settled: a spec that already says under which accounts the services run, to copy
- * that from; NULL: it is decided here. */
+/* From spec and choices to resources. settled: a spec that already says under which accounts the services run and
+ * which bootstraps are explicit, to copy that from; NULL: it is decided here. */
 static int lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
                  struct blueprint *blueprint, json_object *settled, memories_error **error)
 {
@@ -380,7 +382,7 @@ static int lower(const struct plugin *provider, void *instance, const struct cal
     json_object *resolved = bootstrap_resolve(blueprint->spec, blueprint->choices, error);
     if (!resolved)
         return MEMORIES_INTERNAL;
-    json_object_put(blueprint->spec);
+    AUTO_JSON json_object *planned = blueprint->spec;
     blueprint->spec = resolved;
     if (settled ? bootstrap_copy_users(blueprint->spec, settled)
                 : bootstrap_settle_users(blueprint->spec, blueprint->choices, blueprint->earlier, blueprint->notes))
@@ -389,7 +391,9 @@ static int lower(const struct plugin *provider, void *instance, const struct cal
     if (!settled && !blueprint->is_new_config && json_get_bool(blueprint->choices, "named_accounts", false) &&
         bootstrap_keep_root(blueprint->spec, blueprint->earlier))
         return error_no_memory(error);
-    if (shipments_name_users(blueprint->spec))
+    if (shipments_name_users(blueprint->spec) ||
+        (settled ? explicit_copy(blueprint->spec, settled)
+                 : explicit_decide(blueprint->spec, planned, blueprint->earlier, provider)))
         return error_no_memory(error);
     return blueprint_lower_again(provider, instance, environment, blueprint, error);
 }

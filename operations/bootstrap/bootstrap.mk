@@ -1,6 +1,7 @@
 operations_sources += \
 	%D%/architecture.c %D%/architecture.h \
 	%D%/bootstrap.c %D%/bootstrap.h \
+	%D%/explicit.c %D%/explicit.h \
 	%D%/gateway.c %D%/gateway.h \
 	%D%/notes.h \
 	%D%/programs.c \

@@ -105,9 +105,9 @@ static int add_files(json_object *files, const char *node)
     AUTO_FREE char *certificate = text_format("secret:node/%s/certificate", node);
     AUTO_FREE char *key = text_format("secret:node/%s/key", node);
     return add_file(files, PLACE "receiver.py", "content", script, "0644") ||
-           add_file(files, PLACE "private/ca.crt", "secret", "secret:ca/certificate", "0644") ||
-           add_file(files, PLACE "private/node.crt", "secret", certificate, "0644") ||
-           add_file(files, PLACE "private/node.key", "secret", key, "0600");
+           add_file(files, SHIPMENT_PRIVATE "ca.crt", "secret", "secret:ca/certificate", "0644") ||
+           add_file(files, SHIPMENT_PRIVATE "node.crt", "secret", certificate, "0644") ||
+           add_file(files, SHIPMENT_PRIVATE "node.key", "secret", key, "0600");
 }
 
 static int add_python(json_object *bootstrap)
@@ -243,6 +243,17 @@ int shipments_name_users(json_object *spec)
         failed = shipment_of(node) && name_users(json_get_array(json_get_object(node, "bootstrap"), "services"));
     }
     return failed;
+}
+
+int shipment_rename_user(json_object *node, const char *service, const char *user)
+{
+    json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
+    json_object *command = shipment_of(node) ? json_get(json_at(services, json_count(services) - 1), "command") : NULL;
+    AUTO_FREE char *word = text_format("%s=%s", service, user);
+    for (size_t i = 0; word && i < json_count(command); i++)
+        if (!strncmp(json_string_at(command, i), word, strlen(service) + 1))
+            return !json_object_set_string(json_at(command, i), word);
+    return !word;
 }
 
 json_object *shipments_strip(json_object *spec)

@@ -13,6 +13,8 @@
 #include <memories/memories.h>
 
 #define RECEIVER_SERVICE "memories-receiver"
+/* The files that are for the receiver alone. */
+#define SHIPMENT_PRIVATE "%c/shipping/private/"
 /* A line for `sh -c` on the node. It runs its arguments, and if it has a launcher's variables, with those of the
  * service. */
 #define WITH_SHIPPED_VARIABLES                                                                                        \
@@ -46,6 +48,8 @@ int shipments_split(json_object *spec, memories_error **error);
 int shipments_settle_addresses(json_object *spec, json_object *choices);
 /* When the accounts are settled: tells each receiver which of them may get the settings of which service. */
 int shipments_name_users(json_object *spec);
+/* After that: tells a node's receiver, if it has one, of another account of a service. */
+int shipment_rename_user(json_object *node, const char *service, const char *user);
 /* The spec as a provider gets it. New reference; NULL: no memory. */
 json_object *shipments_strip(json_object *spec);
 

@@ -5,6 +5,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/document.h"
+#include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/shipment.h"
 
 /* For so long after its creation a machine counts as new. */
@@ -32,6 +33,17 @@ static void read_failures(struct login *login, const struct plugin *provider)
         is_ssh ? "port 22 has to be open, and ssh has to get in without a question" : json_get_string(told, "hint");
 }
 
+/* Only `service_units` has always promised that `enter` runs programs in %d. */
+static int add_command(json_object *request, const struct session *session, const struct login_request *asked)
+{
+    json_object *words = json_set_new_array(request, "command");
+    json_object *node = json_find(record_nodes(session->record), "name", json_get_string(asked->node, "name"));
+    bool needs_words = !asked->restart && !json_get(session->provider->description, "service_units");
+    const char *service = asked->service;
+    return !words || (needs_words && explicit_add_login_words(words, node, &service)) ||
+           json_add_all(words, asked->words) || (service && json_set_string(request, "service", service));
+}
+
 int login_ask(struct login *login, struct session *session, const struct login_request *asked, memories_error **error)
 {
     static pthread_mutex_t schema_lock = PTHREAD_MUTEX_INITIALIZER;
@@ -45,11 +57,9 @@ int login_ask(struct login *login, struct session *session, const struct login_r
     }
     AUTO_JSON json_object *request = json_object_new_object();
     if (json_set_int(request, "version", 1) || json_set(request, "resource", json_ref(asked->node)) ||
-        json_set(request, "command", json_ref(asked->words)) ||
-        json_set_bool(request, "terminal", asked->has_terminal) ||
+        add_command(request, session, asked) || json_set_bool(request, "terminal", asked->has_terminal) ||
         json_set_bool(request, "unattended", asked->is_unattended) ||
         json_set_bool(request, "new_machine", asked->is_new_machine) ||
-        (asked->service && json_set_string(request, "service", asked->service)) ||
         (asked->restart && json_set_string(request, "restart", asked->restart)))
         return error_no_memory(error);
     int failed = call_instance_document(provider, &session->environment, "enter", provider->ops.provider.enter,

@@ -21,6 +21,7 @@
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"
 #include "operations/blueprint/certificates.h"
+#include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/config/environments.h"
 #include "operations/packing/packing.h"
@@ -432,17 +433,14 @@ static int examine(struct recovery *recovery)
     return failed ? failed : compare(recovery);
 }
 
-/* Replaces *best if less differs with these defaults. */
-static int try_defaults(struct recovery *best, json_object *defaults)
+/* Replaces *best if less differs with this earlier spec, which it takes. NULL: there was no memory for it. */
+static int try_earlier(struct recovery *best, json_object *earlier)
 {
-    json_object *earlier = json_object_new_object();
     struct recovery other = { .session = best->session,
                               .config = best->config,
                               .blueprint = { .reason = best->blueprint.reason, .earlier = earlier },
                               .error = best->error };
-    int failed = json_set(earlier, "defaults", json_ref(defaults)) ||
-                 json_set_int(earlier, "revision", json_get_int(best->blueprint.spec, "revision", 0));
-    failed = failed ? error_no_memory(best->error) : examine(&other);
+    int failed = earlier ? examine(&other) : error_no_memory(best->error);
     bool is_better = !failed && other.differences < best->differences;
     recovery_clear(is_better ? best : &other);
     if (is_better)
@@ -450,13 +448,24 @@ static int try_defaults(struct recovery *best, json_object *defaults)
     return failed;
 }
 
-/* Only the lost record has named them. With others, the next update would change the nodes. */
+static json_object *spec_with_defaults(json_object *spec, json_object *defaults)
+{
+    AUTO_JSON json_object *earlier = json_object_new_object();
+    int failed = json_set(earlier, "defaults", json_ref(defaults)) ||
+                 json_set_int(earlier, "revision", json_get_int(spec, "revision", 0));
+    return failed ? NULL : STEAL(earlier);
+}
+
+/* Only the lost record has named them, and told whether the bootstraps are explicit. With others, the next update would
+ * change the nodes. */
 static int find_defaults(struct recovery *recovery)
 {
     AUTO_JSON json_object *former = json_ref(json_get_array(recovery->blueprint.spec, "former_defaults"));
     int failed = 0;
     for (size_t i = 0; !failed && recovery->differences && i < json_count(former); i++)
-        failed = try_defaults(recovery, json_at(former, i));
+        failed = try_earlier(recovery, spec_with_defaults(recovery->blueprint.spec, json_at(former, i)));
+    if (!failed && recovery->differences && explicit_has_any(recovery->blueprint.spec))
+        failed = try_earlier(recovery, explicit_without(recovery->blueprint.spec));
     return failed;
 }
 

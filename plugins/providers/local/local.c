@@ -83,6 +83,7 @@ MEMORIES_PLUGIN_DESCRIPTION(
     " \"local_data\": true,"
     " \"restarts_services\": true,"
     " \"changes_bootstraps\": true,"
+    " \"plain_bootstraps\": true,"
     " \"trial\": {\"places\": [\"isolation\"], \"cost\": {\"currency\": \"USD\", \"per_hour\": 0},"
     "  \"stages\": {\"server\": {\"minutes\": 1, \"per_hour\": 0}, \"swarm\": {\"minutes\": 2, \"per_hour\": 0},"
     "   \"cluster\": {\"minutes\": 1, \"per_hour\": 0}}},"
