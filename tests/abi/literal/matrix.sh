@@ -1,0 +1,11 @@
+#!/bin/sh
+# matrix.sh [ABI:CASE…] - each case of cases.sh, on the provider of each released ABI that keeps only what its pages said
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/abi/literal/cases.sh"
+
+if [ $# = 0 ]; then
+    for release in "$srcdir"/tests/abi/[0-9]*; do
+        for name in workload application site server consensus swarmed postgres; do set -- "$@" "${release##*/}:$name"; done
+    done
+fi
+try "$@"
