@@ -51,6 +51,7 @@ export MEMORIES_MACHINE_ROOT="${MEMORIES_MACHINE_ROOT:-$build/machine-root}"
 plain=$build/tree sanitized=$build/asan
 if [ $tier = quick ]; then
     grep -qs '^CHECK_LIBS = .' "$plain/Makefile" || plain=$build/quick
+    [ ! "$root/configure.ac" -nt "$plain/Makefile" ] || plain=$build/quick # that of an earlier release
     sanitized=$plain
 fi
 # The plain build is optimized as a user's is, which some warnings need. Without optimization a build takes half the time, and no
