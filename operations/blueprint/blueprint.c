@@ -393,7 +393,7 @@ static int lower(const struct plugin *provider, void *instance, const struct cal
         return error_no_memory(error);
     if (shipments_name_users(blueprint->spec) ||
         (settled ? explicit_copy(blueprint->spec, settled)
-                 : explicit_decide(blueprint->spec, planned, blueprint->earlier, provider)))
+                 : explicit_decide(blueprint->spec, planned, blueprint->earlier, blueprint->replaced, provider)))
         return error_no_memory(error);
     return blueprint_lower_again(provider, instance, environment, blueprint, error);
 }

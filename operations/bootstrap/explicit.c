@@ -2,6 +2,7 @@
 #include "operations/bootstrap/explicit.h"
 
 #include <ctype.h>
+#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -109,6 +110,35 @@ static int decide_accounts(json_object *decision, json_object *node, json_object
     return failed;
 }
 
+static int add_port(json_object *ports, json_object *port)
+{
+    return port && !json_has(ports, port) && json_add(ports, json_ref(port));
+}
+
+/* A topology tells the ports of its own services. These are the ports of what the core has added. */
+static int list_ports(json_object *ports, json_object *shipment, json_object *balancer)
+{
+    int failed = !ports || add_port(ports, json_get(shipment, "port")) ||
+                 json_add_missing(ports, json_get_array(json_get(shipment, "overlap"), "ports"));
+    if (failed || !shipment_has_gateway(shipment))
+        return failed;
+    AUTO_JSON json_object *check = json_object_new_int64(json_get_int(balancer, "check_port", GATEWAY_CHECK_PORT));
+    json_object *routes = json_get_array(balancer, "ports");
+    failed = !check || add_port(ports, check);
+    for (size_t i = 0; !failed && i < json_count(routes); i++)
+        failed = add_port(ports, json_get(json_at(routes, i), "node_port"));
+    return failed;
+}
+
+/* A new port of a shipment must not replace the node, so the list changes only together with the services. */
+static int decide_ports(json_object *decision, json_object *node, json_object *earlier, json_object *balancer)
+{
+    json_object *former = json_get(json_get(earlier, MEMBER), "ports");
+    if (former && json_equal(part_of(node, "services"), part_of(earlier, "services")))
+        return json_set(decision, "ports", json_ref(former));
+    return shipment_of(node) && list_ports(json_set_new_array(decision, "ports"), shipment_of(node), balancer);
+}
+
 /* A part that is deployed keeps its form, so that neither a new core nor a provider's new promise touches a node. */
 static bool must_be_explicit(json_object *node, json_object *earlier, const char *part, const struct plugin *provider)
 {
@@ -118,7 +148,8 @@ static bool must_be_explicit(json_object *node, json_object *earlier, const char
            !json_equal(part_of(node, part), part_of(earlier, part));
 }
 
-static int decide_node(json_object *node, json_object *planned, json_object *earlier, const struct plugin *provider)
+static int decide_node(json_object *node, json_object *planned, json_object *earlier, json_object *balancer,
+                       const struct plugin *provider)
 {
     json_object_object_del(node, MEMBER);
     if (must_be_explicit(node, earlier, "commands", provider) &&
@@ -127,18 +158,23 @@ static int decide_node(json_object *node, json_object *planned, json_object *ear
     if (!must_be_explicit(node, earlier, "services", provider))
         return 0;
     json_object *decision = json_ensure_object(node, MEMBER);
-    return json_set_bool(decision, "services", true) || decide_accounts(decision, node, planned, provider);
+    return json_set_bool(decision, "services", true) || decide_accounts(decision, node, planned, provider) ||
+           decide_ports(decision, node, earlier, balancer);
 }
 
-int explicit_decide(json_object *spec, json_object *planned, json_object *earlier, const struct plugin *provider)
+int explicit_decide(json_object *spec, json_object *planned, json_object *earlier, json_object *replaced,
+                    const struct plugin *provider)
 {
     AUTO_JSON json_object *before = json_index(json_get_array(earlier, "nodes"), "name");
     json_object *nodes = json_get_array(spec, "nodes");
     int failed = !before;
+    for (size_t i = 0; !failed && i < json_count(replaced); i++)
+        json_object_object_del(before, json_string_at(replaced, i));
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_at(nodes, i);
-        failed = decide_node(node, json_at(json_get(planned, "nodes"), i),
-                             json_get(before, json_get_string(node, "name")), provider);
+        failed =
+            decide_node(node, json_at(json_get(planned, "nodes"), i), json_get(before, json_get_string(node, "name")),
+                        json_get(spec, "load_balancer"), provider);
     }
     return failed ? MEMORIES_NO_MEMORY : 0;
 }
@@ -289,28 +325,25 @@ static int rewrite_service(json_object *node, json_object *service, bool is_isol
            json_set_string(json_ensure_object(service, "environment"), DATA_VARIABLE, "%d");
 }
 
-static int add_port(json_object *ports, json_object *port)
+static bool has_low_port(json_object *ports)
 {
-    return port && !json_has(ports, port) && json_add(ports, json_ref(port));
+    for (size_t i = 0; i < json_count(ports); i++)
+        if (json_object_get_int(json_at(ports, i)) < IPPORT_RESERVED)
+            return true;
+    return false;
 }
 
-/* A topology tells the ports of its own services. These are the ports of what the core has added. */
-static int add_ports(json_object *node, json_object *balancer)
+/* A low port in `ports` lets each account listen on such ports, unless its service says otherwise. The gateway's ports
+ * must not give that right to the application. */
+static int add_ports(json_object *node)
 {
-    json_object *shipment = shipment_of(node);
-    if (!shipment)
-        return 0;
-    json_object *ports = json_ensure_array(json_get(node, "bootstrap"), "ports");
-    int failed = !ports || add_port(ports, json_get(shipment, "port")) ||
-                 json_add_missing(ports, json_get_array(json_get(shipment, "overlap"), "ports"));
-    if (failed || !shipment_has_gateway(shipment))
-        return failed;
-    AUTO_JSON json_object *check = json_object_new_int64(json_get_int(balancer, "check_port", GATEWAY_CHECK_PORT));
-    json_object *routes = json_get_array(balancer, "ports");
-    failed = !check || add_port(ports, check);
-    for (size_t i = 0; !failed && i < json_count(routes); i++)
-        failed = add_port(ports, json_get(json_at(routes, i), "node_port"));
-    return failed;
+    json_object *added = json_get(json_get(node, MEMBER), "ports"), *services = part_of(node, "services");
+    bool must_deny = has_low_port(added) && !has_low_port(part_of(node, "ports"));
+    int failed = 0;
+    for (size_t i = 0; must_deny && !failed && i < json_count(services); i++)
+        if (!json_get(json_at(services, i), "low_ports"))
+            failed = json_set_bool(json_at(services, i), "low_ports", false);
+    return failed || (added && json_add_missing(json_ensure_array(json_get(node, "bootstrap"), "ports"), added));
 }
 
 static int rewrite_node(json_object *node, json_object *spec)
@@ -318,7 +351,7 @@ static int rewrite_node(json_object *node, json_object *spec)
     int failed = is_explicit(node, "commands") && rewrite_commands(node);
     if (is_explicit(node, "services")) {
         json_object *services = part_of(node, "services");
-        failed = failed || add_modes(part_of(node, "files")) || add_ports(node, json_get(spec, "load_balancer"));
+        failed = failed || add_modes(part_of(node, "files")) || add_ports(node);
         for (size_t i = 0; !failed && i < json_count(services); i++)
             failed = rewrite_service(node, json_at(services, i), json_get_bool(spec, "isolated", false));
     }

@@ -6,7 +6,8 @@
  * the terms of ABI 1.0.
  *
  * A node of a spec records in "memories_explicit" what its provider gets in that form, as in
- * {"commands": true, "services": true, "users": {"patroni": "own"}}. The bootstrap on record stays as it was planned.
+ * {"commands": true, "services": true, "users": {"patroni": "own"}, "ports": [8437]}. The bootstrap on record stays as
+ * it was planned.
  */
 #ifndef OPERATIONS_BOOTSTRAP_EXPLICIT_H
 #define OPERATIONS_BOOTSTRAP_EXPLICIT_H
@@ -17,9 +18,10 @@
 #include "core/loader/loader.h"
 
 /* Decides for each node of a finished spec. planned: the same spec before its users were settled. earlier: the spec
- * that the deployment has now, or NULL; what a node has already stays as it is until it changes. 0 or
- * MEMORIES_NO_MEMORY. */
-int explicit_decide(json_object *spec, json_object *planned, json_object *earlier, const struct plugin *provider);
+ * that the deployment has now, or NULL; what a node has already stays as it is until it changes. replaced: the names
+ * of the nodes that get new machines, and so have nothing; or NULL. 0 or MEMORIES_NO_MEMORY. */
+int explicit_decide(json_object *spec, json_object *planned, json_object *earlier, json_object *replaced,
+                    const struct plugin *provider);
 
 /* Copies the decisions from another spec. 0 or MEMORIES_NO_MEMORY. */
 int explicit_copy(json_object *spec, json_object *from);

@@ -1,4 +1,4 @@
-/* test_bootstrap.c - specifiers in the bootstraps of a spec */
+/* test_bootstrap.c - the bootstraps of a spec: their specifiers, accounts and explicit form */
 #include <check.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,6 +7,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/explicit.h"
 
 static const char choices_text[] =
     "{\"nodes\": {\"node1\": {\"address\": \"10.0.0.1\"}, \"node2\": {\"address\": \"10.0.0.2\"}}}";
@@ -223,6 +224,57 @@ START_TEST(a_parsed_number_is_copied)
 }
 END_TEST
 
+/* ---- Explicit bootstraps ---- */
+
+/* A spec with a gateway at this port, after explicit_decide for a provider that promises nothing. */
+static json_object *decide(int port, json_object *earlier, json_object *replaced)
+{
+    static const struct plugin provider = { .abi_minor = 3 };
+    AUTO_FREE char *text = text_format(
+        "{\"load_balancer\": {\"check_port\": 8430, \"ports\": [{\"node_port\": %d}]}, \"nodes\": [{\"name\": "
+        "\"node1\","
+        " \"bootstrap\": {\"commands\": [[\"true\"]], \"services\": [{\"name\": \"web\", \"command\": [\"web\"]}],"
+        " \"shipment\": {\"port\": 8437, \"has_gateway\": true}}}]}",
+        port);
+    json_object *spec = json_parse(text, "spec", NULL);
+    ck_assert_int_eq(explicit_decide(spec, spec, earlier, replaced, &provider), 0);
+    return spec;
+}
+
+/* The bootstrap that the provider gets. New reference. */
+static json_object *applied(json_object *spec)
+{
+    AUTO_JSON json_object *rewritten = explicit_apply(spec);
+    return json_ref(json_get(json_at(json_get(rewritten, "nodes"), 0), "bootstrap"));
+}
+
+START_TEST(another_port_of_the_gateway_changes_no_bootstrap)
+{
+    AUTO_JSON json_object *first = decide(8080, NULL, NULL), *second = decide(443, first, NULL);
+    AUTO_JSON json_object *before = applied(first), *after = applied(second);
+    AUTO_FREE char *ports = json_text(json_get(before, "ports"));
+    ck_assert_str_eq(ports, "[8437,8430,8080]");
+    ck_assert(json_equal(before, after));
+}
+END_TEST
+
+START_TEST(a_low_port_of_the_gateway_is_not_for_the_application)
+{
+    AUTO_JSON json_object *spec = decide(443, NULL, NULL), *bootstrap = applied(spec);
+    ck_assert(!json_get_bool(json_at(json_get(bootstrap, "services"), 0), "low_ports", true));
+}
+END_TEST
+
+START_TEST(a_node_of_an_earlier_release_stays_plain_until_it_is_replaced)
+{
+    AUTO_JSON json_object *first = decide(8080, NULL, NULL), *earlier = explicit_without(first);
+    AUTO_JSON json_object *names = json_parse("[\"node1\"]", "names", NULL);
+    AUTO_JSON json_object *kept = decide(8080, earlier, NULL), *replaced = decide(8080, earlier, names);
+    ck_assert(!explicit_has_any(kept));
+    ck_assert(json_equal(replaced, first));
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("bootstrap");
@@ -236,6 +288,11 @@ int main(void)
     tcase_add_loop_test(specifiers, services_that_run_as_root_stay_so_until_they_change, 0, (int)ARRAY_COUNT(users));
     tcase_add_test(specifiers, a_parsed_number_is_copied);
     suite_add_tcase(suite, specifiers);
+    TCase *explicit = tcase_create("explicit");
+    tcase_add_test(explicit, another_port_of_the_gateway_changes_no_bootstrap);
+    tcase_add_test(explicit, a_low_port_of_the_gateway_is_not_for_the_application);
+    tcase_add_test(explicit, a_node_of_an_earlier_release_stays_plain_until_it_is_replaced);
+    suite_add_tcase(suite, explicit);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);
     int failed = srunner_ntests_failed(runner);
