@@ -2,12 +2,13 @@
 # floors.sh - by the symbols of the built objects, no folder calls one above it in docs/architecture.md
 #
 # style.sh checks the includes. That is not enough: a header may declare what a folder above it defines.
+srcdir=${srcdir:-.} builddir=${builddir:-.}
 . "$srcdir/tests/assert.sh"
 export LC_ALL=C
 
 # objects FOLDER… - prints the object of each C file below them. Those of sources that have moved are not among them.
 objects() {
-    for source in $(cd "$srcdir" && find "$@" -name '*.c'); do
+    for source in $(env -C "$srcdir" find "$@" -name '*.c'); do
         directory=$builddir/${source%/*} name=${source##*/}
         for object in "$directory"/.libs/*-"${name%.c}.o" "$directory"/*-"${name%.c}.o" "$directory/${name%.c}.o"; do
             [ ! -f "$object" ] || echo "$object"
@@ -48,7 +49,7 @@ equal "$(upward_calls "$(floors operations core common)" <"$test_dir/library")" 
 symbols agent common >"$test_dir/agent"
 equal "$(upward_calls "$(floors agent common)" <"$test_dir/agent")" ""
 symbols server/worker server/notes common >"$test_dir/worker"
-equal "$(upward_calls "$(floors server/worker && echo server/notes && floors common)" <"$test_dir/worker")" ""
+equal "$(upward_calls "$(floors server/worker; echo server/notes; floors common)" <"$test_dir/worker")" ""
 symbols server node common | grep -v "^$builddir/server/worker/" >"$test_dir/server"
 equal "$(upward_calls "$(floors server node common)" <"$test_dir/server")" ""
 
