@@ -198,9 +198,8 @@ build_all() {
         with_make_options beside asan make -C "$sanitized" for-tests programs="$(programs_in "$sanitized")"
         sanitizing=$!
         build_plain
-        try_quickstart
-        progress "The plain build is there, and quickstart.sh works"
         wait "$sanitizing" || { tail -n 40 "$build/asan.log"; fail "the build with sanitizers failed; all of it: $build/asan.log"; }
+        try_quickstart # only now: it copies the sources again, which a compiler must not be reading
     fi
     # Simulators start by the hundred, and Python may have been told not to keep what it compiles.
     /usr/bin/python3 -m compileall -q "$build/source/tests"
