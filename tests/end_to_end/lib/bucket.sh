@@ -4,7 +4,10 @@
 #     start_bucket          s3://bucket/PATH and gs://bucket/PATH lead there. Call it after start_aws or start_gcp, which clear the environment
 #     $bucket_objects       its objects, as files; the time of a file is that of its object
 #     bucket_set JSON       {"latency_ms": 50}, {"away": true}, {"ignores_conditions": true}, {"clock_offset_s": 86400},
-#                           {"page": 2}: the longest list, {"region": …}: of S3, {"token": …}: what Cloud Storage accepts
+#                           {"page": 2}: the longest list, {"region": …}: of S3, {"token": …}: what Cloud Storage accepts.
+#                           Set to true: no_replacing, no_deleting, no_reading (of objects; lists work); versioning, which ends
+#                           "create if absent" with versioning_loses_conditions, as in Ceph. Of S3 alone: lacks_conditions
+#                           (501, as Backblaze B2), and {"parts_max": 1000}
 #     bucket_faults [RULE…] as in simulators/common/faults.py: '{"action": "create", "key": "logs/", "kind": "reset_after"}'.
 #                           Actions: create, put, get, head, list, delete; begin, part, finish, abort.
 #                           "key" is a part of the key. Further kinds: "conflict", and "short": only some of the body arrives

@@ -83,6 +83,12 @@ def check(store, request):
     if not any(permission in one["Action"] and ("/" in one["Resource"]) != ("Bucket" in permission)
                for one in POLICY["Statement"]):
         raise Refusal(403, "AccessDenied", f"no policy allows {permission}")
+    if store.forbids(request):
+        raise Refusal(403, "AccessDenied", f"the bucket's policy forbids this {request.action}")
+    if request.action == "create" and store.settings["lacks_conditions"]:
+        raise Refusal(501, "NotImplemented", "the header If-None-Match is not supported")
+    if request.action == "part" and int(request.query["partNumber"]) > store.settings["parts_max"]:
+        raise Refusal(400, "InvalidArgument", f"an upload has at most {store.settings['parts_max']} parts")
     if request.action in ("get", "head") and not store.has(request.key):
         raise Refusal(404, "NoSuchKey", "there is no such key")
     if "uploadId" in request.query and store.uploads.get(request.query["uploadId"], {}).get("key") != request.key:

@@ -41,6 +41,9 @@ def check(store, request):
         raise Refusal(401, "authError", "Invalid Credentials")
     if request.bucket != NAME:
         raise Refusal(404, "notFound", "The specified bucket does not exist.")
+    if store.forbids(request):
+        permission = "get" if request.action == "get" else "delete"
+        raise Refusal(403, "forbidden", f"the account does not have storage.objects.{permission} access to the object")
     if request.action in ("get", "delete") and not store.has(request.key):
         raise Refusal(404, "notFound", f"No such object: {NAME}/{request.key}")
     if "upload_id" in request.query and request.query["upload_id"] not in store.uploads:

@@ -41,12 +41,27 @@ class Store:
         os.makedirs(self.drafts, exist_ok=True)
         self.lock = threading.Lock()
         self.settings = {"latency_ms": 0, "away": False, "ignores_conditions": False, "clock_offset_s": 0,
-                         "region": None, "page": 1000, "token": "simulated-token"}
+                         "region": None, "page": 1000, "token": "simulated-token",
+                         "versioning": False, "versioning_loses_conditions": False, "lacks_conditions": False,
+                         "no_replacing": False, "no_deleting": False, "no_reading": False, "parts_max": 10000}
         self.uploads = {}
         self.metadata = {}
 
     def now(self):
         return time.time() + self.settings["clock_offset_s"]
+
+    def honours_conditions(self):
+        settings = self.settings
+        return not settings["ignores_conditions"] and not (settings["versioning"] and
+                                                           settings["versioning_loses_conditions"])
+
+    def forbids(self, request):
+        """Whether a policy of the bucket, or the permissions of the key, refuse the request."""
+        if request.action in ("put", "begin"):
+            return self.settings["no_replacing"] and self.has(request.key)
+        if request.action == "delete":
+            return self.settings["no_deleting"]
+        return request.action in ("get", "head") and self.settings["no_reading"]
 
     def path(self, key):
         if {"", ".", ".."} & set(key.split("/")):
@@ -61,7 +76,7 @@ class Store:
     def publish(self, key, draft, only_if_absent=False, metadata=None):
         """Returns whether the draft has become the object."""
         path = self.path(key)
-        if only_if_absent and not self.settings["ignores_conditions"] and os.path.exists(path):
+        if only_if_absent and self.honours_conditions() and os.path.exists(path):
             os.remove(draft)
             return False
         os.makedirs(os.path.dirname(path), exist_ok=True)
