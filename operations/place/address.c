@@ -68,12 +68,16 @@ static int add_directory(struct buffer *normal, const char *path, memories_error
     return normal->length || normal->failed ? 0 : refuse("is the root directory", "name a directory below it", error);
 }
 
-/* A password before the host, which may have slashes of its own; or a parameter with the name of a secret. */
+/* A password before the host, which may have slashes of its own, or before that of an endpoint; or a parameter
+ * with the name of a secret. */
 static bool holds_secret(const char *authority, const char *query)
 {
     static const char *const words[] = { "sig=", "signature=", "token=", "key=", "secret=", "password=" };
     const char *colon = authority + strcspn(authority, ":/[");
     bool found = *colon == ':' && strchr(colon, '@');
+    const char *endpoint = strstr(query, "endpoint=");
+    size_t length = endpoint ? strcspn(endpoint, "&") : 0;
+    found |= endpoint && (memchr(endpoint, '@', length) || memmem(endpoint, length, "%40", 3));
     for (size_t i = 0; i < ARRAY_COUNT(words); i++)
         found |= strcasestr(query, words[i]) != NULL;
     return found;

@@ -65,6 +65,22 @@ export AWS_REGION=us-west-2
 bucket_forget
 equal "$(send "$place?profile=store" get log/a) $(bucket_count)" 'done one 1'
 
+# So does its endpoint, and that of the address goes before both.
+printf '[profile far]\nendpoint_url = %s\naws_access_key_id = AKIASIMULATOR\naws_secret_access_key = simulated secret\n' \
+    "$bucket_url" >>"$AWS_CONFIG_FILE"
+equal "$(AWS_ENDPOINT_URL_S3=$bucket_url/near && send "$place?profile=far" get log/a)" 'done one'
+equal "$(AWS_ENDPOINT_URL_S3=$bucket_url/near && send "$place?profile=store&endpoint=$bucket_url" get log/a)" 'done one'
+expect 1 send "$place?profile=far&endpoint=$bucket_url/near" get log/a
+contains "$err" NoSuchBucket
+
+# A service that takes no more parts, or knows no conditions, is not asked again.
+bucket_set '{"parts_max": 1, "lacks_conditions": true}'
+expect 1 send "$place?profile=store" upload parts medium
+contains "$err" "at most 1 parts"
+expect 1 send "$place?profile=store" create conditional text
+contains "$err" "says what a service has to support"
+bucket_set '{"parts_max": 1000, "lacks_conditions": false}'
+
 # Credentials near their end are fetched once for requests that go together.
 printf '{"Version": 1, "AccessKeyId": "%s", "SecretAccessKey": "simulated secret", "Expiration": "%s"}' \
     "$AWS_ACCESS_KEY_ID" "$(date -u -d '9 minutes' +%FT%TZ)" >keys

@@ -4,6 +4,9 @@
 
 #include "sdk/kit/plugin.h"
 
+/* The option that names the service. Its value in `options` is an http or https URL without a slash at its end. */
+#define BUCKET_ENDPOINT "endpoint"
+
 struct bucket_address {
     char *name;           /* of the bucket; it needs no quoting in a URL. NULL: there is no address */
     char *prefix;         /* of all keys: "team/", or "" */
@@ -15,6 +18,8 @@ struct bucket_address {
 int32_t bucket_address_parse(struct bucket_address *address, struct memories_call *call, const char *text,
                              const char *scheme, const char *const *options);
 void bucket_address_clear(struct bucket_address *address);
+/* For a service whose requests carry a token: refuses an endpoint to which that would travel in clear. */
+int32_t bucket_address_require_https(const struct bucket_address *address, struct memories_call *call);
 
 /* The name that the slot `objects` has for a key, borrowed from it. NULL: the key is somebody else's, such as the mark
  * that a console leaves for a folder. */

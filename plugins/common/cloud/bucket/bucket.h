@@ -88,6 +88,7 @@ struct bucket_ops {
     const char *scheme;
     const char *const *options; /* see bucket_address_parse */
     bool needs_parts_in_order;  /* one after the other */
+    bool may_take_few_parts;    /* the service may be one that allows only 1,000 */
     bool keeps_unfinished;      /* uploads, and bills their parts, until they are aborted */
     /* Fills in request->message, with credentials. */
     int32_t (*compose)(struct cloud *cloud, struct memories_call *call, struct bucket_request *request);

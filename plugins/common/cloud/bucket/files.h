@@ -15,6 +15,8 @@ int32_t bucket_measure_file(const struct bucket_call *bucket, struct bucket_oper
 /* Gives the request a body: body_bytes of the file, from its offset. */
 int32_t bucket_read_part(const struct bucket_call *bucket, const struct bucket_operation *operation,
                          struct bucket_request *request);
+/* The size of each part but the last. */
+int64_t bucket_part_bytes(const struct bucket_ops *ops, int64_t file_bytes);
 /* Uploads a file of more than one part, and settles the operation. */
 int32_t bucket_upload_parts(const struct bucket_call *bucket, struct bucket_operation *operation);
 

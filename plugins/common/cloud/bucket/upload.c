@@ -12,8 +12,11 @@
 #include "plugins/common/cloud/bucket/files.h"
 #include "sdk/kit/header.h"
 
-#define PARTS_MAX 10000 /* S3's limit, which is the lowest */
 #define MIB ((int64_t)1 << 20)
+#define PARTS_MAX 10000 /* Amazon S3's limit, the lowest of the three clouds */
+/* Some services with S3's API take only so many. To stay within that, parts grow up to the size below. */
+#define FEW_PARTS 1000
+#define FEW_PARTS_BYTES_MAX (256 * MIB)
 #define NOTES_FOLDER ".memories-uploads/"
 #define NOTES_LISTED 100
 #define ABANDONED_AFTER_MS (24 * 60 * 60 * 1000)
@@ -132,9 +135,11 @@ static int32_t abort_abandoned(const struct bucket_call *bucket)
 
 /* ---- The upload ---- */
 
-static int64_t part_bytes(int64_t file_bytes)
+int64_t bucket_part_bytes(const struct bucket_ops *ops, int64_t file_bytes)
 {
-    return MAX((int64_t)BUCKET_PART_BYTES, howmany(file_bytes, PARTS_MAX * MIB) * MIB);
+    int64_t for_few = howmany(file_bytes, FEW_PARTS * MIB) * MIB, for_most = howmany(file_bytes, PARTS_MAX * MIB) * MIB;
+    int64_t bytes = ops->may_take_few_parts && for_few <= FEW_PARTS_BYTES_MAX ? for_few : for_most;
+    return MAX((int64_t)BUCKET_PART_BYTES, bytes);
 }
 
 static struct bucket_request new_request(enum bucket_verb verb, const struct bucket_operation *operation,
@@ -174,7 +179,7 @@ static int32_t send_round(const struct bucket_call *bucket, struct bucket_operat
                           const struct bucket_upload *upload)
 {
     struct bucket_request requests[BUCKET_ROUND_PARTS];
-    int64_t bytes = part_bytes(upload->bytes);
+    int64_t bytes = bucket_part_bytes(bucket->ops, upload->bytes);
     size_t width = bucket->ops->needs_parts_in_order ? 1 : MAX(1, BUCKET_ROUND_BYTES / (size_t)bytes);
     size_t sent = json_count(upload->receipts), count = MIN(width, upload->part_count - sent);
     for (size_t i = 0; i < count; i++) {
@@ -212,8 +217,9 @@ static int32_t finish(const struct bucket_call *bucket, struct bucket_operation 
 int32_t bucket_upload_parts(const struct bucket_call *bucket, struct bucket_operation *operation)
 {
     AUTO_JSON json_object *receipts = json_object_new_array();
+    int64_t part_bytes = bucket_part_bytes(bucket->ops, operation->bytes);
     struct bucket_upload upload = { .bytes = operation->bytes,
-                                    .part_count = (size_t)howmany(operation->bytes, part_bytes(operation->bytes)),
+                                    .part_count = (size_t)howmany(operation->bytes, part_bytes),
                                     .receipts = receipts };
     int32_t code = begin(bucket, operation, &upload);
     while (!code && !bucket_is_settled(operation)) {

@@ -101,12 +101,13 @@ static const char *service_variable(struct memories_call *call, const struct aws
     return name;
 }
 
-/* The profile names a section [services NAME] with a place for each service. */
-static const char *services_section_url(const struct settings *settings, const struct aws_service *service)
+/* The profile may name a section [services NAME] with a place for each service. */
+static const char *profile_url(const struct settings *settings, const struct aws_service *service)
 {
     const char *name = settings_of_profile(settings, settings->profile, "services");
     json_object *section = name ? json_get_object(settings->services, name) : NULL;
-    return json_get_string(json_get_object(section, service->name), "endpoint_url");
+    const char *url = json_get_string(json_get_object(section, service->name), "endpoint_url");
+    return url ? url : settings_of_profile(settings, settings->profile, "endpoint_url");
 }
 
 static const char *configured_url(struct memories_call *call, const struct settings *settings,
@@ -117,8 +118,7 @@ static const char *configured_url(struct memories_call *call, const struct setti
     const char *variable = service_variable(call, service);
     const char *url = variable ? text_of_variable(variable) : NULL;
     url = url ? url : text_of_variable("AWS_ENDPOINT_URL");
-    url = url ? url : services_section_url(settings, service);
-    return url ? url : settings_of_profile(settings, settings->profile, "endpoint_url");
+    return url ? url : profile_url(settings, service);
 }
 
 bool aws_service_is_overridden(struct memories_call *call, const struct settings *settings,
@@ -213,14 +213,19 @@ int32_t aws_endpoint_find(struct memories_call *call, const struct settings *set
 }
 
 int32_t aws_endpoint_of_bucket(struct memories_call *call, const struct settings *settings, const char *bucket,
-                               const char *region, struct aws_endpoint *endpoint)
+                               const char *region, const char *named, struct aws_endpoint *endpoint)
 {
-    int32_t code = aws_endpoint_find(call, settings, &aws_s3, region, endpoint);
+    /* The variables are meant for the nodes' account, or for another bucket. */
+    const char *url = named || !settings->profile_is_explicit ? named : profile_url(settings, &aws_s3);
+    *endpoint = (struct aws_endpoint){ .signing_region = region };
+    int32_t code = check_region(call, region);
+    if (!code)
+        code = url ? use_url(call, url, endpoint) : aws_endpoint_find(call, settings, &aws_s3, region, endpoint);
     if (code)
         return code;
     /* AWS's certificates cover one label in front of the host. Other services may have no such names at all. */
     bool is_label = !bucket[strspn(bucket, "abcdefghijklmnopqrstuvwxyz0123456789-")];
-    if (is_label && !aws_service_is_overridden(call, settings, &aws_s3)) {
+    if (is_label && !url && !aws_service_is_overridden(call, settings, &aws_s3)) {
         endpoint->url = plugin_format(call, "https://%s.%s", bucket, endpoint->authority);
         endpoint->authority = plugin_format(call, "%s.%s", bucket, endpoint->authority);
         endpoint->path = "";

@@ -62,8 +62,10 @@ int32_t aws_endpoint_find(struct memories_call *call, const struct settings *set
 bool aws_service_is_overridden(struct memories_call *call, const struct settings *settings,
                                const struct aws_service *service);
 
-/* The same for a bucket of S3. Its URL and path end without a slash, so the path may be empty. */
+/* The same for a bucket of S3. Its URL and path end without a slash, so the path may be empty.
+ * named: the endpoint in the bucket's address, or NULL. It goes before that of an explicit profile, and that before the
+ * environment's. */
 int32_t aws_endpoint_of_bucket(struct memories_call *call, const struct settings *settings, const char *bucket,
-                               const char *region, struct aws_endpoint *endpoint);
+                               const char *region, const char *named, struct aws_endpoint *endpoint);
 
 #endif

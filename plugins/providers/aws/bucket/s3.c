@@ -146,8 +146,8 @@ static int32_t compose(struct cloud *cloud, struct memories_call *call, struct b
         return code;
     const struct aws_signer *signer = message->signer;
     struct aws_endpoint endpoint;
-    code =
-        aws_endpoint_of_bucket(call, signer->setting.settings, cloud->bucket.name, signer->setting.region, &endpoint);
+    code = aws_endpoint_of_bucket(call, signer->setting.settings, cloud->bucket.name, signer->setting.region,
+                                  json_get_string(cloud->bucket.options, BUCKET_ENDPOINT), &endpoint);
     if (code)
         return code;
 
@@ -194,7 +194,8 @@ static const struct {
     { "TemporaryRedirect", MEMORIES_INVALID, REGION_HINT },
     { "InvalidObjectState", MEMORIES_CONFLICT, "the object is archived: bring it back with aws s3api restore-object" },
     { "NoSuchBucket", MEMORIES_NOT_FOUND,
-      "create the bucket (aws s3 mb s3://NAME); for a service other than AWS, set AWS_ENDPOINT_URL_S3" },
+      "create the bucket (aws s3 mb s3://NAME); for a service other than AWS, add ?endpoint=https://HOST to "
+      "the address, or set AWS_ENDPOINT_URL_S3" },
     { "NotImplemented", MEMORIES_UNSUPPORTED, "docs/team/places.md says what a service has to support" },
 };
 
@@ -324,11 +325,12 @@ static int32_t correct(struct cloud *cloud, struct memories_call *call, const st
     return aws_client_correct(&aws->client, call, signer, &reply, is_corrected);
 }
 
-static const char *const options[] = { "region", "profile", NULL };
+static const char *const options[] = { "region", "profile", BUCKET_ENDPOINT, NULL };
 
 const struct bucket_ops s3_ops = {
     .scheme = "s3",
     .options = options,
+    .may_take_few_parts = true,
     .keeps_unfinished = true,
     .compose = compose,
     .read = read_response,

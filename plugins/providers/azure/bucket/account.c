@@ -108,7 +108,12 @@ int32_t storage_account_find(struct azure *azure, struct memories_call *call, st
         *account = (struct storage_account){ 0 };
     if (named)
         account->name = named;
-    int32_t code = check_name(call, account);
+    const char *endpoint = json_get_string(azure->cloud.bucket.options, BUCKET_ENDPOINT);
+    if (endpoint)
+        account->endpoint = endpoint;
+    int32_t code = bucket_address_require_https(&azure->cloud.bucket, call);
+    if (!code)
+        code = check_name(call, account);
     if (!code)
         code = settle_endpoint(call, settings, account);
     return code ? code : settle_signature(call, account);

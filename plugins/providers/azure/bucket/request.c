@@ -220,7 +220,7 @@ static int32_t correct(struct cloud *cloud, struct memories_call *call, const st
 
 const struct bucket_ops blob_ops = {
     .scheme = "azblob",
-    .options = (const char *const[]){ ACCOUNT_OPTION, NULL },
+    .options = (const char *const[]){ ACCOUNT_OPTION, BUCKET_ENDPOINT, NULL },
     .compose = compose,
     .read = blob_read_response,
     .correct = correct,

@@ -76,6 +76,21 @@ static int32_t find_token(struct gcp_client *client, struct memories_call *call,
     return token ? gcp_client_token(client, call, NULL, token) : plugin_no_memory(call);
 }
 
+/* With a slash at its end. NULL: reported. */
+static const char *service_url(struct cloud *cloud, struct memories_call *call)
+{
+    const char *named = json_get_string(cloud->bucket.options, BUCKET_ENDPOINT);
+    if (!named)
+        return gcp_service_url(call, &((struct gcp *)cloud)->client.settings, GCP_STORAGE);
+    if (bucket_address_require_https(&cloud->bucket, call))
+        return NULL;
+    bool has_path = strchr(strstr(named, "://") + 3, '/');
+    const char *url = plugin_format(call, "%s/%s", named, has_path ? "" : "storage/v1/");
+    if (!url)
+        plugin_no_memory(call);
+    return url;
+}
+
 static int32_t compose(struct cloud *cloud, struct memories_call *call, struct bucket_request *request)
 {
     /* The last part finishes an upload, and an unfinished one expires after a week. */
@@ -92,7 +107,7 @@ static int32_t compose(struct cloud *cloud, struct memories_call *call, struct b
     int32_t code = message->signer ? MEMORIES_OK : find_token(client, call, message);
     if (code)
         return code;
-    const char *service = gcp_service_url(call, &client->settings, GCP_STORAGE);
+    const char *service = service_url(cloud, call);
     if (!service)
         return MEMORIES_INVALID; /* reported */
     const char *objects = plugin_format(call, "%sb/%s/o", service, cloud->bucket.name);
@@ -216,6 +231,7 @@ static int32_t correct(struct cloud *cloud, struct memories_call *call, const st
 
 const struct bucket_ops storage_ops = {
     .scheme = "gs",
+    .options = (const char *const[]){ BUCKET_ENDPOINT, NULL },
     .needs_parts_in_order = true,
     .compose = compose,
     .read = read_response,

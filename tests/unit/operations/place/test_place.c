@@ -151,6 +151,7 @@ START_TEST(wrong_addresses_are_refused_without_their_secrets)
         { "s3://bucket\n", "line end" },
         { "s3://id:hunter2/x@bucket", "password" },
         { "azblob://c/team?sv=1&sig=hunter2", "password" },
+        { "s3://bucket/team?endpoint=https://id:hunter2@host", "password" },
         { "ssh://host", "ssh://[USER@]HOST" },
         { "ssh://-V/team", "ssh://[USER@]HOST" },
         { "ssh://a b/team", "ssh://[USER@]HOST" },

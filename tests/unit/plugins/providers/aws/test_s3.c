@@ -4,6 +4,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/bucket/files.h"
+#include "plugins/providers/aws/aws.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
 
 #define HOST "https://bkt.s3.us-east-1.amazonaws.com/"
@@ -60,6 +62,9 @@ static const char *const wrong_addresses[] = {
     "s3://bkt?region=",
     "s3://bkt?region=a&region=b",
     "s3://bkt?region=a.example/",
+    "s3://bkt?endpoint=ftp://store.example",
+    "s3://bkt?endpoint=https://",
+    "s3://bkt/a?endpoint=https://me:hunter2@store.example",
 };
 
 START_TEST(a_wrong_address_is_refused_and_not_repeated)
@@ -81,6 +86,11 @@ static const struct {
     { "s3://bkt?region=us-gov-west-1", "AWS_USE_FIPS_ENDPOINT", "true",
       "https://bkt.s3-fips.us-gov-west-1.amazonaws.com/k" },
     { "s3://bkt/a/", "AWS_ENDPOINT_URL_S3", "https://store.example/v1/s3", "https://store.example/v1/s3/bkt/a/k" },
+    { "s3://bkt?endpoint=http://far.example:9000/", "AWS_ENDPOINT_URL_S3", "https://near.example",
+      "http://far.example:9000/bkt/k" },
+    { "s3://bkt/a?endpoint=far.example", "AWS_USE_FIPS_ENDPOINT", "true", "https://far.example/bkt/a/k" },
+    { "s3://bkt?endpoint=https%3A%2f%2Ffar.example%2Fs3", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "true",
+      "https://far.example/s3/bkt/k" },
 };
 
 START_TEST(a_bucket_is_where_the_vendors_client_finds_it)
@@ -185,6 +195,19 @@ START_TEST(a_lack_of_memory_sends_nothing_incomplete)
 }
 END_TEST
 
+START_TEST(a_file_has_at_most_1000_parts_while_they_fit_into_memory)
+{
+    const int64_t mib = 1 << 20;
+    for (int64_t bytes = 1; bytes < 5000000 * mib; bytes += bytes / 7 + 1) {
+        int64_t part = bucket_part_bytes(&s3_ops, bytes), count = (bytes + part - 1) / part;
+        ck_assert_int_le(count, bytes <= 256000 * mib ? 1000 : 10000);
+        ck_assert(part % mib == 0 && part >= 5 * mib && (part <= 256 * mib || count > 9900));
+    }
+    ck_assert_int_eq(bucket_part_bytes(&s3_ops, 8000 * mib), 8 * mib);
+    ck_assert_int_eq(bucket_part_bytes(&s3_ops, 8000 * mib + 1), 9 * mib);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("aws_s3");
@@ -196,6 +219,7 @@ int main(void)
     tcase_add_test(cases, the_region_in_an_error_is_followed);
     tcase_add_loop_test(cases, a_strange_answer_is_neither_done_nor_absent, 0, ARRAY_COUNT(strange));
     tcase_add_test(cases, a_lack_of_memory_sends_nothing_incomplete);
+    tcase_add_test(cases, a_file_has_at_most_1000_parts_while_they_fit_into_memory);
     suite_add_tcase(suite, cases);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);

@@ -79,6 +79,18 @@ START_TEST(settings_choose_endpoint_and_credentials)
 }
 END_TEST
 
+START_TEST(the_endpoint_in_the_address_wins_but_gets_no_token_in_clear)
+{
+    const struct cloud_step step = { "https://far.example/acme/state/team/a", "Bearer token0", NULL, 200, "a", { 0 } };
+    setenv("AZURE_STORAGE_SERVICE_ENDPOINT", "https://acme.near.example", 1);
+    json_set_string(azure.cloud.bucket.options, BUCKET_ENDPOINT, "https://far.example/acme");
+    ck_assert(json_says(ask(GET, &step, 1), "content", "YQ=="));
+    json_set_string(azure.cloud.bucket.options, BUCKET_ENDPOINT, "http://far.example/acme");
+    ask(GET, NULL, 0);
+    cloud_has(cloud_error()->message, "in clear");
+}
+END_TEST
+
 START_TEST(the_account_has_to_be_named)
 {
     json_object_object_del(azure.cloud.bucket.options, "storage_account");
@@ -192,6 +204,7 @@ int main(void)
     TCase *cases = tcase_create("blob");
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_set_timeout(cases, 60);
+    tcase_add_test(cases, the_endpoint_in_the_address_wins_but_gets_no_token_in_clear);
     tcase_add_loop_test(cases, settings_choose_endpoint_and_credentials, 0, ARRAY_COUNT(settings));
     tcase_add_loop_test(cases, the_account_has_to_be_named, 0, 2);
     tcase_add_test(cases, requests_that_go_together_share_a_token_near_its_end);
