@@ -2,6 +2,7 @@ operations_sources += \
 	%D%/backup_data.c %D%/backup_data.h \
 	%D%/backup_lineage.c %D%/backup_lineage.h \
 	%D%/backup_output.c %D%/backup_output.h \
+	%D%/backup_room.c %D%/backup_room.h \
 	%D%/backup_secrets.c %D%/backup_secrets.h \
 	%D%/exchange.c %D%/exchange.h \
 	%D%/hooks.c %D%/hooks.h \

@@ -12,7 +12,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/bundles.h"
-#include "operations/archive/glance.h"
+#include "operations/backup/backup_room.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/shared/shared.h"
@@ -57,6 +57,11 @@ static int list_bundles(struct backup_output *output, json_object *header, memor
     return 0;
 }
 
+static const char *name_on_disk(const struct backup_output *output)
+{
+    return output->spool_name ? output->spool_name : output->target.name;
+}
+
 /* They are on disk before anything stops for the data. */
 static int write_bundles(struct backup_output *output, json_object *header, memories_error **error)
 {
@@ -67,7 +72,7 @@ static int write_bundles(struct backup_output *output, json_object *header, memo
     session_say(output->session, MEMORIES_EVENT_PHASE, "backup", "copying the files that the configuration names");
     int failed = backup_bundles_write(output->writer, header, context->state_dir, &context->cancel, &is_damaged, error);
     if (!failed && output->target.path && fdatasync(output->target.fd))
-        failed = error_set_errno(error, errno, "can't write %s", output->target.name);
+        failed = error_set_errno(error, errno, "can't write %s", name_on_disk(output));
     if (is_damaged)
         backup_output_warn(output,
                            "the copy of a file that the configuration names is damaged in %s, so keep these files too",
@@ -87,50 +92,6 @@ static int open_target(struct backup_output *output, memories_error **error)
     output->passphrase = output->offsite->passphrase;
     return backup_target_open_as(&output->target, output->offsite->path, output->file, error);
 }
-
-int backup_output_open(struct backup_output *output, struct session *session, const char *file,
-                       const struct memories_backup_options *options, memories_error **error)
-{
-    *output =
-        (struct backup_output){ .session = session, .options = options, .file = file, .target = BACKUP_TARGET_INIT };
-    int failed = open_target(output, error);
-    if (failed)
-        return failed;
-    output->warnings = json_object_new_array();
-    if (!output->warnings)
-        return error_no_memory(error);
-    failed = backup_lineage_find(&output->lineage, session, error);
-    if (failed)
-        return failed;
-    AUTO_JSON json_object *header = make_header(output, output->passphrase != NULL, error);
-    output->needs_key = json_get(header, "sealed") && !json_get(header, "team_sealed");
-    if (header && !list_bundles(output, header, error))
-        output->writer = backup_writer_new(output->target.fd, output->target.name, header, output->passphrase,
-                                           output->offsite ? SEALING_COST_OFFSITE : SEALING_COST, error);
-    return output->writer ? write_bundles(output, header, error) : MEMORIES_FAILED;
-}
-
-void backup_output_close(struct backup_output *output)
-{
-    backup_writer_free(output->writer);
-    backup_target_close(&output->target);
-    offsite_free(output->offsite);
-    backup_lineage_clear(&output->lineage);
-    json_object_put(output->told);
-    json_object_put(output->warnings);
-}
-
-void backup_output_warn(struct backup_output *output, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
-    va_end(arguments);
-    if (text && !json_add_string(output->warnings, text))
-        session_say(output->session, MEMORIES_EVENT_WARNING, "backup", text);
-}
-
-/* ---- What it replaces ---- */
 
 /* The files that the configuration puts into the data directory, by their names in an archive of it. A node that has
  * lost its data has them again. NULL without memory. */
@@ -155,6 +116,74 @@ static json_object *list_configured(const struct session *session)
     }
     return STEAL(names);
 }
+
+/* The download of a former backup goes at once, so that the state directory needs room for only one. */
+static int glance_at_former(struct backup_output *output, memories_error **error)
+{
+    if (output->target.former < 0)
+        return 0;
+    AUTO_JSON json_object *configured = list_configured(output->session);
+    if (!configured)
+        return error_no_memory(error);
+    output->replaces = true;
+    glance_take(&output->former, output->target.former, output->passphrase, configured);
+    cleanup_fd(&output->target.former);
+    output->target.former = -1;
+    if (output->offsite)
+        unlink(output->offsite->path);
+    return 0;
+}
+
+int backup_output_open(struct backup_output *output, struct session *session, const char *file,
+                       const struct memories_backup_options *options, memories_error **error)
+{
+    *output =
+        (struct backup_output){ .session = session, .options = options, .file = file, .target = BACKUP_TARGET_INIT };
+    int failed = open_target(output, error);
+    if (failed || (failed = glance_at_former(output, error)))
+        return failed;
+    bool is_spooled = output->offsite || !output->target.path;
+    if (is_spooled)
+        output->spool_name =
+            text_format("the backup to the state directory %s, through which it passes", session->context->state_dir);
+    output->warnings = json_object_new_array();
+    if (!output->warnings || (is_spooled && !output->spool_name))
+        return error_no_memory(error);
+    failed = backup_lineage_find(&output->lineage, session, error);
+    if (failed)
+        return failed;
+    AUTO_JSON json_object *header = make_header(output, output->passphrase != NULL, error);
+    output->needs_key = json_get(header, "sealed") && !json_get(header, "team_sealed");
+    if (header && !list_bundles(output, header, error))
+        output->writer = backup_writer_new(output->target.fd, name_on_disk(output), header, output->passphrase,
+                                           output->offsite ? SEALING_COST_OFFSITE : SEALING_COST, error);
+    failed = output->writer ? write_bundles(output, header, error) : MEMORIES_FAILED;
+    return failed || !is_spooled ? failed : backup_room_for_data(session, error);
+}
+
+void backup_output_close(struct backup_output *output)
+{
+    backup_writer_free(output->writer);
+    backup_target_close(&output->target);
+    offsite_free(output->offsite);
+    glance_close(&output->former);
+    free(output->spool_name);
+    backup_lineage_clear(&output->lineage);
+    json_object_put(output->told);
+    json_object_put(output->warnings);
+}
+
+void backup_output_warn(struct backup_output *output, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    AUTO_FREE char *text = text_vformat(format, arguments);
+    va_end(arguments);
+    if (text && !json_add_string(output->warnings, text))
+        session_say(output->session, MEMORIES_EVENT_WARNING, "backup", text);
+}
+
+/* ---- What it replaces ---- */
 
 /* Whether the former backup may have data that the new, empty one lacks. */
 static bool has_more(const struct glance *former, const struct glance *own)
@@ -191,19 +220,17 @@ static int refuse_after_loss(const struct backup_output *output, memories_error 
     return MEMORIES_CONFLICT;
 }
 
-static int judge_former(struct backup_output *output, const struct glance *own, json_object *configured,
-                        memories_error **error)
+static int judge_former(struct backup_output *output, const struct glance *own, memories_error **error)
 {
-    AUTO_GLANCE struct glance former;
-    glance_take(&former, output->target.former, output->passphrase, configured);
-    if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && output->is_empty && has_more(&former, own))
+    const struct glance *former = &output->former;
+    if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && output->is_empty && has_more(former, own))
         return refuse_empty(output, error);
-    if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && precedes_loss(output, &former))
+    if (!(output->options->flags & MEMORIES_ALLOW_DATA_LOSS) && precedes_loss(output, former))
         return refuse_after_loss(output, error);
-    const char *id = json_get_string(former.header, "deployment_id");
+    const char *id = json_get_string(former->header, "deployment_id");
     if (id && strcmp(id, output->session->id) != 0)
         backup_output_warn(output, "%s was a backup of another deployment: %s", output->file, id);
-    if (former.is_locked)
+    if (former->is_locked)
         backup_output_warn(output, "%s was encrypted %s", output->file,
                            output->passphrase ? "with another passphrase" : "before, and is in clear now");
     return 0;
@@ -219,7 +246,7 @@ static int judge(struct backup_output *output, memories_error **error)
     if (data)
         glance_at_data(&own, data->data, data->length, configured);
     output->is_empty = own.has_no_files || json_get_bool(output->told, "empty", false);
-    return output->target.former < 0 ? 0 : judge_former(output, &own, configured, error);
+    return output->replaces ? judge_former(output, &own, error) : 0;
 }
 
 int backup_output_complete(struct backup_output *output, memories_error **error)

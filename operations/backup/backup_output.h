@@ -3,6 +3,7 @@
 #define OPERATIONS_BACKUP_BACKUP_OUTPUT_H
 
 #include "core/base/error.h"
+#include "operations/archive/glance.h"
 #include "operations/archive/target.h"
 #include "operations/archive/writer.h"
 #include "operations/backup/backup_lineage.h"
@@ -16,6 +17,9 @@ struct backup_output {
     const char *passphrase;
     struct offsite *offsite; /* if `file` is a URL */
     struct backup_target target;
+    char *spool_name; /* for messages, if the file passes through the state directory; or NULL */
+    bool replaces;    /* a backup, of which `former` tells */
+    struct glance former;
     struct backup_writer *writer; /* takes the data */
     json_object *told;            /* the result of the topology's slot `backup`; or NULL */
     struct backup_lineage lineage;

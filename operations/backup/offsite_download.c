@@ -3,6 +3,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/archive/source.h"
+#include "operations/backup/backup_room.h"
 #include "operations/backup/offsite.h"
 #include "operations/backup/offsite_object.h"
 #include "operations/backup/offsite_passphrase.h"
@@ -24,7 +25,7 @@ memories_backup_file *offsite_open(memories_context *context, const char *url, m
         return NULL;
     AUTO_FREE char *parent = restore_directory(context, error);
     AUTO_FREE char *path = parent ? backup_object_spool(&object, error) : NULL;
-    if (!path || backup_object_download(&object, path, error))
+    if (!path || backup_object_download(&object, path, error) || backup_room_for_copy(context, path, url, error))
         return NULL;
     /* It keeps an encrypted file open, and needs no name for it. */
     AUTO_BACKUP_SOURCE memories_backup_file *source = backup_source_open_as(path, url, parent, error);

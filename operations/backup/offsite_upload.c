@@ -1,5 +1,6 @@
 /* offsite_upload.c - takes a new backup to a URL, see operations/backup/offsite.h */
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include <memories/backups.h>
@@ -17,7 +18,7 @@
 #include "operations/config/care_keys.h"
 #include "operations/shared/shared.h"
 
-/* Always the same, so that at most one is left where nothing may be deleted. */
+/* The same each time, so that only one is left where objects may be replaced but not deleted. */
 #define WRITE_TEST "memories-write-test"
 
 struct upload {
@@ -65,15 +66,29 @@ static int choose_passphrase(struct upload *upload, const char *given, memories_
     return upload->offsite.passphrase ? 0 : MEMORIES_FAILED;
 }
 
+/* By a listing, which a key that may only put and list can do. 1: it is there; 0: it is not; or a negative code. */
+static int is_listed(const struct backup_object *object, const char *name, memories_error **error)
+{
+    struct place_request listing = { .verb = PLACE_LIST, .name = "" };
+    int found = place_send(object->folder, &listing, 1, backup_limits(object->context), error);
+    for (size_t i = 0; !found && i < listing.object_count; i++)
+        found = text_equals(listing.objects[i].name, name);
+    place_requests_clear(&listing, 1);
+    return found;
+}
+
+static bool is_refusal(int code)
+{
+    return code < 0 && code != MEMORIES_TRANSIENT && code != MEMORIES_CANCELLED;
+}
+
 /* By an upload, since a place for backups need not know "create if absent". */
-static int try_writing(const struct upload *upload, memories_error **error)
+static int write_and_remove(const struct upload *upload, const char *name, memories_error **error)
 {
     const struct backup_object *object = &upload->object;
-    struct place_request write = { .verb = PLACE_UPLOAD, .name = WRITE_TEST, .file = upload->offsite.path };
-    struct place_request removal = { .verb = PLACE_DELETE, .name = WRITE_TEST };
-    int failed = file_write(write.file, "", 0, 0600, false, error);
-    if (!failed)
-        failed = place_send(object->folder, &write, 1, backup_limits(object->context), error);
+    struct place_request write = { .verb = PLACE_UPLOAD, .name = name, .file = upload->offsite.path };
+    struct place_request removal = { .verb = PLACE_DELETE, .name = name };
+    int failed = place_send(object->folder, &write, 1, backup_limits(object->context), error);
     if (!failed)
         place_send(object->folder, &removal, 1, backup_limits(object->context), NULL);
     place_requests_clear(&write, 1);
@@ -81,16 +96,57 @@ static int try_writing(const struct upload *upload, memories_error **error)
     return failed;
 }
 
+/* Where the last test's object can be neither deleted nor replaced, only a new name shows that the key still works. */
+static int try_writing(const struct upload *upload, bool *may_replace, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = file_write(upload->offsite.path, "", 0, 0600, false, error);
+    if (failed)
+        return failed;
+    failed = write_and_remove(upload, WRITE_TEST, &problem);
+    *may_replace = !failed;
+    if (!is_refusal(failed) || is_listed(&upload->object, WRITE_TEST, NULL) != 1)
+        return error_move(error, STEAL(problem));
+    char name[sizeof WRITE_TEST + 17];
+    snprintf(name, sizeof name, WRITE_TEST "-%08" PRIx32 "%08" PRIx32, arc4random(), arc4random());
+    return write_and_remove(upload, name, error);
+}
+
+static int refuse_former(const struct upload *upload, const char *why, memories_error **error)
+{
+    error_set(error, MEMORIES_CONFLICT, "%s is there already, and %s", upload->offsite.url, why);
+    error_hint(error, "give each backup a new name");
+    return MEMORIES_CONFLICT;
+}
+
+/* Copies what is at the URL to offsite.path, where the rules for replacing a file apply to it. */
+static int fetch_former(const struct upload *upload, bool may_replace, memories_error **error)
+{
+    const struct backup_object *object = &upload->object;
+    if (!may_replace) {
+        int found = is_listed(object, object->name, error);
+        return found == 1 ? refuse_former(upload, "this place lets no object be replaced", error) : found;
+    }
+    AUTO_ERROR memories_error *problem = NULL;
+    int outcome = backup_object_send(object, PLACE_DOWNLOAD, upload->offsite.path, &problem);
+    int found = outcome == MEMORIES_DENIED ? is_listed(object, object->name, NULL) : outcome;
+    if (found < 0)
+        return error_move(error, STEAL(problem));
+    if (outcome == MEMORIES_DENIED && found)
+        return refuse_former(upload, "these credentials can't read it to see whether it may be replaced", error);
+    return 0;
+}
+
 static int prepare(struct upload *upload, const char *url, const char *passphrase, memories_error **error)
 {
     struct offsite *offsite = &upload->offsite;
+    bool may_replace;
     if (!text_keep(&offsite->url, url))
         return error_no_memory(error);
     if (choose_passphrase(upload, passphrase, error) ||
-        !(offsite->path = backup_object_spool(&upload->object, error)) || try_writing(upload, error))
+        !(offsite->path = backup_object_spool(&upload->object, error)) || try_writing(upload, &may_replace, error))
         return MEMORIES_FAILED;
-    int outcome = backup_object_send(&upload->object, PLACE_DOWNLOAD, offsite->path, error);
-    return outcome < 0 ? outcome : 0;
+    return fetch_former(upload, may_replace, error);
 }
 
 struct offsite *offsite_begin(memories_context *context, const char *url, const struct memories_backup_options *options,

@@ -1,0 +1,107 @@
+/* backup_room.c - whether the state directory can hold a backup that passes through it, see backup_room.h */
+#include "operations/backup/backup_room.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <sys/param.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+
+#include "common/base/child.h"
+#include "common/product/notes.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/backup/hooks.h"
+#include "operations/backup/restoration.h"
+#include "operations/backup/restore_local.h"
+#include "operations/backup/restore_record.h"
+#include "operations/node/node_command.h"
+
+#define MIB ((int64_t)1 << 20)
+#define MEASURE_TIMEOUT_MS 60000
+#define DU_OUTPUT_BYTES_MAX 8192
+
+static int64_t free_bytes(const memories_context *context)
+{
+    struct statvfs disk;
+    if (statvfs(context->state_dir, &disk) || !disk.f_blocks) /* some file systems in user space tell no size */
+        return INT64_MAX;
+    return (int64_t)((geteuid() ? disk.f_bavail : disk.f_bfree) * disk.f_frsize);
+}
+
+static int refuse(const memories_context *context, const char *what, int64_t bytes, const char *other_way,
+                  memories_error **error)
+{
+    error_set(error, MEMORIES_FAILED, "the state directory %s has no room for %s", context->state_dir, what);
+    error_cause(error, "its disk has %" PRId64 " MiB free, and about %" PRId64 " MiB are needed",
+                free_bytes(context) / MIB, howmany(bytes, MIB));
+    error_hint(error, "free some space there, or %s", other_way);
+    return MEMORIES_FAILED;
+}
+
+/* What du says of the files that an archive of the data will have; 0: it is not known. */
+static int64_t measure_files(struct session *session, const char *option)
+{
+    bool is_here = restore_is_here(session->provider);
+    AUTO_JSON json_object *places = is_here ? restore_places(session, NULL) : NULL;
+    const char *directory = is_here ? json_get_string(json_at(places, 0), "path") : ".";
+    bool has_server = json_get(record_spec(session->record), "memories_server");
+    const char *index = has_server ? "--exclude=" SERVER_INDEX_PATH : NULL;
+    const char *const words[] = { "du", "-sxk", option, "--exclude=.memories-restore", directory, index, NULL };
+    AUTO_BUFFER struct buffer output = { 0 };
+    if (!is_here) {
+        const struct node_command du = {
+            .words = words, .doing = "measure its data", .output = &output, .timeout_ms = MEASURE_TIMEOUT_MS
+        };
+        node_command_run(session, &du, NULL);
+    } else if (directory) {
+        const struct child du = { words, .output = &output, .output_bytes_max = DU_OUTPUT_BYTES_MAX,
+                                  .cancel = &session->context->cancel, .timeout_ms = MEASURE_TIMEOUT_MS };
+        child_run(&du, &(struct child_result){ 0 });
+    }
+    /* du fails if a file goes while it counts, and prints the sum all the same. */
+    int64_t kib = output.data ? strtoll(output.data, NULL, 10) : 0;
+    return kib > 0 && kib < INT64_MAX / 1024 ? kib * 1024 : 0;
+}
+
+/* Blocks overstate small files, and lengths overstate sparse ones. Neither must cost a backup that would fit. */
+static int64_t bytes_of_files(struct session *session)
+{
+    int64_t blocks = measure_files(session, "--block-size=1K");
+    if (blocks <= free_bytes(session->context))
+        return blocks;
+    int64_t lengths = measure_files(session, "--apparent-size");
+    return MIN(blocks, lengths);
+}
+
+static int64_t bytes_of_last_backup(struct session *session)
+{
+    AUTO_JSON json_object *events = store_audit_last_backup(session->store, session->id, NULL);
+    return json_get_int(json_get(json_at(events, 0), "detail"), "bytes", 0);
+}
+
+int backup_room_for_data(struct session *session, memories_error **error)
+{
+    if (!record_has_goal(session->record, "running"))
+        return 0;
+    int64_t bytes = 0;
+    if (restore_is_live(session->topology))
+        bytes = bytes_of_last_backup(session);
+    else if (restore_has_files(session->topology) && !hooks_are_given(session))
+        bytes = bytes_of_files(session);
+    if (bytes <= free_bytes(session->context))
+        return 0;
+    return refuse(session->context, "the backup, which passes through it; nothing was stopped", bytes,
+                  "write the backup to a file on another disk", error);
+}
+
+int backup_room_for_copy(const memories_context *context, const char *file, const char *url, memories_error **error)
+{
+    struct stat info;
+    if (stat(file, &info) || info.st_size <= free_bytes(context))
+        return 0;
+    AUTO_FREE char *what = text_format("a decrypted copy of %s beside its download", url);
+    return what ? refuse(context, what, info.st_size, "download the backup to another disk, and give its path", error)
+                : error_no_memory(error);
+}
