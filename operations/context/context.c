@@ -44,6 +44,14 @@ void context_begin(memories_context *context)
     context->calls++;
     context->progress = (struct progress){ 0 };
     atomic_store(&context->cancel, 0);
+    context->will_write = context->is_routine = false;
+}
+
+void context_begin_writing(memories_context *context)
+{
+    context_begin(context);
+    if (context)
+        context->will_write = true;
 }
 
 /* The flags of all calls that change a deployment. Each call accepts also those that mean nothing to it, as it always
@@ -54,7 +62,7 @@ void context_begin(memories_context *context)
 
 int context_begin_change(memories_context *context, uint32_t flags, memories_error **error)
 {
-    context_begin(context);
+    context_begin_writing(context);
     int failed = context_check(context, error);
     return failed ? failed : argument_flags(flags, CHANGE_FLAGS, error);
 }

@@ -38,6 +38,8 @@ struct memories_context {
     int64_t operation_timeout_ms; /* replaces the time limits that providers give for their types; 0: it does not */
     int64_t consistent_after_ms;  /* replaces consistent_after_s of providers' descriptions; 0: it does not */
     struct losses *losses;        /* while memories_trial works: as in engine.h; otherwise NULL */
+    bool will_write;              /* the present call is likely to take a lease */
+    bool is_routine;              /* it is one that a keeper repeats all day: see operations/shared/idle.h */
     bool is_trying; /* memories_trial is at work: the calls that it makes share one progress and one cancellation */
     atomic_int cancel; /* set by memories_cancel, from any thread; cleared when a call begins */
     atomic_int holds_cancel, cancel_held; /* see context_hold_cancel */
@@ -55,6 +57,8 @@ struct memories_context {
 
 /* Begins a public call: a cancellation of an earlier call does not count any more. */
 void context_begin(memories_context *context);
+/* The same for one that is likely to take a lease: shared state then prepares that with its first read. */
+void context_begin_writing(memories_context *context);
 /* Begins a public call that changes a deployment. Fails if the context or the flags can't be used. */
 int context_begin_change(memories_context *context, uint32_t flags, memories_error **error);
 

@@ -6,6 +6,7 @@
  *     logs/NAME/ID.MARK/NUMBER.snapshot       the state after that entry
  *     logs/NAME/ID.MARK/NUMBER.part.MARK.N    more of a large one of these
  *     files/ID.MARK/MAC.KEY.AT
+ *     probe/lock                              for the test of lock.h
  *
  * NUMBER counts down from 999999999999, so that the newest comes first.
  */
@@ -17,6 +18,7 @@
 #define LAYOUT_CATALOG "catalog/"
 #define LAYOUT_LOGS "logs/"
 #define LAYOUT_FILES "files/"
+#define LAYOUT_LOCK_TEST PLACE_PROBE_FOLDER "lock"
 #define LAYOUT_ENTRY ""
 #define LAYOUT_SNAPSHOT ".snapshot"
 

@@ -39,6 +39,7 @@ struct log_entry {
 struct log_read {
     struct log log;
     struct log_position from;
+    bool tests_lock; /* only for the first of several: the test of lock.h travels with the read */
 
     /* The answer, to be freed by log_reads_clear. */
     memories_error *error; /* of this log alone. MEMORIES_NOT_FOUND: it has ended, and nothing of it is left. */
@@ -49,6 +50,7 @@ struct log_read {
     uint32_t oldest_key; /* of the objects that were read */
     int64_t now_ms;      /* the clock of the place */
     int64_t *written_ms; /* for log_age_ms */
+    bool has_sound_lock; /* that test has passed */
 };
 
 /* Reads what has come after `from`, of all logs together in two round trips. preview: NULL, or from a team_refresh just
@@ -65,6 +67,7 @@ int64_t log_age_ms(const struct log_read *read, int64_t number);
 /* Names a new log after a team_refresh, and sends no request. It can get files before it begins. name: may be NULL. */
 int log_new(struct team *team, const char *id, const char *name, struct log *log, memories_error **error);
 /* Writes entry 1, the whole state, and enters the log in the catalog: three round trips. Nobody sees it before that.
+ * The first one has the test of lock.h.
  * MEMORIES_CONFLICT: a live log has the id or the name; team_find tells which.
  * MEMORIES_BUSY: a rekey or a sweep has come between log_new and this. */
 int log_begin(const struct log *log, struct log_position *position, struct log_payload whole,

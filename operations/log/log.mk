@@ -3,6 +3,7 @@ operations_sources += \
 	%D%/envelope.c %D%/envelope.h \
 	%D%/files.c %D%/files.h \
 	%D%/layout.c %D%/layout.h \
+	%D%/lock.c %D%/lock.h \
 	%D%/log.h \
 	%D%/objects.c %D%/objects.h \
 	%D%/read.c \

@@ -10,6 +10,7 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "operations/log/lock.h"
 #include "operations/log/record.h"
 #include "operations/log/team_private.h"
 
@@ -45,7 +46,7 @@ void log_reads_clear(struct log_read *reads, size_t count)
         free(reads[i].entries);
         free(reads[i].written_ms);
         memories_error_free(reads[i].error);
-        reads[i] = (struct log_read){ .log = reads[i].log, .from = reads[i].from };
+        reads[i] = (struct log_read){ .log = reads[i].log, .from = reads[i].from, .tests_lock = reads[i].tests_lock };
     }
 }
 
@@ -216,7 +217,8 @@ static int read_once(struct log_read *reads, size_t count, const struct place_re
         plan(&readings[i], &gets);
     }
     if (!code)
-        code = objects_send(place, &gets, limits, error);
+        code = reads->tests_lock ? lock_test_beside(place, &gets, &reads->has_sound_lock, limits, error)
+                                 : objects_send(place, &gets, limits, error);
     for (size_t i = 0; !code && i < count; i++)
         for (int64_t n = readings[i].first; n <= readings[i].last && !reads[i].error && reads[i].end == LOG_LIVE; n++)
             follow(&readings[i], n, &gets.requests[readings[i].request], limits);

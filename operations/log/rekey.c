@@ -2,6 +2,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/log/files.h"
+#include "operations/log/lock.h"
 #include "operations/log/log.h"
 #include "operations/log/team_private.h"
 
@@ -19,7 +20,9 @@ static int add_key(struct catalog *catalog, const void *wish, memories_error **e
 int team_rekey_begin(struct team *team, const char *passphrase, struct place_limits limits, memories_error **error)
 {
     AUTO_CATALOG struct catalog fresh = { 0 };
-    int code = catalog_new(passphrase, &fresh, error);
+    int code = lock_test(team->place, limits, error);
+    if (!code)
+        code = catalog_new(passphrase, &fresh, error);
     if (!code)
         code = team_expect_lock(team, &fresh.lock, passphrase, error);
     return code ? code : team_change(team, add_key, &fresh, limits, error);
@@ -73,5 +76,10 @@ int team_rekey_end(struct team *team, struct place_limits limits, memories_error
             code = require_key(&logs[i], key, limits, error);
     if (!code)
         code = team_change(team, retire_keys, &key, limits, error);
-    return code ? code : team_sweep(team, true, limits, error);
+    if (!code)
+        code = team_sweep(team, true, limits, error);
+    /* No object is from before a rekey, so that anybody can check that by their times. */
+    AUTO_BATCH struct object_batch deletion = { 0 };
+    objects_add(&deletion, PLACE_DELETE, LAYOUT_LOCK_TEST);
+    return code ? code : objects_send(team->place, &deletion, limits, error);
 }

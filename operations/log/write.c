@@ -11,6 +11,7 @@
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "operations/log/lock.h"
 #include "operations/log/record.h"
 #include "operations/log/team_private.h"
 
@@ -21,15 +22,21 @@ static int overtaken(const struct log *log, memories_error **error)
     return error_set(error, MEMORIES_CONFLICT, "somebody else has written to the log of %s", log->id);
 }
 
-/* Moves *position on, also after an error. */
+/* Moves *position on, also after an error. Nobody else writes an entry 1 of the same name, so the lock can be tested
+ * beside it. */
 static int create_entry(const struct log *log, struct log_position *position, enum log_end end,
                         struct log_payload payload, struct place_limits limits, memories_error **error)
 {
     AUTO_BATCH struct object_batch batch = { 0 };
     int code =
         log_record_prepare(log, ++position->number, LAYOUT_ENTRY, position->hash, end, payload, &batch, limits, error);
+    bool is_first = position->number == 1;
+    if (is_first)
+        lock_add_test(&batch);
     if (!code)
         code = objects_send(log->team->place, &batch, limits, error);
+    if (!code && is_first && !lock_has_passed(&batch))
+        code = lock_test(log->team->place, limits, error);
     if (code)
         return code;
     if (batch.requests->outcome == PLACE_EXISTS)
@@ -178,7 +185,9 @@ static int strike_out(struct catalog *catalog, const void *wish, memories_error 
 
 int log_forget(const struct log *log, struct place_limits limits, memories_error **error)
 {
-    int code = team_change(log->team, strike_out, log, limits, error);
+    int code = lock_test(log->team->place, limits, error);
+    if (!code)
+        code = team_change(log->team, strike_out, log, limits, error);
     if (!code)
         objects_discard_log(log->team->place, log, limits);
     return code;
@@ -249,6 +258,8 @@ int log_begin(const struct log *log, struct log_position *position, struct log_p
     struct log_position first = { 0 };
     memcpy(first.mark, log->mark, sizeof first.mark);
     int code = create_entry(log, &first, LOG_LIVE, whole, limits, error);
+    if (code == MEMORIES_UNSUPPORTED)
+        objects_discard_log(log->team->place, log, limits);
     if (code)
         return code;
     code = claim(log, limits, error);

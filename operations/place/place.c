@@ -73,7 +73,8 @@ static struct place_request unanswered(const struct place_request *request)
                                    .content = request->content,
                                    .content_bytes = request->content_bytes,
                                    .file = request->file,
-                                   .limit = request->limit };
+                                   .limit = request->limit,
+                                   .skips_comparison = request->skips_comparison };
 }
 
 void place_requests_clear(struct place_request *requests, size_t count)
@@ -153,7 +154,7 @@ static struct batch next_batch(struct place_request *requests, size_t count)
 /* A refusal alone proves nothing: the object may stem from an earlier try whose answer was lost. */
 static bool needs_comparison(const struct place_request *request)
 {
-    return request->outcome == PLACE_EXISTS && !request->found;
+    return request->outcome == PLACE_EXISTS && !request->found && !request->skips_comparison;
 }
 
 static bool is_open(const struct place_request *request)

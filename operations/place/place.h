@@ -56,6 +56,9 @@ struct place_request {
     size_t content_bytes;
     const char *file;
     size_t limit; /* LIST: only the first so many; 0: all */
+    /* CREATE: any refusal is PLACE_EXISTS, without `found`. That saves a round trip, but a lost answer looks the same.
+     */
+    bool skips_comparison;
 
     /* The answer, to be freed by place_requests_clear. */
     enum place_outcome outcome;

@@ -149,6 +149,8 @@ static int apply_read(struct replica *replica, struct log_read *read, int64_t as
         return failed;
     replica->position = read->head;
     replica->has_ended = read->end != LOG_LIVE;
+    if (!replica->is_holder)
+        replica->has_sound_lock = read->has_sound_lock;
     note_head(replica, read->now_ms, asked_ms);
     if (read->entry_count && !replica->has_ended)
         cache_write(replica->state, &replica->log, replica->store, &replica->position);
@@ -157,10 +159,10 @@ static int apply_read(struct replica *replica, struct log_read *read, int64_t as
     return 0;
 }
 
-static int read_one(struct replica *replica, const struct place_request *preview, int64_t asked_ms,
+static int read_one(struct replica *replica, const struct place_request *preview, int64_t asked_ms, bool will_write,
                     struct place_limits limits, memories_error **error)
 {
-    struct log_read read = { .log = replica->log, .from = replica->position };
+    struct log_read read = { .log = replica->log, .from = replica->position, .tests_lock = will_write };
     int failed = log_read(&read, 1, preview, limits, error);
     if (!failed)
         failed = apply_read(replica, &read, asked_ms, error);
@@ -170,10 +172,10 @@ static int read_one(struct replica *replica, const struct place_request *preview
 
 int replica_catch_up(struct replica *replica, struct place_limits limits, memories_error **error)
 {
-    return read_one(replica, NULL, clock_boot_ms(), limits, error);
+    return read_one(replica, NULL, clock_boot_ms(), false, limits, error);
 }
 
-int replica_look(struct replica *replica, memories_error **error)
+int replica_look(struct replica *replica, bool will_write, memories_error **error)
 {
     struct state *state = replica->state;
     if (state->away && state_is_fresh(state))
@@ -182,7 +184,7 @@ int replica_look(struct replica *replica, memories_error **error)
     if (failed)
         return failed;
     if (!replica->is_new)
-        return read_one(replica, &state->preview, state->asked_ms, state_limits(state), error);
+        return read_one(replica, &state->preview, state->asked_ms, will_write, state_limits(state), error);
     note_head(replica, state->preview.now_ms, state->asked_ms);
     return 0;
 }
@@ -223,6 +225,7 @@ int replicas_read(struct state *state, struct replica *const *replicas, size_t c
     for (size_t i = 0; i < count; i++)
         if (is_behind(replicas[i]))
             reads[read_count++] = (struct log_read){ .log = replicas[i]->log, .from = replicas[i]->position };
+    reads->tests_lock = count == 1 && state->context->will_write;
     int failed = read_count ? log_read(reads, read_count, &state->preview, state_limits(state), error) : 0;
     for (size_t i = 0, at = 0; !failed && i < count; i++)
         if (is_behind(replicas[i]) && !apply_read(replicas[i], &reads[at++], state->asked_ms, &problems[i]))

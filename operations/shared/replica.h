@@ -30,6 +30,7 @@ struct replica {
     struct log_position position; /* of the confirmed rows */
     bool is_new;                  /* its first transaction will begin the log */
     bool has_ended;
+    bool has_sound_lock; /* the place has passed the test of operations/log/lock.h, in the last read or since */
     bool is_told_away;   /* since the place last answered */
     enum log_end ending; /* what it means when the record is removed */
     int64_t asked_ms;    /* when the last request began that has shown the log's head */
@@ -70,8 +71,9 @@ int replica_move_out(struct replica *replica, int64_t fence, memories_error **er
 
 extern const struct replica_ops writer_ops;
 
-/* Reads what is new in the log; replica_look also in the catalog, which may have a new key. */
+/* Reads what is new in the log; replica_look also in the catalog, which may have a new key.
+ * will_write: it tests the lock on the way. */
 int replica_catch_up(struct replica *replica, struct place_limits limits, memories_error **error);
-int replica_look(struct replica *replica, memories_error **error);
+int replica_look(struct replica *replica, bool will_write, memories_error **error);
 
 #endif

@@ -12,6 +12,7 @@
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "operations/log/lock.h"
 #include "operations/shared/cache.h"
 #include "operations/shared/replica.h"
 
@@ -262,7 +263,7 @@ static int get_ready(struct replica *replica, memories_error **error)
 {
     int failed = 0;
     for (int i = 0; !failed && i < CLOCK_TRIES && !replica_is_fresh(replica); i++)
-        failed = replica_look(replica, error);
+        failed = replica_look(replica, true, error);
     return failed;
 }
 
@@ -276,13 +277,23 @@ static int give_way(struct replica *replica, memories_error **error)
     return MEMORIES_BUSY;
 }
 
+/* Before the entry, which could otherwise replace that of another writer. As a rule the last read has done it. A holder
+ * need not repeat it: all others stop here. */
+static int test_lock(struct replica *replica, memories_error **error)
+{
+    int failed =
+        replica->has_sound_lock || replica->is_new ? 0 : lock_test(replica->state->place, limits_of(replica), error);
+    replica->has_sound_lock = !failed;
+    return failed;
+}
+
 static int commit_alone(struct replica *replica, enum commit kind, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_BUFFER struct buffer changes = { 0 };
     struct rows_lease lease = { 0 };
     int failed = make_payload(replica, rows_pending, &changes, error);
-    if (failed || changes.length == 1) {
+    if (failed || changes.length == 1 || (failed = test_lock(replica, error))) {
         rows_discard(replica->store, NULL);
         return failed;
     }
@@ -334,7 +345,7 @@ static int refresh(struct replica *replica, memories_error **error)
     pthread_mutex_lock(rows_lock(replica->store));
     int failed = replica->is_holder          ? tend(replica, &problem)
                  : replica_is_fresh(replica) ? 0
-                                             : replica_look(replica, &problem);
+                                             : replica_look(replica, false, &problem);
     pthread_mutex_unlock(rows_lock(replica->store));
     if (failed == MEMORIES_TRANSIENT && !replica->is_told_away)
         replica_tell_away(replica);

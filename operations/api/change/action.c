@@ -50,7 +50,7 @@ static int refuse_pending(const struct session *session, memories_error **error)
 char *memories_action(memories_context *context, const char *id, const char *name, const char *arguments,
                       uint32_t flags, memories_error **error)
 {
-    context_begin(context);
+    context_begin_writing(context);
     if (argument_flags(flags, MEMORIES_ACTION_FROM_TEXT, error) || argument_given(name, "name", error))
         return NULL;
     AUTO_SESSION struct session *session = session_find(context, id, error);

@@ -144,7 +144,7 @@ char *memories_backup(memories_context *context, const char *id, const char *fil
                       const struct memories_backup_options *options, memories_error **error)
 {
     struct memories_backup_options known = MEMORIES_BACKUP_OPTIONS_INIT;
-    context_begin(context);
+    context_begin_writing(context);
     if (argument_given(file, "file", error) ||
         argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_backup_options, flags), options,
                          "memories_backup_options", error) ||

@@ -80,7 +80,7 @@ static char *defragment(struct session *session, uint32_t flags, memories_error 
 
 char *memories_defragment(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
-    context_begin(context);
+    context_begin_writing(context);
     if (argument_flags(flags, MEMORIES_DEFRAGMENT_KEEP_REVISIONS, error))
         return NULL;
     AUTO_SESSION struct session *session = session_find(context, id, error);

@@ -124,7 +124,7 @@ static memories_deployment *restore(memories_context *context, const char *id, c
                                     memories_error **error)
 {
     struct memories_restore_options known = MEMORIES_RESTORE_OPTIONS_INIT;
-    context_begin(context);
+    context_begin_writing(context);
     if ((!given && argument_given(path, "file", error)) ||
         argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_restore_options, flags), options,
                          "memories_restore_options", error) ||

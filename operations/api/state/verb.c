@@ -13,7 +13,7 @@
 
 int verb_begin(memories_context *context, uint32_t flags, memories_error **error)
 {
-    context_begin(context);
+    context_begin_writing(context);
     if (context_check(context, error) || argument_flags(flags, 0, error))
         return MEMORIES_INVALID;
     return context_store(context, error) ? 0 : MEMORIES_FAILED;

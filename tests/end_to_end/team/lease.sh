@@ -94,6 +94,20 @@ bucket_set '{"away": false}'
 expect 0 bob resume shop
 contains "$out" ": stopped"
 
+# A bucket that has lost "create if absent" gets no entry, also from a job that has never joined. It can still be read.
+job() { MEMORIES_STATE=s3://bucket/team MEMORIES_STATE_PASSPHRASE='a passphrase for tests' "$cloud_program" --state-dir "$test_dir/job" "$@"; }
+rm "$bucket_objects/team/probe/lock"
+bucket_set '{"versioning_loses_conditions": true, "versioning": true}'
+bucket_forget
+expect 1 job delete shop
+contains "$err" 'does not honour "create if absent" any more'
+expect 0 job show shop
+bucket_set '{"versioning": false, "lacks_conditions": true}'
+expect 1 bob stop shop
+contains "$err" NotImplemented
+lacks ' create .*logs/' <"$bucket_requests"
+bucket_set '{"lacks_conditions": false}'
+
 aws_gone shop
 wait "$follower"
 follower=

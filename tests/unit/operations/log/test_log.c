@@ -45,7 +45,10 @@ static struct log_payload text(const char *bytes)
 static int begin(const char *id, const char *name)
 {
     int code = log_new(team, id, name, &shop, &error);
-    return code ? code : log_begin(&shop, &position, text("a"), limits, &error);
+    if (!code)
+        code = log_begin(&shop, &position, text("a"), limits, &error);
+    fake_remove(LAYOUT_LOCK_TEST); /* it is not a part of the state, whose objects the tests count */
+    return code;
 }
 
 static int append(const char *changes)
@@ -432,6 +435,7 @@ static void walk(void (*work)(void), void (*go_on)(void))
 
 static void start_rekey(void)
 {
+    requests_left += 2; /* for the test of the lock, before which the rekey has not begun */
     if (team_rekey_begin(team, "new", limits, &error) == 0)
         rekey_log();
 }
