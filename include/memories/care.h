@@ -20,6 +20,8 @@ MEMORIES_API const char *memories_context_state_dir(const memories_context *cont
  * process ends; it then has to call memories_status for each about once a minute. Meanwhile that does not warn that
  * nobody does, and memories_list relies on what it has found. In this process, providers keep temporary credentials
  * between calls, and memories_status does not log in to a cluster's healthy members to ask whether a restart is due.
+ * Calls that only read may lack another machine's change of shared state for 15 seconds, memories_records
+ * for 90, and a new deployment for three minutes.
  * MEMORIES_BUSY: another process has declared it. */
 MEMORIES_API int memories_care_begin(memories_context *context, memories_error **error);
 

@@ -11,6 +11,7 @@
 #include "operations/record/lineage.h"
 #include "operations/session/lineages.h"
 #include "operations/session/verdict.h"
+#include "operations/shared/shared.h"
 
 static bool tells_data(const struct session *session)
 {
@@ -150,11 +151,11 @@ static void audit_losses(struct session *session, json_object *former)
     }
 }
 
-/* In shared state a write costs two round trips. Who merely looks leaves it to changes and to the agent to record that
- * the data have grown. */
+/* In shared state a write costs several round trips. Who merely looks leaves it to changes and to the agent to record
+ * that the data have grown. */
 static bool can_wait(const struct session *session, json_object *observed)
 {
-    if (session->lease || !store_is_shared(session->store) || keeper_is_this_process())
+    if (session->lease || !store_is_shared(session->store))
         return false;
     AUTO_JSON json_object *unmoved = json_copy(observed);
     json_each_member(json_get(unmoved, "sets"), name, set) {
@@ -169,10 +170,13 @@ static bool can_wait(const struct session *session, json_object *observed)
  * begun to change the data meanwhile. */
 static json_object *record(struct session *session, json_object *observed)
 {
-    if (can_wait(session, observed))
+    bool is_growth = can_wait(session, observed);
+    if (is_growth && !keeper_is_this_process())
         return observed;
     AUTO_JSON json_object *former = json_ref(session->lineages);
+    shared_mark_notes(session->store, is_growth);
     int failed = lineages_keep(session, observed, NULL);
+    shared_mark_notes(session->store, false);
     if (!failed)
         audit_losses(session, former);
     return failed == MEMORIES_BUSY ? session->lineages : observed;

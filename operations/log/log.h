@@ -57,6 +57,9 @@ struct log_read {
  * before, which saves one. It fails if the place does; otherwise look at the error of each read. */
 int log_read(struct log_read *reads, size_t count, const struct place_request *preview, struct place_limits limits,
              memories_error **error);
+/* The same by two GETs for each log, for at most one new entry and without times. A read with an error tells nothing:
+ * the log may merely have been compacted. `from` has to be a position in it. */
+int log_poll(struct log_read *reads, size_t count, struct place_limits limits, memories_error **error);
 void log_reads_clear(struct log_read *reads, size_t count);
 /* How old an entry up to the head was at the read, by the clock of the place, which may count whole seconds. One before
  * the snapshot has the age of the snapshot's entry. */

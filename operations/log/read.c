@@ -264,3 +264,24 @@ int log_read(struct log_read *reads, size_t count, const struct place_request *p
     }
     return code;
 }
+
+/* That the next entry is absent counts only if the last one is still there: a compaction deletes both. */
+int log_poll(struct log_read *reads, size_t count, struct place_limits limits, memories_error **error)
+{
+    AUTO_BATCH struct object_batch gets = { 0 };
+    for (size_t i = 0; i < count; i++)
+        for (int64_t number = reads[i].from.number; number <= reads[i].from.number + 1; number++)
+            objects_add(&gets, PLACE_GET, layout_record(&reads[i].log, number, LAYOUT_ENTRY).text);
+    int code = count ? objects_send(reads->log.team->place, &gets, limits, error) : 0;
+    for (size_t i = 0; !code && i < count; i++) {
+        struct log_read *read = &reads[i];
+        const struct place_request *objects = &gets.requests[2 * i];
+        const struct reading reading = { .read = read, .from = read->from, .first = read->from.number };
+        read->head = read->from;
+        if (!(read->entries = calloc(1, sizeof *read->entries)))
+            return error_no_memory(error);
+        if (!follow(&reading, reading.first, objects, limits) && objects[1].outcome == PLACE_DONE)
+            follow(&reading, reading.first + 1, objects, limits);
+    }
+    return code;
+}

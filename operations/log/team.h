@@ -53,6 +53,8 @@ int team_create(struct team *team, struct place_limits limits, memories_error **
  * in the same round trip, for log_read. Free *preview with place_requests_clear, also after an error. */
 int team_refresh(struct team *team, const char *wanted, struct place_request *preview, struct place_limits limits,
                  memories_error **error);
+/* By one GET: whether the catalog as last seen is still there, which the next change deletes. false after an error. */
+bool team_is_unchanged(struct team *team, struct place_limits limits);
 
 /* These two go by the catalog as last seen. team_logs: a new array, in which each id occurs once; of logs that have
  * ended the later one comes later. team_find: by the whole id, or by the name of a live log. */

@@ -144,6 +144,13 @@ int team_refresh(struct team *team, const char *wanted, struct place_request *pr
     return code == OVERTAKEN ? too_busy(team, error) : code;
 }
 
+bool team_is_unchanged(struct team *team, struct place_limits limits)
+{
+    AUTO_BATCH struct object_batch get = { 0 };
+    objects_add(&get, PLACE_GET, layout_catalog(team_version(team)).text);
+    return !objects_send(team->place, &get, limits, NULL) && get.requests->outcome == PLACE_DONE;
+}
+
 /* ---- Writing ---- */
 
 /* OVERTAKEN: only the newest version tells whether this one has counted. */

@@ -44,6 +44,16 @@ void cache_read(const struct state *state, const struct log *log, struct store *
         *position = trailer.position;
 }
 
+int64_t cache_number(const struct state *state, const struct log *log)
+{
+    struct trailer trailer;
+    AUTO_FREE char *path = path_of(state, log);
+    AUTO_FD int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+    bool is_read = fd >= 0 && lseek(fd, -(off_t)sizeof trailer, SEEK_END) >= 0 &&
+                   read(fd, &trailer, sizeof trailer) == sizeof trailer;
+    return is_read && !memcmp(trailer.magic, MAGIC, sizeof MAGIC) ? trailer.position.number : 0;
+}
+
 void cache_write(const struct state *state, const struct log *log, struct store *store,
                  const struct log_position *position)
 {

@@ -11,6 +11,8 @@
 
 /* Both need rows_lock. Without a sound cache, the store and *position stay as they are. */
 void cache_read(const struct state *state, const struct log *log, struct store *store, struct log_position *position);
+/* The number of the last entry that it claims to have, without reading the rows; 0: there is no cache. */
+int64_t cache_number(const struct state *state, const struct log *log);
 void cache_write(const struct state *state, const struct log *log, struct store *store,
                  const struct log_position *position);
 

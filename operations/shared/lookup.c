@@ -5,6 +5,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/shared/cache.h"
+#include "operations/shared/idle.h"
 #include "operations/shared/replica.h"
 #include "operations/shared/shared.h"
 
@@ -15,7 +16,7 @@ static int open_catalog(memories_context *context, const char *wanted, struct st
     int failed = state_of(context, state, error);
     if (failed || !*state)
         return failed;
-    if (!state_is_fresh(*state) && !state_refresh(*state, wanted, &problem))
+    if (!state_is_fresh(*state) && !idle_is_current(*state, wanted) && !state_refresh(*state, wanted, &problem))
         cache_sweep(*state);
     if (!(*state)->away)
         return error_move(error, STEAL(problem));
@@ -230,6 +231,13 @@ struct store *shared_store(memories_context *context, const char *id)
         if (!replica->is_new && !strcmp(replica->log.mark, log.mark))
             return replica->store;
     return NULL;
+}
+
+void shared_mark_notes(struct store *store, bool are_notes)
+{
+    struct replica *replica = store_replica(store);
+    if (replica && !replica->is_holder)
+        replica->writes_notes = are_notes;
 }
 
 bool shared_knows(memories_context *context, const char *id)

@@ -7,6 +7,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/shared/cache.h"
+#include "operations/shared/idle.h"
 
 #define CLOCK_STEP_MS 1000 /* a place may tell its time in whole seconds */
 
@@ -140,23 +141,31 @@ static int apply_entry(struct replica *replica, const struct log_entry *entry, m
     return failed;
 }
 
-static int apply_read(struct replica *replica, struct log_read *read, int64_t asked_ms, memories_error **error)
+int replica_apply(struct replica *replica, const struct log_read *read, memories_error **error)
 {
-    int failed = error_move(error, STEAL(read->error));
+    int failed = 0;
     for (size_t i = 0; !failed && i < read->entry_count; i++)
         failed = apply_entry(replica, &read->entries[i], error);
     if (failed)
         return failed;
     replica->position = read->head;
     replica->has_ended = read->end != LOG_LIVE;
-    if (!replica->is_holder)
-        replica->has_sound_lock = read->has_sound_lock;
-    note_head(replica, read->now_ms, asked_ms);
     if (read->entry_count && !replica->has_ended)
         cache_write(replica->state, &replica->log, replica->store, &replica->position);
     else
         cache_touch(replica->state, &replica->log);
     return 0;
+}
+
+static int apply_read(struct replica *replica, struct log_read *read, int64_t asked_ms, memories_error **error)
+{
+    int failed = read->error ? error_move(error, STEAL(read->error)) : replica_apply(replica, read, error);
+    if (!failed && !replica->is_holder)
+        replica->has_sound_lock = read->has_sound_lock;
+    if (!failed)
+        note_head(replica, read->now_ms, asked_ms);
+    idle_saw_log(replica, !failed);
+    return failed;
 }
 
 static int read_one(struct replica *replica, const struct place_request *preview, int64_t asked_ms, bool will_write,

@@ -37,6 +37,8 @@ struct replica {
     uint64_t refreshes;  /* of the state, at that time */
     int64_t compacted_ms;
     unsigned overtaken; /* how many transactions in a row were */
+    bool writes_notes;  /* see shared_mark_notes */
+    int64_t polled_ms;  /* when idle_is_at_head was asked for the present transaction, if that is a note; or 0 */
     bool is_holder;
     int lock; /* a holder's state_lock, or -1 */
     int64_t fence;
@@ -67,10 +69,12 @@ int replica_compact(struct replica *replica, memories_error **error);
 /* store_deployment_delete for a deployment that goes on in a store of its own. */
 int replica_move_out(struct replica *replica, int64_t fence, memories_error **error);
 
-/* ---- Between replica.c and writer.c, with rows_lock and nothing pending ---- */
+/* ---- Between replica.c, writer.c and idle.c, with rows_lock and nothing pending ---- */
 
 extern const struct replica_ops writer_ops;
 
+/* Applies the entries of a read that has no error, and brings the cache up to date. */
+int replica_apply(struct replica *replica, const struct log_read *read, memories_error **error);
 /* Reads what is new in the log; replica_look also in the catalog, which may have a new key.
  * will_write: it tests the lock on the way. */
 int replica_catch_up(struct replica *replica, struct place_limits limits, memories_error **error);

@@ -25,6 +25,9 @@ struct store *shared_store(memories_context *context, const char *id);
 bool shared_knows(memories_context *context, const char *id);
 bool shared_is_configured(memories_context *context);
 void shared_close(memories_context *context);
+/* Until it is taken back, transactions without a lease are notes that their writer repeats anyway, and whose loss does
+ * no harm. An idle keeper (idle.h) writes these without listing the log. Any store may be given. */
+void shared_mark_notes(struct store *store, bool are_notes);
 
 /* The content of secrets/ID, as the files of a deployment that comes into a shared store. New reference. */
 json_object *shared_secrets_read(const memories_context *context, const char *id, memories_error **error);

@@ -1,6 +1,7 @@
 operations_sources += \
 	%D%/bundles.c %D%/bundles.h \
 	%D%/cache.c %D%/cache.h \
+	%D%/idle.c %D%/idle.h \
 	%D%/lookup.c \
 	%D%/replica.c %D%/replica.h \
 	%D%/secrets.c %D%/secrets.h \

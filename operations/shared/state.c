@@ -15,7 +15,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "operations/shared/replica.h"
+#include "operations/shared/idle.h"
 
 #define JOINED_FILE "%s/shared/address"
 #define KEYS_FILE "%s/keys"
@@ -230,6 +230,20 @@ int state_save(struct state *state, memories_error **error)
     return failed;
 }
 
+/* NULL if it can't be read. */
+static struct team *open_saved(struct state *state)
+{
+    return read_keys(state, NULL) ? NULL : team_open(state->place, state->saved, NULL, NULL);
+}
+
+int64_t state_saved_version(struct state *state)
+{
+    struct team *team = open_saved(state);
+    int64_t version = team ? team_version(team) : 0;
+    team_close(team);
+    return version;
+}
+
 struct place_limits state_limits(const struct state *state)
 {
     return (struct place_limits){ &state->context->cancel, TRANSFER_TIMEOUT_MS };
@@ -260,6 +274,7 @@ static int read_catalog(struct state *state, const char *wanted, memories_error 
         problem->code = MEMORIES_FAILED;
     if (!failed)
         state_save(state, NULL); /* a full disk must not stop the work: the next command reads it again */
+    idle_saw_catalog(state, !failed);
     state->answered_ms = !failed || state->away ? clock_boot_ms() : 0;
     return error_move(error, STEAL(problem));
 }
@@ -270,7 +285,7 @@ static bool adopt_newer_keys(struct state *state)
     for (const struct replica *replica = state->replicas; replica; replica = replica->next)
         if (replica->is_holder)
             return false;
-    struct team *team = read_keys(state, NULL) ? NULL : team_open(state->place, state->saved, NULL, NULL);
+    struct team *team = open_saved(state);
     if (!team || team_key_count(team) <= team_key_count(state->team)) {
         team_close(team);
         return false;

@@ -63,6 +63,8 @@ int state_refresh(struct state *state, const char *wanted, memories_error **erro
 bool state_is_fresh(const struct state *state);
 /* Writes the catalog with its keys to the directory, if it has changed. */
 int state_save(struct state *state, memories_error **error);
+/* The version of the catalog in the directory, which another process may have written; 0: none. */
+int64_t state_saved_version(struct state *state);
 /* For requests of the present call. */
 struct place_limits state_limits(const struct state *state);
 

@@ -14,6 +14,7 @@
 #include "core/base/error.h"
 #include "operations/log/lock.h"
 #include "operations/shared/cache.h"
+#include "operations/shared/idle.h"
 #include "operations/shared/replica.h"
 
 /* The last part of a lease is not used: it covers the errors of two machines in reading the clock of the place. */
@@ -23,6 +24,9 @@
 #define CANCELLED_TIMEOUT_MS 5000 /* a cancelled call still records how far it has come */
 #define CLOCK_TRIES 3
 #define OVERTAKEN_MAX 100
+/* A note that is written so soon after a poll is not confirmed. Others would have had to take the lease, write and
+ * compact meanwhile; and then only the note is lost. */
+#define NOTE_TRUSTED_MS 1000
 
 static int64_t now_ms(const struct replica *replica)
 {
@@ -97,6 +101,7 @@ static int send_entry(struct replica *replica, const struct buffer *changes, str
                       memories_error **error)
 {
     int64_t asked_ms = clock_boot_ms();
+    int64_t trusted_until_ms = replica->polled_ms ? replica->polled_ms + NOTE_TRUSTED_MS : replica->trusted_until_ms;
     int failed = replica->has_ended
                      ? error_set(error, MEMORIES_NOT_FOUND, "there is no deployment \"%s\" any more", replica->log.id)
                      : rows_lease(replica->store, lease, error);
@@ -105,13 +110,13 @@ static int send_entry(struct replica *replica, const struct buffer *changes, str
     else if (!failed && !lease->has_record)
         failed = send_last(replica, changes, error);
     else if (!failed)
-        failed = log_append(&replica->log, &replica->position, payload_of(changes), replica->trusted_until_ms,
+        failed = log_append(&replica->log, &replica->position, payload_of(changes), trusted_until_ms,
                             limits_of(replica), error);
     if (failed) {
         rows_discard(replica->store, NULL);
         return failed;
     }
-    replica->asked_ms = asked_ms;
+    replica->asked_ms = replica->polled_ms ? 0 : asked_ms;
     return rows_confirm(replica->store, error);
 }
 
@@ -261,6 +266,10 @@ bool replica_is_fresh(const struct replica *replica)
 /* A slow answer tells the time of the place only roughly. The next one is quick, because little is new by then. */
 static int get_ready(struct replica *replica, memories_error **error)
 {
+    int64_t asked_ms = clock_boot_ms();
+    replica->polled_ms = replica->writes_notes && idle_is_at_head(replica) ? asked_ms : 0;
+    if (replica->polled_ms)
+        return 0;
     int failed = 0;
     for (int i = 0; !failed && i < CLOCK_TRIES && !replica_is_fresh(replica); i++)
         failed = replica_look(replica, true, error);
@@ -270,6 +279,7 @@ static int get_ready(struct replica *replica, memories_error **error)
 static int give_way(struct replica *replica, memories_error **error)
 {
     replica->asked_ms = 0;
+    replica->writes_notes = false;
     if (++replica->overtaken % OVERTAKEN_MAX)
         return COMMIT_OVERTAKEN;
     error_set(error, MEMORIES_BUSY, "others keep writing to the state of %s", replica->log.id);
@@ -278,11 +288,12 @@ static int give_way(struct replica *replica, memories_error **error)
 }
 
 /* Before the entry, which could otherwise replace that of another writer. As a rule the last read has done it. A holder
- * need not repeat it: all others stop here. */
+ * need not repeat it, because all others stop here; nor need the one keeper for its notes. */
 static int test_lock(struct replica *replica, memories_error **error)
 {
-    int failed =
-        replica->has_sound_lock || replica->is_new ? 0 : lock_test(replica->state->place, limits_of(replica), error);
+    if (replica->has_sound_lock || replica->is_new || replica->polled_ms)
+        return 0;
+    int failed = lock_test(replica->state->place, limits_of(replica), error);
     replica->has_sound_lock = !failed;
     return failed;
 }
@@ -313,6 +324,8 @@ static int commit_alone(struct replica *replica, enum commit kind, memories_erro
         trust(replica, &lease);
     }
     come_to_rest(replica);
+    if (replica->polled_ms)
+        idle_wrote(replica);
     return 0;
 }
 

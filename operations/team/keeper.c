@@ -18,7 +18,7 @@
 #define KEEPER_FILE "team/keeper"
 /* In lengths of a lease. */
 #define CLAIM_LASTS 5
-#define CLAIM_RENEWED_AT 3
+#define CLAIM_RENEWED_AT 2
 
 static int64_t left_ms(const struct store *store, json_object *claim)
 {
@@ -59,12 +59,21 @@ static int claim_shared(const memories_context *context, struct store *store, co
     if (!own)
         return error_no_memory(error);
     AUTO_JSON json_object *claim = read_claim(store, id), *warnings = warnings_read(context->state_dir, id);
+    if (!claim) { /* a routine call's rows may lack its renewal */
+        int failed = store_refresh(store, error);
+        if (failed)
+            return failed;
+        claim = read_claim(store, id);
+    }
     if (claim && !json_says(claim, "machine", own))
         return error_set(error, MEMORIES_CONFLICT, "%s looks after it", json_get_string(claim, "machine"));
     if (left_ms(store, claim) > CLAIM_RENEWED_AT * store_lease_ms(store) &&
         json_object_equal(warnings, json_get(claim, "warnings")))
         return 0;
-    return write_claim(store, id, own, warnings, error);
+    shared_mark_notes(store, claim != NULL);
+    int failed = write_claim(store, id, own, warnings, error);
+    shared_mark_notes(store, false);
+    return failed;
 }
 
 int memories_care_claim(memories_context *context, const char *id, memories_error **error)
@@ -74,6 +83,7 @@ int memories_care_claim(memories_context *context, const char *id, memories_erro
         return MEMORIES_INVALID;
     if (!shared_is_configured(context))
         return 0;
+    context->is_routine = true;
     memories_error *problem = NULL;
     AUTO_JSON json_object *record = find_record(context, id, &problem);
     if (!record)

@@ -51,6 +51,8 @@ char *memories_records(memories_context *context, memories_error **error)
 {
     context_begin(context);
     struct store *store = context_store(context, error);
+    if (store)
+        context->is_routine = true;
     const char *known = store && !shared_is_configured(context) ? store_memo_get(store) : NULL;
     char *copy = known ? strdup(known) : NULL;
     return copy || !store ? copy : list_records(context, error);

@@ -44,7 +44,8 @@ static struct buffer warnings;
 
 static _Atomic int64_t passed_ms, skew_ms;
 static atomic_int round_trips;
-static bool is_away, loses_answers;
+static atomic_int requests_sent, listings_sent;
+static bool is_away, loses_answers, ignores_conditions;
 static void (*before_create)(void); /* once */
 
 int64_t real_now_ms(void) __asm__("__real_clock_now_ms");
@@ -72,8 +73,13 @@ int test_send(struct place *place, struct place_request *requests, size_t count,
     if (creates && before_create)
         STEAL(before_create)();
     int failed = is_away ? 0 : real_send(place, requests, count, limits, problem);
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
         requests[i].now_ms = (real_now_ms() + passed_ms) / 1000 * 1000;
+        if (ignores_conditions && requests[i].outcome == PLACE_EXISTS)
+            requests[i].outcome = PLACE_DONE;
+        requests_sent++;
+        listings_sent += requests[i].verb == PLACE_LIST;
+    }
     return is_away || (creates && loses_answers) ? error_set(problem, MEMORIES_TRANSIENT, "no answer") : failed;
 }
 
@@ -126,7 +132,7 @@ static void set_up(void)
     struct place_request copy = {
         .verb = PLACE_CREATE, .name = catalog.name, .content = catalog.found, .content_bytes = catalog.found_bytes
     };
-    is_away = loses_answers = false;
+    is_away = loses_answers = ignores_conditions = false;
     skew_ms = 0;
     api_set_up();
     ann = machine("ann");
@@ -455,6 +461,44 @@ START_TEST(an_entry_without_an_answer_is_read_like_any_other)
 }
 END_TEST
 
+/* The store of ID, as a call that changes it finds it. */
+static struct store *look_to_write(memories_context *who)
+{
+    context_begin_writing(who);
+    AUTO_JSON json_object *record = find_record(who, "shop", &error);
+    ok(!record);
+    return find_store(who, ID);
+}
+
+START_TEST(the_lock_is_tested_before_each_lease_at_no_round_trip)
+{
+    AUTO_FREE char *object = text_format("%s/place/probe/lock", api_state_dir);
+    ok(add(ann, "fake", ID, "shop"));
+    ok(unlink(object)); /* as in a place that an earlier release has made */
+    for (int i = 0; i < 2; i++) {
+        round_trips = 0;
+        held = look_to_write(ann);
+        lease = take(held);
+        ck_assert_int_eq(round_trips, 2 + 3);
+        ok(access(object, F_OK));
+        store_lease_release(held, lease);
+    }
+
+    ignores_conditions = true;
+    int64_t entries = replica_number(store_replica(held));
+    store_lease_take(look_to_write(ann), ID, LEASE_MS, &lease, &error);
+    failed_with(MEMORIES_UNSUPPORTED, "create if absent");
+    memories_remark(bob, "shop", "test", "text", &error);
+    failed_with(MEMORIES_UNSUPPORTED, "create if absent");
+    add(bob, "fake", "fake-fake-2", NULL);
+    failed_with(MEMORIES_UNSUPPORTED, "create if absent");
+    team_rekey_begin(ann->shared->team, "another passphrase", state_limits(ann->shared), &error);
+    failed_with(MEMORIES_UNSUPPORTED, "create if absent");
+    ck_assert_int_eq(replica_number(store_replica(look(bob))), entries);
+    expect_records(bob, ID " ");
+}
+END_TEST
+
 /* ---- Reading ---- */
 
 static void restart_bob(void)
@@ -682,6 +726,89 @@ START_TEST(one_machine_looks_after_it_until_it_is_silent)
     passed_ms += 2 * LEASE_MS;
     ok(memories_care_claim(bob, ID, &error));
     ck_assert_int_eq(memories_care_claim(ann, ID, NULL), MEMORIES_CONFLICT);
+}
+END_TEST
+
+/* A minute of ann's agent, which has another context for its visits. */
+static void keep_for_a_minute(memories_context *visit)
+{
+    for (int round = 0; round < 2; round++) {
+        passed_ms += LEASE_MS / 2;
+        expect_records(ann, ID " ");
+    }
+    ok(memories_care_claim(visit, ID, &error));
+    look(visit);
+}
+
+START_TEST(an_idle_agent_sends_at_most_150000_requests_a_month)
+{
+    const int minutes = 120, month = 31 * 24 * 60;
+    int sent[2] = { 0 };
+    ok(add(ann, "fake", ID, "shop") || memories_care_begin(ann, &error) || memories_care_begin(bob, &error));
+    memories_context *visit = NULL;
+    listings_sent = 0;
+    for (int minute = 0; minute < minutes; minute++) {
+        requests_sent = 0;
+        if (minute % 10 == 0) {
+            memories_context_free(visit);
+            visit = machine("ann");
+        }
+        keep_for_a_minute(visit);
+        sent[0] += atomic_exchange(&requests_sent, 0);
+        ck_assert_int_eq(memories_care_claim(bob, ID, NULL), MEMORIES_CONFLICT); /* he stands by */
+        look(bob);
+        sent[1] += requests_sent;
+    }
+    memories_context_free(visit);
+    ck_assert_int_le(sent[0] * month / minutes, 150000);
+    ck_assert_int_le(sent[1] * month / minutes, 150000);
+    ck_assert_int_le(listings_sent, 10 * minutes / 60);
+}
+END_TEST
+
+START_TEST(an_idle_agent_misses_nothing)
+{
+    memories_context *command = machine("ann");
+    ok(add(ann, "fake", ID, "shop") || memories_care_begin(ann, &error));
+    keep_for_a_minute(ann);
+    /* One entry, several, and so many that a compaction deletes the next one. */
+    const int counts[] = { 1, 3, LOG_COMPACT_AFTER };
+    for (size_t i = 0; i < ARRAY_COUNT(counts); i++) {
+        for (int n = 0; n < counts[i]; n++)
+            ok(store_audit_add(look_to_write(bob), ID, "note", NULL, &error));
+        passed_ms += LEASE_MS / 2;
+        ck_assert_int_eq(replica_number(store_replica(look(ann))), replica_number(store_replica(look_to_write(bob))));
+    }
+
+    /* The work of its own machine at once, and a lease closely. */
+    lease = take(held = look_to_write(command));
+    AUTO_FREE char *during = memories_records(ann, &error);
+    ck_assert_ptr_nonnull(strstr(during, "holder"));
+    store_lease_release(held, lease);
+    lease = take(held = look_to_write(bob));
+    expect_records(ann, ID " ");
+    store_lease_release(held, lease);
+    passed_ms += STATE_FRESH_MS;
+    AUTO_FREE char *after = memories_records(ann, &error);
+    ck_assert_ptr_null(strstr(after, "holder"));
+    ok(add(command, "fake", "fake-fake-2", NULL));
+    expect_records(ann, ID " fake-fake-2 ");
+    memories_context_free(command);
+
+    ok(add(bob, "fake", "fake-fake-3", NULL));
+    passed_ms += 3 * LEASE_MS;
+    expect_records(ann, ID " fake-fake-2 fake-fake-3 ");
+}
+END_TEST
+
+START_TEST(a_renewal_that_was_not_seen_yet_is_no_reason_to_take_over)
+{
+    ok(add(ann, "fake", ID, "shop") || memories_care_begin(bob, &error) || memories_care_claim(ann, ID, &error));
+    passed_ms += 4 * LEASE_MS + LEASE_MS / 2;
+    look(bob);
+    ok(memories_care_claim(ann, ID, &error));
+    passed_ms += LEASE_MS;
+    ck_assert_int_eq(memories_care_claim(bob, ID, NULL), MEMORIES_CONFLICT);
 }
 END_TEST
 
@@ -926,6 +1053,7 @@ int main(void)
     tcase_add_loop_test(tests, a_holder_that_sleeps_in_a_write_changes_nothing, 0, 3);
     tcase_add_loop_test(tests, work_that_wakes_before_its_keeper_begins_nothing, 0, 2);
     tcase_add_loop_test(tests, an_entry_without_an_answer_is_read_like_any_other, 0, 2);
+    tcase_add_test(tests, the_lock_is_tested_before_each_lease_at_no_round_trip);
     tcase_add_test(tests, a_look_costs_the_same_after_any_history);
     tcase_add_test(tests, a_status_records_a_loss_of_data_but_not_their_growth);
     tcase_add_test(tests, the_cache_serves_while_the_place_is_away);
@@ -938,6 +1066,9 @@ int main(void)
     tcase_add_test(tests, a_deleted_deployment_leaves_its_trail_and_no_keys);
     tcase_add_test(tests, what_was_moved_out_is_not_deleted);
     tcase_add_test(tests, one_machine_looks_after_it_until_it_is_silent);
+    tcase_add_test(tests, an_idle_agent_sends_at_most_150000_requests_a_month);
+    tcase_add_test(tests, an_idle_agent_misses_nothing);
+    tcase_add_test(tests, a_renewal_that_was_not_seen_yet_is_no_reason_to_take_over);
     tcase_add_test(tests, an_older_version_may_only_take_it_down);
     tcase_add_test(tests, one_deploys_and_the_other_goes_on);
     tcase_add_test(tests, a_reader_on_the_holders_machine_undoes_no_key);
