@@ -71,6 +71,7 @@ static int send_first(struct replica *replica, memories_error **error)
         return MEMORIES_FAILED;
     int failed = log_begin(&replica->log, &replica->position, payload_of(&whole), limits_of(replica), error);
     replica->is_new = replica->has_ended = failed;
+    replica->has_sound_lock = !failed;
     if (!failed)
         state_save(replica->state, NULL);
     return failed;
