@@ -71,7 +71,7 @@ at_commit() {
 }
 is_held_or_over() { [ "$(bucket_look held)" -gt 0 ] || ! kill -0 "$1" 2>/dev/null; }
 at_creation() {
-    bucket_faults '{"action": "create", "kind": "hold", "from": '"$1"'}'
+    bucket_faults '{"action": "create", "key": "'"${held_key:-}"'", "kind": "hold", "from": '"$1"'}'
     shift
     "$cloud_program" state "$@" >log 2>&1 &
     process=$! ended=0
@@ -116,7 +116,9 @@ for how in at_commit at_creation; do
 done
 
 echo "a colleague pulls what was half pushed"
-at_creation 2 push shop
+held_key=catalog/
+at_creation 1 push shop
+held_key=
 expect 0 bob state pull shop
 expect 0 memories state push shop
 equal "$(shared memories)-$(shared bob)" -false
