@@ -7,6 +7,7 @@ operations_sources += \
 	%D%/environments.c %D%/environments.h \
 	%D%/foreign.c \
 	%D%/key_path.c %D%/key_path.h \
+	%D%/lines.c \
 	%D%/locate.c \
 	%D%/parse.c \
 	%D%/resolve.c %D%/resolve.h \

@@ -183,39 +183,6 @@ static int next_event(struct reader *reader, yaml_event_t *event)
     return yaml_parser_parse(&reader->yaml, event) ? 0 : fail_syntax(reader);
 }
 
-/* ---- Lines ------------------------------------------------------------------------------------------------------- */
-
-/* Whether a line number can be attached to the value. json-c uses the place for itself in numbers with a fraction, and
- * a null is not an object. */
-static bool has_room_for_line(json_object *value)
-{
-    return value && !json_object_is_type(value, json_type_double);
-}
-
-unsigned config_line(json_object *value)
-{
-    return has_room_for_line(value) ? (unsigned)(uintptr_t)json_object_get_userdata(value) : 0;
-}
-
-/* json-c 0.19 takes the user data that a freed object or array still has for a pointer to its parent (json-c issue
- * 934). So this deleter clears them; json-c calls it once more for that. */
-static void clear_line(json_object *value, void *line)
-{
-    static _Thread_local bool is_clearing;
-    (void)line;
-    if (is_clearing)
-        return;
-    is_clearing = true;
-    json_object_set_userdata(value, NULL, NULL);
-    is_clearing = false;
-}
-
-void config_set_line(json_object *value, size_t line)
-{
-    if (has_room_for_line(value))
-        json_object_set_userdata(value, (void *)(uintptr_t)line, line ? clear_line : NULL);
-}
-
 static void set_line(const struct reader *reader, json_object *value, size_t line)
 {
     if (reader->with_lines)

@@ -246,6 +246,8 @@ START_TEST(lines)
     json_object *a = json_get(tree, "a"), *b = json_get(a, "b"), *d = json_get(a, "d");
     json_object *second = json_object_array_get_idx(d, 1);
     ck_assert_uint_eq(config_line(tree), 2);
+    ck_assert_ptr_null(json_object_get_userdata(tree)); /* json-c 0.19 would follow them when it frees the tree */
+    ck_assert_ptr_null(json_object_get_userdata(d));
     ck_assert_uint_eq(config_line(a), 2);
     ck_assert_uint_eq(config_line(b), 3);
     ck_assert_uint_eq(config_line(json_get(b, "c")), 4);
