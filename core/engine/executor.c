@@ -67,6 +67,13 @@ int64_t engine_deadline_ms(const struct engine *engine, const char *type, int64_
     return within_limit(engine, now_ms + type_timeout_ms(engine, type));
 }
 
+/* An operation may take all of the caller's time. A read may not, since work can go on without it. */
+static int64_t operation_deadline_ms(const struct engine *engine, const char *type, int64_t now_ms)
+{
+    int64_t callers_ms = engine->timeout_ms ? 0 : engine->environment->deadline_ms;
+    return callers_ms ? callers_ms : engine_deadline_ms(engine, type, now_ms);
+}
+
 int64_t engine_timeout_ms(const struct engine *engine, const char *type)
 {
     return engine_is_late(engine, clock_monotonic_ms()) ? engine->patience_ms : type_timeout_ms(engine, type);
@@ -291,7 +298,7 @@ static int start_batch(struct executor *executor, size_t first, int64_t now)
             continue;
         }
         if (!poll && !task->deadline_ms)
-            task->deadline_ms = engine_deadline_ms(executor->engine, task->type, now);
+            task->deadline_ms = operation_deadline_ms(executor->engine, task->type, now);
         task->attempt++;
         if (executor->plan)
             report_started(executor, task);

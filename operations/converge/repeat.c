@@ -33,14 +33,15 @@ static int64_t default_limit_ms(struct session *session)
 struct limit {
     int64_t deadline_ms;
     int64_t waited_ms;
+    bool is_cut_short; /* the caller's limit ends it before the usual one would */
 };
 
 static struct limit find_limit(struct session *session, int64_t now_ms, int64_t extra_ms)
 {
     int64_t own_ms = default_limit_ms(session) + extra_ms, all_ms = session->timeout_ms;
-    if (all_ms && session->began_ms + all_ms < now_ms + own_ms)
-        return (struct limit){ session->began_ms + all_ms, all_ms };
-    return (struct limit){ now_ms + own_ms, own_ms };
+    if (all_ms)
+        return (struct limit){ session->began_ms + all_ms, all_ms, session->began_ms + all_ms < now_ms + own_ms };
+    return (struct limit){ now_ms + own_ms, own_ms, false };
 }
 
 /* Only the user's own programs may need root. A cloud's node may not even have booted, which its console tells. */
@@ -52,11 +53,11 @@ static bool may_need_root(const struct session *session, const struct session_st
            bootstrap_has_users(record_spec(session->record));
 }
 
-static int timed_out(struct session *session, const struct session_steps *steps, const char *message, int64_t waited_ms,
-                     memories_error **error)
+static int timed_out(struct session *session, const struct session_steps *steps, const char *message,
+                     const struct limit *limit, memories_error **error)
 {
     error_set(error, MEMORIES_TIMEOUT, "%s %s %s within %lld s", session->topology->name, session->id, steps->too_late,
-              (long long)(waited_ms / 1000));
+              (long long)(limit->waited_ms / 1000));
     /* If nobody knows what the programs do, a missing permission may be the reason. The hint is dropped with a first
      * deployment that is removed. */
     AUTO_FREE char *left_out = admission_reason(&session->admission);
@@ -69,6 +70,8 @@ static int timed_out(struct session *session, const struct session_steps *steps,
     error_deployment_hint(error, "look with: memories status %s; %s; go on with: memories resume %s", session->id,
                           logs ? logs : "memories logs", session->id);
     error_from_wait(error);
+    if (!limit->is_cut_short && steps->judges_version)
+        error_from_converge(error, true);
     return MEMORIES_TIMEOUT;
 }
 
@@ -145,7 +148,7 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
         int64_t left = limit.deadline_ms - clock_monotonic_ms();
         int64_t pause = answer ? json_get_int(answer, "poll_after_ms", 200) : 500;
         if (left <= 0)
-            return timed_out(session, steps, waiting.message, limit.waited_ms, error);
+            return timed_out(session, steps, waiting.message, &limit, error);
         session_wait(session, pause < left ? pause : left);
     }
     return session_cancelled(session, error);

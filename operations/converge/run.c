@@ -89,6 +89,7 @@ static int converge(struct session *session, bool releases_data, json_object *ig
                                                                 : "waiting until it works as a whole",
                                          .too_late = "did not work",
                                          .extra_ms = watch_ms,
+                                         .judges_version = !releases_data,
                                          .amend = watch_programs,
                                          .user_data = &watch };
     return session_repeat(session, &steps, answer, error);
@@ -103,8 +104,9 @@ int session_converge_except(struct session *session, json_object *unchanged, mem
 {
     AUTO_JSON json_object *answer = NULL;
     int failed = session->topology->ops.topology.converge ? converge(session, false, unchanged, &answer, error) : 0;
+    bool is_judged = failed && error && *error && (*error)->is_unhealthy;
     if (failed && failed != MEMORIES_CANCELLED && failed != MEMORIES_BUSY && failed != MEMORIES_NO_MEMORY)
-        error_from_converge(error, failed != MEMORIES_TIMEOUT || !session_is_out_of_time(session));
+        error_from_converge(error, is_judged || failed != MEMORIES_TIMEOUT || !session_is_out_of_time(session));
     json_object_put(session->converged);
     session->converged = json_ref(answer);
     return failed ? failed : store_result(session, answer, error);

@@ -633,6 +633,17 @@ START_TEST(the_callers_patience_ends)
 }
 END_TEST
 
+START_TEST(the_callers_patience_outlasts_the_providers)
+{
+    use_plugin(0, 1);
+    cloud->polls = 1000000;
+    engine.patience_ms = 3000;
+    environment.deadline_ms = clock_monotonic_ms() + engine.patience_ms;
+    ck_assert_int_eq(run_wish(&three, false, NULL), MEMORIES_TIMEOUT);
+    ck_assert_int_ge(clock_monotonic_ms(), environment.deadline_ms);
+}
+END_TEST
+
 /* The limit may be an account's, which others use up: it takes minutes, not seconds, until there is room again. */
 START_TEST(asked_to_slow_down_it_goes_on_for_minutes)
 {
@@ -1469,6 +1480,7 @@ int main(void)
     tcase_add_loop_test(tests, told_when_to_come_again_it_comes_until_the_deadline, 0, 2);
     tcase_add_test(tests, patience_ends);
     tcase_add_test(tests, the_callers_patience_ends);
+    tcase_add_test(tests, the_callers_patience_outlasts_the_providers);
     tcase_add_loop_test(tests, asked_to_slow_down_it_goes_on_for_minutes, 0, 3);
     tcase_add_test(tests, no_room_means_another_token);
     tcase_add_test(tests, no_room_anywhere_ends_it);

@@ -88,6 +88,20 @@ static int go_to(uint32_t number, uint32_t flags)
     return error ? memories_error_code(error) : 0;
 }
 
+/* The provider gives the nodes 10 s. A version that has had these is rolled back, also if it got more. */
+START_TEST(a_time_limit_lengthens_the_wait)
+{
+    AUTO_ERROR memories_error *error = NULL;
+    api_deploy("{fake_nodes: 1}");
+    memories_context_set_timeout(context, 20);
+    memories_config *config = api_config("fake", "{fake_nodes: 2, fake_converge_ms: 3600000, update: {watch_s: 0}}");
+    ck_assert_ptr_null(memories_update(context, "one", config, MEMORIES_ROLL_BACK_UNHEALTHY, &error));
+    memories_config_free(config);
+    ck_assert_ptr_nonnull(strstr(memories_error_message(error), "did not work within 20 s"));
+    ck_assert_str_eq(api_nodes(), "node1");
+}
+END_TEST
+
 static void scale(uint32_t count)
 {
     AUTO_ERROR memories_error *error = NULL;
@@ -302,6 +316,7 @@ int main(void)
     tcase_set_timeout(test_case, 60);
     tcase_add_test(test_case, the_nodes_are_set_up_as_they_were);
     tcase_add_test(test_case, a_configuration_without_its_spec_is_designed_like_a_new_one);
+    tcase_add_test(test_case, a_time_limit_lengthens_the_wait);
     tcase_add_test(test_case, what_has_worked_is_a_release);
     tcase_add_test(test_case, what_has_not_worked_is_none);
     tcase_add_test(test_case, scaling_and_healing_change_the_present_release);
