@@ -11,12 +11,12 @@ import socket
 import struct
 import time
 from contextlib import suppress
-from typing import Any
+from typing import Any, Callable
 
 from .accounts import uid_of
 from .files import put_files
 from .gateway import ask_gateway
-from .node import ADVERTISED, APP, DATA, SHIPPING, Refusal, remember, require, spawn, state
+from .node import ADVERTISED, APP, DATA, SHIPPING, Refusal, read, remember, require, spawn, state
 from .plan import expand, files_of, ports_in_turn, programs_of, routes_of
 from .processes import (DEFAULTS, KEEPER, change, is_alive, launch_command, listen_at, note, offer, programs, running,
                         send_signal, stop_signal, stop_timeout_s, try_to_write)
@@ -131,6 +131,15 @@ def check_problem(address: str, port: int, check: Any) -> str:
         return f"{address}:{port} does not answer by HTTP"
 
 
+def listens_on_loopback(port: int) -> bool:
+    """Whether a socket listens there at 127.0.0.1 or ::1. The kernel prints addresses as little-endian words."""
+    table = ""
+    for name in "tcp", "tcp6":
+        with suppress(OSError):
+            table += read("/proc/self/net/" + name)
+    return bool(re.search(rf": (0100007F|0{{16}}FFFF00000100007F|0{{24}}01000000):{port:04X} \S+ 0A ", table))
+
+
 def own_routes(settings: Any) -> list[Any]:
     planned = settings["overlap"]["ports"][0]
     return [route for route in routes_of(settings) if route["targets"][0].endswith(f":{planned}")]
@@ -168,13 +177,16 @@ def can_overlap(settings: Any, wanted: dict[str, Any]) -> bool:
     return not check_problem(address_of(settings), wanted[name]["ports"][0], {}) and clear_spare(name)
 
 
-def await_health(settings: Any, keeper: Any, port: int) -> bool:
+def await_health(settings: Any, keeper: Any, port: int, on_note: Callable[[str], None]) -> bool:
     """False if the keeper has ended with its old version."""
     overlap, address = settings["overlap"], address_of(settings)
     checks = [overlap, *own_routes(settings)]
     deadline = time.monotonic() + overlap["start_timeout_s"]
     while True:
         problem = next(filter(None, (check_problem(address, port, check) for check in checks)), "")
+        if problem and listens_on_loopback(port) and check_problem(address, port, {}):
+            problem = f"it listens on port {port} of localhost only; have it listen on 0.0.0.0 or on %a"
+            on_note(problem)
         if not tell_keeper(keeper, *spare):
             return False
         version = report["versions"].get(port, {})
@@ -191,7 +203,7 @@ def await_health(settings: Any, keeper: Any, port: int) -> bool:
                       output="\n".join(version.get("output", "").splitlines()[-20:]))
 
 
-def start_beside(settings: Any, wanted: dict[str, Any]) -> bool:
+def start_beside(settings: Any, wanted: dict[str, Any], on_note: Callable[[str], None] = lambda text: None) -> bool:
     """True when the new version works; false if it needs a restart. Call `withdraw` after an exception."""
     if not can_overlap(settings, wanted):
         return False
@@ -199,7 +211,7 @@ def start_beside(settings: Any, wanted: dict[str, Any]) -> bool:
     require(check_problem(address_of(settings), port, {}),
             f"the new version of {name} needs port {port}, which is in use; free it, or turn update.overlap off")
     keeper = running[name]
-    if tell_keeper(keeper, wanted[name]) and await_health(settings, keeper, port):
+    if tell_keeper(keeper, wanted[name]) and await_health(settings, keeper, port, on_note):
         return True
     withdraw()
     return False

@@ -100,8 +100,8 @@ def try_new_version(settings: Any, wanted: dict[str, Any]) -> bool:
     name = overlapping(settings)
     if name not in running or running[name]["stamp"] == wanted[name]["stamp"]:
         return False
-    job["message"] = f"the new version of {name} beside the old one"
-    return start_beside(settings, wanted)
+    job["message"] = what = f"the new version of {name} beside the old one"
+    return start_beside(settings, wanted, lambda text: job.update(message=f"{what}: {text}"))
 
 
 def restart_beside(_: Any) -> dict[str, Any]:

@@ -3,6 +3,7 @@ operations_sources += \
 	%D%/copies.c %D%/copies.h \
 	%D%/entrances.c %D%/entrances.h \
 	%D%/new_keys.c %D%/new_keys.h \
+	%D%/port_watch.c %D%/port_watch.h \
 	%D%/repeat.c %D%/repeat.h \
 	%D%/replacement.c %D%/replacement.h \
 	%D%/run.c %D%/run.h \

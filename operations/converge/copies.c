@@ -244,6 +244,31 @@ static json_object *find_lost(json_object *status)
     return NULL;
 }
 
+static int add_once(json_object *names, const char *node)
+{
+    return node && !json_has_string(names, node) ? json_add_string(names, node) : 0;
+}
+
+/* Only while most copies are sound. Else a person has to choose which ones count. */
+static int add_damaged(json_object *status, json_object *names)
+{
+    AUTO_JSON json_object *damaged = json_object_new_array();
+    json_object *programs = json_get_array(status, "programs");
+    int failed = damaged ? 0 : MEMORIES_NO_MEMORY;
+    for (size_t i = 0; i < json_count(programs); i++)
+        if (json_get_bool(json_at(programs, i), "damaged", false))
+            failed |= add_once(damaged, json_get_string(json_at(programs, i), "node"));
+    json_each_member(json_get_object(status, "data"), name, set) {
+        json_object *nodes = json_get_array(set, "damaged");
+        for (size_t i = 0; i < json_count(nodes); i++)
+            failed |= add_once(damaged, json_string_at(nodes, i));
+    }
+    bool are_few = 2 * json_count(damaged) < json_count(json_get_array(status, "members"));
+    for (size_t i = 0; are_few && i < json_count(damaged); i++)
+        failed |= add_once(names, json_string_at(damaged, i));
+    return failed;
+}
+
 int copies_add_emptied(struct session *session, bool with_lost, json_object *names, memories_error **error)
 {
     if (!survey_is_possible(session))
@@ -251,9 +276,11 @@ int copies_add_emptied(struct session *session, bool with_lost, json_object *nam
     AUTO_JSON json_object *status = look(session, INSPECT_UNITS, error);
     AUTO_JSON json_object *emptied = with_lost || !find_lost(status) ? survey_emptied_nodes(session, status) : NULL;
     json_each_member(emptied, node, unused) {
-        if (!json_has_string(names, node) && json_add_string(names, node))
+        if (add_once(names, node))
             return error_no_memory(error);
     }
+    if (status && !find_lost(status) && add_damaged(status, names))
+        return error_no_memory(error);
     return status ? 0 : MEMORIES_FAILED;
 }
 

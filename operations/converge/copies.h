@@ -33,8 +33,8 @@ int copies_await(struct session *session, memories_error **error);
 /* For a topology of whose data nothing is known: adds those of `replaced` to `losses` that have a disk with data. */
 int copies_add_doubts(struct session *session, json_object *replaced, json_object *losses, memories_error **error);
 
-/* Adds the nodes to `names` on which a program refuses to begin without its data. with_lost: also while no other node
- * can give them back. */
+/* Adds the nodes to `names` on which a program refuses to begin without its data, and the few whose data are damaged.
+ * with_lost: the former also while no other node can give them back. */
 int copies_add_emptied(struct session *session, bool with_lost, json_object *names, memories_error **error);
 
 /* Before nodes are switched off: records how far the data have come, and refuses while lost data are left only with a

@@ -10,6 +10,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
+#include "operations/converge/port_watch.h"
 #include "operations/converge/repeat.h"
 #include "operations/node/receiver.h"
 #include "operations/session/balancer.h"
@@ -415,7 +416,9 @@ static int64_t address_patience_ms(const struct session *session)
 json_object *traffic_await_addresses(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *resources = NULL;
-    if (balancer_of(session->record) && !(resources = session_recorded(session, error)))
+    json_object *awaited = json_get_object(session->converged, "awaited");
+    struct port_watch watch = { 0 };
+    if ((awaited || balancer_of(session->record)) && !(resources = session_recorded(session, error)))
         return NULL;
     AUTO_JSON json_object *ports = addresses_list(session, resources, session->converged);
     int64_t deadline_ms = clock_monotonic_ms() + address_patience_ms(session);
@@ -426,7 +429,8 @@ json_object *traffic_await_addresses(struct session *session, memories_error **e
         json_object *dead = json_find(checks, "result", "failed");
         if (!dead)
             return STEAL(checks);
-        if (clock_monotonic_ms() >= deadline_ms || session_is_out_of_time(session)) {
+        bool is_in_vain = port_watch_look(&watch, session, resources, awaited, false, true, NULL);
+        if (is_in_vain || clock_monotonic_ms() >= deadline_ms || session_is_out_of_time(session)) {
             session_say(session, MEMORIES_EVENT_WARNING, "connect", json_get_string(dead, "message"));
             return STEAL(checks);
         }

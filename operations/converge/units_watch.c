@@ -10,6 +10,7 @@
 #include "core/base/json.h"
 #include "operations/node/enter.h"
 #include "operations/node/units.h"
+#include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 
 /* How long a machine that runs may take until it lets somebody in, and until it knows the keys once it answers. */
@@ -17,6 +18,7 @@
 #define KEYS_MS 10000
 /* units.sh counts whole seconds, so a program may have been running for almost this much less than it says. */
 #define ROUNDING_MS 1000
+#define LAST_LINES 10
 
 /* The unit that sets a node up: it installs the packages, and then starts the services. */
 static bool is_setup(json_object *program)
@@ -167,4 +169,22 @@ json_object *units_watch_look(struct units_watch *watch, struct session *session
     watch->is_blind = true;
     warn_unchecked(session, problem);
     return STEAL(programs);
+}
+
+int units_watch_add_unhealthy(struct session *session, json_object *resources, json_object *programs)
+{
+    AUTO_JSON json_object *status =
+        exec_check(session, NULL) ? NULL : session_topology_status(session, resources, NULL, NULL);
+    json_object *members = json_get_array(status, "members");
+    const char *node = NULL;
+    bool has_healthy = false;
+    for (size_t i = 0; i < json_count(members); i++) {
+        bool is_healthy = json_get_bool(json_at(members, i), "healthy", false);
+        has_healthy |= is_healthy;
+        node = node || is_healthy ? node : json_get_string(json_at(members, i), "name");
+    }
+    AUTO_JSON json_object *seen = json_object_new_array();
+    if (!seen || !node || !has_healthy || units_ask_node(session, resources, node, LAST_LINES, seen, NULL))
+        return seen ? 0 : MEMORIES_NO_MEMORY;
+    return add_counting(programs, seen, false);
 }

@@ -25,4 +25,8 @@ struct units_watch {
 json_object *units_watch_look(struct units_watch *watch, struct session *session, json_object *resources,
                               json_object *answer, char **pending);
 
+/* Adds the programs, with their last lines, of the first member that is not healthy while others are. A node that lets
+ * nobody in has none. 0 or MEMORIES_NO_MEMORY. */
+int units_watch_add_unhealthy(struct session *session, json_object *resources, json_object *programs);
+
 #endif

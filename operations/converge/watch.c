@@ -19,18 +19,28 @@
 /* How long a program may keep ending before it counts as failed, unless the topology says otherwise: it may need other
  * programs to start first. */
 #define START_PERIOD_MS 60000
-/* One that lacks its data only gets the time in which the other nodes' programs find each other. */
+/* One that lacks its data, or finds them damaged, only gets the time in which the other nodes' programs find each
+ * other. */
 #define NO_DATA_PERIOD_MS 5000
 /* It also has to have ended at least this many times. */
 #define SHORT_RUNS_MIN 3
+/* One that fails late in each run never has short ones. It is given up when it has ended so often after its start
+ * period: the program that is waited for, and any other. */
+#define LATE_ENDINGS_OF_AWAITED 2
+#define LATE_ENDINGS 4
+/* Until then, programs that end at once are judged by their short runs. */
+#define LATE_AFTER_MS 20000
 /* How long a program that was started again has to keep running. */
 #define STEADY_AGAIN_MS 1000
+/* After this time it is worth logging in to a member that does not work while others do. */
+#define STALLED_MS 10000
 /* The pause between two questions to the topology, if only its answers tell of a new version. */
 #define ASK_EVERY_MS 200
 
 void watch_clear(struct watch *watch)
 {
     free(watch->troubled);
+    json_object_put(watch->runs);
 }
 
 static int take_back(json_object *answer, const char *message, int64_t pause_ms, memories_error **error)
@@ -58,6 +68,12 @@ static int give_up(const struct watch *watch, json_object *program, memories_err
 {
     AUTO_FREE char *text = program_describe(program, true);
     error_set(error, MEMORIES_FAILED, "%s", text ? text : "a program keeps ending");
+    const char *id = watch->session->id, *node = json_get_string(program, "node");
+    if (!watch->is_new && json_get(programs_signs_of_damage(watch->session), json_get_string(program, "name")))
+        error_deployment_hint(error,
+                              "look with: memories logs %s --node %s; if the fault is this node's alone, replace it "
+                              "with: memories heal %s --node %s",
+                              id, node, id, node);
     return advise(watch, error);
 }
 
@@ -79,12 +95,27 @@ static int give_up_without_data(const struct watch *watch, json_object *program,
     return MEMORIES_FAILED;
 }
 
+static int give_up_damaged(const struct watch *watch, json_object *program, memories_error **error)
+{
+    const char *id = watch->session->id;
+    AUTO_FREE char *text = program_describe(program, true);
+    error_set(error, MEMORIES_FAILED, "%s", text ? text : "a program's data are damaged");
+    error_deployment_hint(error,
+                          "if the others work, replace the node with: memories heal %s; else see which copies are "
+                          "left with: memories status %s",
+                          id, id);
+    return MEMORIES_FAILED;
+}
+
 /* A program that ends may be waiting for another program. Fails if this takes too long. */
 static int wait_or_give_up(struct watch *watch, json_object *answer, json_object *program, memories_error **error)
 {
     const char *state = json_get_string(program, "state");
-    if (lacks_its_data(watch, program) && clock_monotonic_ms() - watch->began_ms >= NO_DATA_PERIOD_MS)
+    bool have_others_met = clock_monotonic_ms() - watch->began_ms >= NO_DATA_PERIOD_MS;
+    if (have_others_met && lacks_its_data(watch, program))
         return give_up_without_data(watch, program, error);
+    if (have_others_met && program_has_damaged_data(watch->session, watch->resources, program))
+        return give_up_damaged(watch, program, error);
     int64_t now = clock_monotonic_ms(), allowed_ms = json_get_int(answer, "start_period_ms", START_PERIOD_MS);
     AUTO_FREE char *text = program_describe(program, false);
     char *name = text_format("%s/%s", json_get_string(program, "node"), json_get_string(program, "name"));
@@ -99,6 +130,42 @@ static int wait_or_give_up(struct watch *watch, json_object *answer, json_object
     if (is_over || !strcmp(state, "failed"))
         return give_up(watch, program, error);
     return take_back(answer, text, LOOK_EVERY_MS, error);
+}
+
+/* How often the program has failed since its start period, which begins when it is first seen to run; -1: no memory. */
+static int64_t count_endings(struct watch *watch, json_object *answer, json_object *program)
+{
+    AUTO_FREE char *name = text_format("%s/%s", json_get_string(program, "node"), json_get_string(program, "name"));
+    watch->runs = watch->runs ? watch->runs : json_object_new_object();
+    json_object *runs = name ? json_ensure_object(watch->runs, name) : NULL;
+    int64_t now_ms = clock_monotonic_ms(), seen_ms = json_get_int(runs, "seen_ms", now_ms);
+    int64_t restarts = json_get_int(program, "restarts", 0), endings = json_get_int(runs, "endings", 0);
+    const char *exit = json_get_string(program, "exit");
+    if (restarts > json_get_int(runs, "restarts", restarts) && exit && strcmp(exit, "exit 0") &&
+        now_ms - seen_ms >= json_get_int(answer, "start_period_ms", START_PERIOD_MS) && !endings++ &&
+        !program_is_in_trouble(program))
+        session_printf(watch->session, MEMORIES_EVENT_WARNING, "converge", "%s on %s has ended (%s), and starts again",
+                       json_get_string(program, "name"), json_get_string(program, "node"), exit);
+    if (json_set_int(runs, "seen_ms", seen_ms) || json_set_int(runs, "restarts", restarts) ||
+        json_set_int(runs, "endings", endings))
+        return -1;
+    return now_ms - seen_ms < LATE_AFTER_MS ? 0 : endings;
+}
+
+/* Fails if a program keeps ending while the topology waits, however long each of its runs takes. */
+static int refuse_late_endings(struct watch *watch, json_object *answer, json_object *programs, memories_error **error)
+{
+    const char *awaited = json_get_string(json_get(answer, "awaited"), "service");
+    for (size_t i = 0; !json_get_bool(answer, "done", false) && i < json_count(programs); i++) {
+        json_object *program = json_at(programs, i);
+        int64_t endings = json_says(program, "state", "running") ? count_endings(watch, answer, program) : 0;
+        if (endings < 0)
+            return error_no_memory(error);
+        if (endings < (awaited && json_says(program, "name", awaited) ? LATE_ENDINGS_OF_AWAITED : LATE_ENDINGS))
+            continue;
+        return json_set_int(program, "short_runs", endings) ? error_no_memory(error) : give_up(watch, program, error);
+    }
+    return 0;
 }
 
 /* How long a program still has to run until it counts as steady. */
@@ -247,7 +314,7 @@ static int judge(struct watch *watch, json_object *answer, json_object *programs
     int64_t left_ms = 0, steady_ms = json_get_int(answer, "steady_ms", 0);
     if (!json_count(programs) && !steady_ms && json_get(answer, "watch_ms"))
         return watch_answers(watch, answer, error);
-    if (refuse_ended(watch, programs, error))
+    if (refuse_ended(watch, programs, error) || refuse_late_endings(watch, answer, programs, error))
         return MEMORIES_FAILED;
     for (size_t i = 0; i < json_count(programs); i++) {
         json_object *program = json_object_array_get_idx(programs, i);
@@ -274,6 +341,10 @@ static int judge_units(struct watch *watch, json_object *answer, memories_error 
     AUTO_FREE char *pending = NULL;
     AUTO_JSON json_object *programs =
         units_watch_look(&watch->units, watch->session, watch->resources, answer, &pending);
+    bool is_stalled = !json_get_bool(answer, "done", false) && clock_monotonic_ms() - watch->began_ms >= STALLED_MS;
+    if (programs && !json_count(programs) && is_stalled && programs_signs_of_damage(watch->session) &&
+        units_watch_add_unhealthy(watch->session, watch->resources, programs))
+        return error_no_memory(error);
     int failed = programs ? judge(watch, answer, programs, error) : error_no_memory(error);
     if (failed || !pending || watch->troubled)
         return failed;
@@ -286,12 +357,21 @@ static int judge_programs(struct watch *watch, json_object *answer, memories_err
     return programs ? judge(watch, answer, programs, error) : error_no_memory(error);
 }
 
+/* A start period that the user has set ends with "ready_within_ms". */
+static int refuse_closed_port(struct watch *watch, json_object *answer, memories_error **error)
+{
+    struct session *session = watch->session;
+    json_object *awaited = json_get_bool(answer, "done", false) ? NULL : json_get_object(answer, "awaited");
+    return port_watch_look(&watch->port, session, watch->resources, awaited, json_get(answer, "ready_within_ms"),
+                           watch->is_new || !record_has_worked(session->record), error);
+}
+
 int watch_programs(json_object *answer, void *user_data, memories_error **error)
 {
     struct watch *watch = user_data;
-    int64_t now = clock_monotonic_ms();
-    if (refuse_never_done(watch, answer, error))
+    if (refuse_closed_port(watch, answer, error) || refuse_never_done(watch, answer, error))
         return MEMORIES_FAILED;
+    int64_t now = clock_monotonic_ms();
     if (!json_get_bool(answer, "done", false) && now < watch->look_ms && !watch->done_ms)
         return 0;
     int failed =

@@ -2,6 +2,7 @@
 #ifndef OPERATIONS_CONVERGE_WATCH_H
 #define OPERATIONS_CONVERGE_WATCH_H
 
+#include "operations/converge/port_watch.h"
 #include "operations/converge/units_watch.h"
 
 /* Set session, resources, began_ms and look_ms (the time of the first look). watch_clear frees the rest. */
@@ -12,7 +13,9 @@ struct watch {
     int64_t began_ms, look_ms;
     char *troubled; /* the program that keeps ending, and since when */
     int64_t troubled_ms;
+    json_object *runs; /* {"node/program": {"seen_ms", "restarts", "endings"}}, see count_endings */
     struct units_watch units;
+    struct port_watch port;
     bool is_new;   /* the programs are of a version that has not worked yet */
     bool was_done; /* the topology has said so at least once */
     /* Of a new version ("watch_ms" in the answers): */

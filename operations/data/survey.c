@@ -184,14 +184,17 @@ static json_object *record(struct session *session, json_object *observed)
 
 /* ---- The status ---- */
 
-static int blame_members(json_object *status, json_object *damaged)
+static int blame_members(json_object *status, json_object *set)
 {
+    json_object *damaged = json_get(set, "damaged");
+    const char *damage = json_get_string(set, "damage");
+    AUTO_FREE char *why =
+        damage ? text_format("its data have %s", damage) : strdup("its data differ from those of other members");
     int failed = 0;
     for (size_t i = 0; i < json_count(damaged); i++) {
         json_object *member = json_find(json_get_array(status, "members"), "name", json_string_at(damaged, i));
         if (json_get_bool(member, "healthy", false))
-            failed |= json_set_bool(member, "reached", true) |
-                      verdict_blame(member, "its data differ from those of other members");
+            failed |= json_set_bool(member, "reached", true) | verdict_blame(member, why);
     }
     return failed;
 }
@@ -209,10 +212,12 @@ static int report(const struct session *session, json_object *status, json_objec
     json_each_member(data, name, set) {
         if (!lineage_is_lost(set) && !json_get(set, "damaged"))
             continue;
+        const char *damage = json_get_string(json_get(json_get(status, "data"), name), "damage");
+        failed |= damage && json_get(set, "damaged") ? json_set_string(set, "damage", damage) : 0;
         AUTO_FREE char *message = words_of_trouble(session->id, name, set);
         if (!message)
             return MEMORIES_NO_MEMORY;
-        failed |= json_set_string(set, "message", message) | blame_members(status, json_get(set, "damaged"));
+        failed |= json_set_string(set, "message", message) | blame_members(status, set);
         failed |= is_told ? 0 : verdict_lower(status, "degraded", message);
         is_told = true;
         losses += lineage_is_lost(set) ? lineage_losses(set) : 0;

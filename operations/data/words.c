@@ -125,12 +125,18 @@ static void add_damage(struct buffer *text, const char *id, const char *name, js
     json_object *damaged = json_get_array(set, "damaged"), *copies = json_get_array(set, "copies");
     buffer_printf(text, "the data (%s) on ", name);
     add_nodes(text, damaged);
-    if (json_count(damaged) < json_count(copies) || json_count(damaged) == 1) {
-        buffer_printf(text, " differ from those of the others: replace it with `memories heal %s --node %s`", id,
-                      json_string_at(damaged, 0));
+    const char *damage = json_get_string(set, "damage");
+    bool has_others = json_count(damaged) < json_count(copies) || json_count(damaged) == 1;
+    if (damage)
+        buffer_printf(text, " have %s", damage);
+    else
+        buffer_add(text,
+                   has_others ? " differ from those of the others" : " differ, and no majority tells which are right");
+    if (has_others) {
+        buffer_printf(text, ": replace it with `memories heal %s --node %s`", id, json_string_at(damaged, 0));
         return;
     }
-    buffer_add(text, " differ, and no majority tells which are right; ");
+    buffer_add(text, "; ");
     add_restore(text, id, set);
 }
 

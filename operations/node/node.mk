@@ -1,6 +1,7 @@
 operations_sources += \
 	%D%/early_offer.c %D%/early_offer.h \
 	%D%/enter.c %D%/enter.h \
+	%D%/listeners.c %D%/listeners.h \
 	%D%/node_command.c %D%/node_command.h \
 	%D%/node_data.c %D%/node_data.h \
 	%D%/receiver.c %D%/receiver.h \

@@ -96,12 +96,12 @@ int units_parse(char *output, const char *node, json_object *programs)
 
 /* ---- Asking ---- */
 
-static bool is_new_machine(const struct session *session, json_object *resources, const char *node)
+enum exec_trust units_trust(const struct session *session, json_object *resources, const char *node)
 {
     for (size_t i = 0; i < json_count(resources); i++)
         if (json_says(json_at(resources, i), "node", node) && login_is_new_machine(session, json_at(resources, i)))
-            return true;
-    return login_is_new_machine(session, NULL);
+            return EXEC_NEW_MACHINE;
+    return login_is_new_machine(session, NULL) ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE;
 }
 
 json_object *units_refresh(struct session *session, uint32_t lines, memories_error **error)
@@ -140,12 +140,11 @@ int units_ask_node(struct session *session, json_object *resources, const char *
     snprintf(count, sizeof count, "%u", lines);
     const char *logs = units_log_directory(session);
     const char *const words[] = { "sh", "-c", script_units, "sh", logs, units_prefix(session), count, NULL };
-    bool is_new = is_new_machine(session, resources, node);
     struct buffer text = { 0 };
     const struct node_command command = { .node = node,
                                           .resources = resources,
                                           .words = words,
-                                          .trust = is_new ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE,
+                                          .trust = units_trust(session, resources, node),
                                           .doing = "tell the state of its programs",
                                           .output = &text,
                                           .timeout_ms = TIMEOUT_MS };

@@ -28,6 +28,9 @@ json_object *units_ask(struct session *session, json_object *resources, json_obj
  * its own with these resources. */
 json_object *units_refresh(struct session *session, uint32_t lines, memories_error **error);
 
+/* Whether a login that only asks this node may be the first one. */
+enum exec_trust units_trust(const struct session *session, json_object *resources, const char *node);
+
 /* Adds the programs of one node to an array. */
 int units_ask_node(struct session *session, json_object *resources, const char *node, uint32_t lines,
                    json_object *programs, memories_error **error);

@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "operations/bootstrap/gateway.h"
 #include "operations/bootstrap/shipment.h"
+#include "operations/converge/port_watch.h"
 #include "operations/converge/repeat.h"
 #include "operations/converge/run.h"
 #include "operations/converge/traffic.h"
@@ -41,6 +42,7 @@ struct delivery {
     const struct own_programs *programs;
     json_object *resources, *entrances, *settings;
     int64_t began_ms, answered_ms, transfers;
+    struct port_watch port;
     bool has_restarted;                          /* programs of the last node */
     size_t turn;                                 /* the index of the present node */
     struct early_offer *early[SIDE_BY_SIDE_MAX]; /* by the node's index; or NULL */
@@ -59,6 +61,16 @@ static int refuse_broken_receiver(const struct delivery *delivery, memories_erro
         return 0;
     AUTO_FREE char *text = program_describe(program, true);
     return error_set(error, MEMORIES_FAILED, "%s", text ? text : "the receiver keeps ending");
+}
+
+static int refuse_blocked_port(struct delivery *delivery, memories_error **error)
+{
+    const struct receiver *receiver = &delivery->receiver;
+    AUTO_JSON json_object *awaited = json_object_new_object();
+    if (json_set_string(awaited, "node", receiver->node) ||
+        json_add(json_set_new_array(awaited, "ports"), json_object_new_int(receiver->port)))
+        return error_no_memory(error);
+    return port_watch_look(&delivery->port, receiver->session, delivery->resources, awaited, false, false, error);
 }
 
 /* Whether the time limit of the wait begins again. It is one for reaching the node: the receiver limits its commands
@@ -85,7 +97,7 @@ static int offer(json_object **answer, void *user_data, memories_error **error)
         delivery->answered_ms = clock_monotonic_ms();
     else if (patience_ms && clock_monotonic_ms() - delivery->answered_ms >= patience_ms)
         return error_set(error, MEMORIES_FAILED, "gave up %s", memories_error_message(problem));
-    if (failed && refuse_broken_receiver(delivery, error))
+    if (failed && (refuse_broken_receiver(delivery, error) || refuse_blocked_port(delivery, error)))
         return MEMORIES_FAILED;
     bool is_progress = has_got_on(delivery, *answer);
     bool is_slow = failed && clock_monotonic_ms() - delivery->began_ms > POLL_SLOWLY_AFTER_MS;
@@ -187,6 +199,7 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
     delivery->settings = settings;
     delivery->began_ms = delivery->answered_ms = clock_monotonic_ms();
     delivery->transfers = 0;
+    delivery->port = (struct port_watch){ 0 };
     const struct session_steps steps = { .slot_name = "ship",
                                          .ask = offer,
                                          .request = request,

@@ -130,18 +130,20 @@ static int add_uptimes(json_object *programs, json_object *request)
 json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
                                      memories_error **error)
 {
-    return session_topology_verify(session, resources, programs, false, error);
+    return session_topology_verify(session, resources, programs, 0, error);
 }
 
 json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
-                                     bool verifies, memories_error **error)
+                                     unsigned depth, memories_error **error)
 {
     AUTO_JSON json_object *request = resources ? session_topology_request(session, "status", resources, error) : NULL;
     json_object *answer = NULL;
     if (!request)
         return NULL;
     if ((programs ? add_uptimes(programs, request) : json_set_bool(request, "brief", true)) ||
-        (verifies && json_set_bool(request, "verify", true)))
+        (depth & STATUS_MAY_LOG_IN && json_set_bool(request, "may_log_in", true)) ||
+        (depth & STATUS_VERIFY && json_set_bool(request, "verify", true)) ||
+        (depth & STATUS_THOROUGH && json_set_bool(request, "thorough", true)))
         return error_null(error);
     if (!session->topology->ops.topology.status) {
         error_set(error, MEMORIES_UNSUPPORTED, "topology %s has no status", session->topology->name);

@@ -18,9 +18,11 @@ json_object *session_topology_request_of(struct session *session, json_object *r
  * caller does not judge its health. New reference. */
 json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
                                      memories_error **error);
-/* The same; verifies: the topology is asked to compare the copies of its data. */
+/* How far a status goes; the request has them as "may_log_in", "verify" and "thorough" (docs/documents.md). */
+enum status_depth { STATUS_MAY_LOG_IN = 1 << 0, STATUS_VERIFY = 1 << 1, STATUS_THOROUGH = 1 << 2 };
+/* The same, with some of these. */
 json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
-                                     bool verifies, memories_error **error);
+                                     unsigned depth, memories_error **error);
 /* The same within the few seconds that requests get after a time limit. NULL: it has failed. */
 json_object *session_topology_glance(struct session *session, json_object *resources);
 

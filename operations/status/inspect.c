@@ -6,6 +6,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/context/keeper.h"
 #include "operations/data/survey.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/alerts.h"
@@ -22,13 +23,21 @@ static unsigned survey_flags_of(unsigned flags)
     return (flags & INSPECT_FOR_BACKUP ? SURVEY_LOG_IN : 0) | (flags & INSPECT_AFTER_WORK ? SURVEY_AFTER_WORK : 0);
 }
 
+/* The agent asks too often for a login to each node. Only a check that is asked for as such may read all data. */
+static unsigned depth_of(unsigned flags)
+{
+    unsigned depth = flags & INSPECT_UNITS && !keeper_is_this_process() ? STATUS_MAY_LOG_IN : 0;
+    if (!(flags & INSPECT_VERIFY))
+        return depth;
+    return depth | STATUS_VERIFY | (flags & (INSPECT_FOR_BACKUP | INSPECT_AFTER_WORK) ? 0 : STATUS_THOROUGH);
+}
+
 json_object *inspect_status_with(struct session *session, json_object *resources, unsigned flags,
                                  memories_error **error)
 {
     AUTO_JSON json_object *report = NULL;
     AUTO_JSON json_object *programs = programs_ask(session, resources, 0, &report);
-    AUTO_JSON json_object *answer =
-        session_topology_verify(session, resources, programs, flags & INSPECT_VERIFY, error);
+    AUTO_JSON json_object *answer = session_topology_verify(session, resources, programs, depth_of(flags), error);
     AUTO_JSON json_object *status = answer ? json_object_new_object() : NULL;
     if (!answer)
         return NULL;

@@ -105,6 +105,7 @@ char *program_describe(json_object *program, bool with_count)
     if (counts)
         buffer_printf(&text, "started %lld times", (long long)starts);
     buffer_add(&text, exit || counts ? ")" : "");
+    buffer_add(&text, json_get_bool(program, "damaged", false) ? ": its data are damaged" : "");
     return buffer_take(&text);
 }
 
@@ -150,6 +151,41 @@ static int add_last_lines(struct session *session, json_object *resources, json_
     return 0;
 }
 
+/* ---- Damaged data ---- */
+
+/* New data, and those of a backup, are no node's fault. */
+json_object *programs_signs_of_damage(const struct session *session)
+{
+    bool has_own_data = record_has_worked(session->record) && !pending_get(session->record, PENDING_RESTORING);
+    return has_own_data ? json_get_object(session->topology->description, "signs_of_damage") : NULL;
+}
+
+static json_object *signs_for(const struct session *session, json_object *program)
+{
+    bool keeps_ending = json_get_int(program, "short_runs", 0) > 1;
+    return keeps_ending ? json_get(programs_signs_of_damage(session), json_get_string(program, "name")) : NULL;
+}
+
+/* For programs with their last lines. */
+static int mark_damaged(const struct session *session, json_object *programs)
+{
+    int failed = 0;
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_at(programs, i), *signs = signs_for(session, program);
+        const char *lines = json_get_string(program, "last_lines");
+        for (size_t k = 0; lines && k < json_count(signs); k++)
+            failed |= strstr(lines, json_string_at(signs, k)) ? json_set_bool(program, "damaged", true) : 0;
+    }
+    return failed;
+}
+
+bool program_has_damaged_data(struct session *session, json_object *resources, json_object *program)
+{
+    AUTO_JSON json_object *programs = signs_for(session, program) ? json_object_new_array() : NULL;
+    return programs && !json_add(programs, json_ref(program)) && !add_last_lines(session, resources, programs) &&
+           !mark_damaged(session, programs) && json_get_bool(program, "damaged", false);
+}
+
 /* ---- In a status ---- */
 
 static bool only_waits(json_object *program)
@@ -185,14 +221,19 @@ int programs_judge_status(struct session *session, json_object *resources, json_
     AUTO_JSON json_object *waiting = find_all(programs, only_waits);
     if (!troubled || !waiting || json_add_all(troubled, waiting))
         return error_no_memory(error);
-    if (blame_members(status, troubled) || members_add_programs(status, programs))
+    if (add_last_lines(session, resources, troubled) || mark_damaged(session, troubled) ||
+        blame_members(status, troubled) || members_add_programs(status, programs))
         return error_no_memory(error);
     if (!json_count(troubled))
         return 0;
     json_object *first = json_object_array_get_idx(troubled, 0);
     bool is_starting = only_waits(first) && json_get_int(first, "up_ms", 0) < PROGRAM_STARTING_MS;
     AUTO_FREE char *why = program_describe(first, true);
-    int failed = add_last_lines(session, resources, troubled) || json_set(status, "programs", json_ref(troubled)) ||
+    if (why && json_get_bool(first, "damaged", false)) {
+        AUTO_FREE char *symptom = STEAL(why);
+        why = text_format("%s; `memories heal %s` replaces the node", symptom, session->id);
+    }
+    int failed = json_set(status, "programs", json_ref(troubled)) ||
                  verdict_lower(status, is_starting ? "starting" : "degraded", why);
     return failed ? error_no_memory(error) : 0;
 }
@@ -286,6 +327,7 @@ void programs_explain(struct session *session, memories_error **error)
     }
     if (!json_count(shown) || add_last_lines(session, resources, shown))
         return;
+    mark_damaged(session, shown);
     AUTO_FREE char *text = print_programs(shown, memories_error_message(*error));
     if (text)
         error_output(error, "%s", text);

@@ -31,6 +31,12 @@ bool program_is_waiting(json_object *program);
 /* "workload on node1 keeps ending (exit 1)"; with_count: "(exit 1, started 7 times)". New string. */
 char *program_describe(json_object *program, bool with_count);
 
+/* The topology's "signs_of_damage", or NULL if they mean nothing now. */
+json_object *programs_signs_of_damage(const struct session *session);
+/* Whether it keeps ending with such a sign in its last lines; it then gets "damaged". One of a node's own systemd has
+ * to have its lines already. */
+bool program_has_damaged_data(struct session *session, json_object *resources, json_object *program);
+
 /* Adds the programs that are in trouble or have not started to a status document, as "programs". Their members are not
  * healthy then, and the whole is not running. */
 int programs_judge_status(struct session *session, json_object *resources, json_object *programs, json_object *status,

@@ -1,6 +1,7 @@
 /* converge.c - waits until the cluster works as a whole, and helps it to */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
 #include "plugins/topologies/consensus/purge.h"
@@ -8,6 +9,8 @@
 
 /* The time from etcd's start until it listens. */
 #define LISTENS_AFTER_MS 100
+/* And until most members answer. */
+#define ANSWERS_WITHIN_MS 5000
 
 /* A member that keeps ending with restored data will go on doing so, and the former data wait to be put back. */
 #define RESTORED_PATIENCE_MS 5000
@@ -44,6 +47,20 @@ static int add_progress(const struct cluster *cluster, json_object *result)
     return json_set_int(json_set_new_object(result, "progress"), "transfer_minutes", minutes);
 }
 
+/* The core finds out whether a firewall keeps this machine from a member. */
+static int add_awaited(const struct cluster *cluster, json_object *result)
+{
+    const struct member *member = cluster->members, *end = member + cluster->count;
+    while (member < end && (member->answered || !text_equals(member->state, "ready")))
+        member++;
+    if (member == end || json_get_int(cluster->request, "elapsed_ms", 0) < ANSWERS_WITHIN_MS)
+        return 0;
+    json_object *awaited = json_set_new_object(result, "awaited");
+    int port = consensus_client_port(json_get(cluster->request, "spec"));
+    return json_set_string(awaited, "node", member->name) ||
+           json_add(json_set_new_array(awaited, "ports"), json_object_new_int(port));
+}
+
 /* message: NULL when memory ran out. awaits_server: etcd works, and a server does not. */
 static int32_t answer_waiting(const struct cluster *cluster, const char *message, int64_t after_ms, bool awaits_server)
 {
@@ -53,7 +70,7 @@ static int32_t answer_waiting(const struct cluster *cluster, const char *message
     int failed = json_set_bool(result, "done", false);
     failed |= json_set_string(result, "message", message);
     failed |= json_set_int(result, "poll_after_ms", after_ms);
-    failed |= add_progress(cluster, result);
+    failed |= add_progress(cluster, result) | add_awaited(cluster, result);
     if (cluster_is_for(cluster, "restore"))
         failed |= json_set_int(result, "start_period_ms", RESTORED_PATIENCE_MS);
     else if (awaits_server && json_get(cluster->request, "load_balancer"))

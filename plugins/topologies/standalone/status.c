@@ -1,5 +1,6 @@
 /* status.c - checks whether the workload answers: `converge` waits until it does, `status` reports it */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -42,6 +43,7 @@ struct probe {
     bool is_server;         /* the workload is the Memories Server */
     struct server_health server;
     const char *authority; /* of the health check; or NULL */
+    int port;              /* the same; or 0 */
     int unasked_port;      /* that of `address`, if there is no health check; or 0 */
 };
 
@@ -119,6 +121,7 @@ static int32_t probe_port(struct probe *probe, json_object *health, int port)
     if (!authority || !probe->address)
         return plugin_no_memory(probe->call);
     probe->authority = authority;
+    probe->port = port;
     if (path)
         return probe_http(probe, authority, health);
     const char *reason = tcp_problem(address, port, NODE_TIMEOUT_MS);
@@ -237,6 +240,47 @@ static int add_deadline(const struct probe *probe, json_object *document)
     return patience_s && is_up ? json_set_int(document, "new_within_ms", patience_s * 1000) : 0;
 }
 
+/* The user's service that has to listen at the port: the only one, or the one whose PORT says so. */
+static int add_awaited_service(json_object *spec, json_object *bootstrap, json_object *awaited)
+{
+    json_object *shipment = json_get_object(bootstrap, "shipment");
+    json_object *services = json_get_array(shipment ? shipment : bootstrap, "services");
+    const char *chosen = json_get_string(json_get(spec, "overlap"), "service"), *last = NULL;
+    size_t count = 0;
+    for (size_t i = 0; i < json_count(services); i++) {
+        const char *name = json_get_string(json_at(services, i), "name");
+        const char *port = json_get_string(json_get(json_at(services, i), "environment"), "PORT");
+        if (text_begins_with(name, "memories-"))
+            continue;
+        count++;
+        last = name;
+        if (!chosen && port && strtol(port, NULL, 10) == json_get_int(json_get(spec, "health"), "port", 0))
+            chosen = name;
+    }
+    json_object *ports = json_set_new_array(awaited, "other_ports");
+    return !ports || json_add_all(ports, json_get_array(bootstrap, "ports")) ||
+           json_set_string(awaited, "service", count == 1 ? last : chosen) ||
+           json_set_bool(awaited, "alone", count == 1 && !shipment);
+}
+
+/* The core finds out why a port takes no connection. */
+static int add_awaited(const struct probe *probe, json_object *document)
+{
+    json_object *spec = json_get(probe->request, "spec");
+    json_object *bootstrap = json_get_object(json_at(json_get_array(spec, "nodes"), 0), "bootstrap");
+    int port = probe->problem ? probe->port : json_get(spec, "load_balancer") ? 0 : probe->unasked_port;
+    if (!port || probe->has_answered || !bootstrap)
+        return 0;
+    json_object *awaited = json_set_new_object(document, "awaited"), *ports = json_set_new_array(awaited, "ports");
+    int planned = (int)json_get_int(json_get(spec, "health"), "port", 0);
+    int failed = json_set_string(awaited, "node", probe->name);
+    for (size_t i = 0; overlap_port(spec, planned, 0) && i < OVERLAP_SLOTS; i++)
+        failed |= json_add(ports, json_object_new_int(overlap_port(spec, planned, i)));
+    if (!json_count(ports))
+        failed |= json_add(ports, json_object_new_int(port));
+    return failed || (!probe->is_server && add_awaited_service(spec, bootstrap, awaited));
+}
+
 static int32_t wait_on(const struct probe *probe)
 {
     AUTO_JSON json_object *result = json_object_new_object();
@@ -245,7 +289,7 @@ static int32_t wait_on(const struct probe *probe)
     failed |= json_set_bool(result, "done", false);
     failed |= json_set_string(result, "message", message);
     failed |= json_set_int(result, "poll_after_ms", probe->elapsed_ms < 5000 ? 20 : 250);
-    failed |= add_patience(probe, result) | add_deadline(probe, result);
+    failed |= add_patience(probe, result) | add_deadline(probe, result) | add_awaited(probe, result);
     if (probe->start_period_s >= 0)
         failed |= json_set_int(result, "ready_within_ms", (probe->start_period_s + HEALTH_GRACE_S) * 1000);
     else if (probe->has_answered && probe->status_below != STATUS_BELOW)
@@ -312,7 +356,7 @@ int32_t standalone_converge(struct memories_call *call, const char *request)
         failed |= json_set_bool(document, has_stand_in(&probe) ? "degraded" : "has_server", true);
     if (has_stand_in(&probe))
         failed |= json_set_string(document, "degraded_reason", probe.server.reason);
-    failed |= add_port_to_check(&probe, document);
+    failed |= add_port_to_check(&probe, document) | add_awaited(&probe, document);
     json_object *result = json_set_new_object(document, "result");
     failed |= json_set_string(result, "instance_id", json_get_string(probe.outputs, "instance_id"));
     failed |= json_set_string(result, "public_ip", json_get_string(probe.outputs, "public_ip"));

@@ -57,4 +57,5 @@ if VERSION == "wrapped":  # as by `npm start`
 pass_gate(f"start-{VERSION}")
 if VERSION == "broken":
     sys.exit("no module named shop")
-http.server.ThreadingHTTPServer((sys.argv[1], int(os.environ["PORT"])), Handler).serve_forever()
+ADDRESS = "127.0.0.1" if VERSION == "local" else sys.argv[1]
+http.server.ThreadingHTTPServer((ADDRESS, int(os.environ["PORT"])), Handler).serve_forever()

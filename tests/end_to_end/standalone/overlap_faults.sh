@@ -14,6 +14,9 @@ expect 1 memories update shop shop.yaml
 contains "$err" "the new version of web did not work within 15 s"
 contains "$err" "HTTP status 500"
 contains "$err" "sick starts"
+echo local >app/version
+expect 1 memories update shop shop.yaml
+contains "$err" "of localhost only; have it listen on 0.0.0.0"
 
 for word in first second; do
     printf %s "$word" >word

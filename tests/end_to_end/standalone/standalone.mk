@@ -1,6 +1,6 @@
 # The topology standalone on this machine, and the image of its default server.
 sanitized_tests += %D%/data.sh %D%/image.sh %D%/life.sh %D%/uses.sh %D%/workload_updates.sh
-plain_tests += %D%/database.sh
+plain_tests += %D%/database.sh %D%/in_vain.sh
 
 # A new version beside the old one
 sanitized_tests += %D%/overlap.sh

@@ -56,6 +56,9 @@ check_PROGRAMS += %D%/context/test_contexts %D%/context/test_guest %D%/context/t
 check_PROGRAMS += %D%/logs/test_log_lines
 %C%_logs_test_log_lines_LDADD = $(api_test_libs)
 
+check_PROGRAMS += %D%/converge/test_port_watch
+%C%_converge_test_port_watch_LDADD = $(unit_libs)
+
 check_PROGRAMS += %D%/node/test_unit_logs %D%/node/test_units
 %C%_node_test_unit_logs_LDADD = $(unit_libs)
 %C%_node_test_units_LDADD = $(unit_libs)

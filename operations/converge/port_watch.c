@@ -1,0 +1,217 @@
+/* port_watch.c - finds out why a port takes no connection, see port_watch.h */
+#include "operations/converge/port_watch.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/node/listeners.h"
+#include "operations/session/balancer.h"
+
+#define LOOK_EVERY_MS 3000
+/* Enough for a lost packet to be sent again. */
+#define CONNECT_MS 2500
+/* From here on the kernel chooses ports, for programs that don't care which one they get. */
+#define EPHEMERAL_PORT_FIRST 32768
+/* A program that uses more of a CPU is taken to be still starting. */
+#define IDLE_PERCENT 5
+
+/* How long a finding has to last. A program may set itself up on loopback first, or open a port for metrics. */
+static const int64_t patience_ms[] = {
+    [PORT_BLOCKED] = 10000,
+    [PORT_WRONG_ADDRESS] = 15000,
+    [PORT_WRONG_PORT] = 18000,
+    [PORT_WRONG_LOCAL_PORT] = 60000,
+};
+
+/* ---- What the sockets mean ---- */
+
+static bool has_port(json_object *ports, json_object *socket)
+{
+    for (size_t i = 0; i < json_count(ports); i++)
+        if (json_equal(json_at(ports, i), json_get(socket, "port")))
+            return true;
+    return false;
+}
+
+static bool is_loopback(json_object *socket)
+{
+    return text_begins_with(json_get_string(socket, "address"), "127.") || json_says(socket, "address", "::1");
+}
+
+/* Behind NAT a node has another address than the one at which it is reached. A socket at "::" may be for IPv6 only,
+ * which a refusal shows. */
+static bool is_for_clients(json_object *socket, const char *address, bool is_silent)
+{
+    if (json_says(socket, "address", address) || json_says(socket, "address", "0.0.0.0"))
+        return true;
+    if (strchr(json_get_string(socket, "address"), ':') && !strchr(address, ':'))
+        return is_silent && json_says(socket, "address", "::");
+    return !is_loopback(socket);
+}
+
+static bool is_stray(json_object *awaited, json_object *socket)
+{
+    const char *service = json_get_string(awaited, "service");
+    bool is_own =
+        service && (json_says(socket, "service", service) ||
+                    (json_get_bool(awaited, "alone", false) && json_says(socket, "service", LISTENERS_UNNAMED)));
+    return is_own && !has_port(json_get_array(awaited, "other_ports"), socket) &&
+           json_get_int(socket, "port", 0) < EPHEMERAL_PORT_FIRST;
+}
+
+struct port_finding port_find_fault(json_object *awaited, const char *address, json_object *listeners, bool is_silent)
+{
+    json_object *sockets = json_get(listeners, "sockets"), *misplaced = NULL, *stray = NULL;
+    for (size_t i = 0; i < json_count(sockets); i++) {
+        json_object *socket = json_at(sockets, i);
+        if (!has_port(json_get_array(awaited, "ports"), socket)) {
+            if (is_stray(awaited, socket) && (!stray || (is_loopback(stray) && !is_loopback(socket))))
+                stray = socket;
+        } else if (!json_get_string(socket, "service")) {
+            continue;
+        } else if (is_for_clients(socket, address, is_silent)) {
+            /* A program that accepts nothing yet has a full queue, and is silent too. */
+            return (struct port_finding){ json_get_int(socket, "queued", 0) ? PORT_NO_FAULT : PORT_BLOCKED, socket };
+        } else if (!misplaced) {
+            misplaced = socket;
+        }
+    }
+    if (misplaced)
+        return (struct port_finding){ PORT_WRONG_ADDRESS, misplaced };
+    if (!stray)
+        return (struct port_finding){ PORT_NO_FAULT, NULL };
+    bool is_local = !is_for_clients(stray, address, true);
+    return (struct port_finding){ is_local ? PORT_WRONG_LOCAL_PORT : PORT_WRONG_PORT, stray };
+}
+
+/* ---- In words ---- */
+
+static char *describe(const struct port_finding *finding, json_object *awaited)
+{
+    const char *service = json_get_string(finding->socket, "service"), *node = json_get_string(awaited, "node");
+    if (!strcmp(service, LISTENERS_UNNAMED))
+        service = json_get_string(awaited, "service") ? json_get_string(awaited, "service") : "a program";
+    AUTO_FREE char *place = balancer_endpoint(NULL, json_get_string(finding->socket, "address"),
+                                              (int)json_get_int(finding->socket, "port", 0));
+    if (!place)
+        return NULL;
+    if (finding->fault == PORT_BLOCKED)
+        return text_format("port %d of %s is blocked: %s listens on %s, but no connection from this machine arrives",
+                           (int)json_get_int(finding->socket, "port", 0), node, service, place);
+    if (finding->fault == PORT_WRONG_ADDRESS)
+        return text_format("%s on %s listens on %s only, where clients can't reach it", service, node, place);
+    if (json_count(json_get(awaited, "ports")) > 1)
+        return text_format("%s on %s listens on %s, but not on the port in its variable PORT", service, node, place);
+    return text_format("%s on %s listens on %s, but not on port %d", service, node, place,
+                       json_object_get_int(json_at(json_get(awaited, "ports"), 0)));
+}
+
+static int give_up(const struct port_watch *watch, const struct session *session, const struct port_finding *finding,
+                   memories_error **error)
+{
+    int port = (int)json_get_int(finding->socket, "port", 0);
+    error_set(error, MEMORIES_FAILED, "%s", watch->finding);
+    if (finding->fault == PORT_BLOCKED) {
+        error_hint(error,
+                   "open it in the node's firewall (such as: ufw allow %d/tcp), in the hoster's and in this network's, "
+                   "and run the command again; if this machine has a new address, let it in with: memories update %s",
+                   port, session->id);
+        return MEMORIES_FAILED;
+    }
+    error_hint(
+        error, "%s, and run the command again; if it only does so later in its start, set health.start_period_s",
+        finding->fault == PORT_WRONG_ADDRESS
+            ? "have it listen on 0.0.0.0 or on %a, as by --host 0.0.0.0"
+            : "have it listen on 0.0.0.0, at $PORT if it has that variable, or else at the port of its health check");
+    return MEMORIES_FAILED;
+}
+
+/* ---- Looking ---- */
+
+static const char *address_of(json_object *resources, const char *node)
+{
+    const char *address = NULL;
+    for (size_t i = 0; !address && i < json_count(resources); i++)
+        if (json_says(json_at(resources, i), "node", node) && json_says(json_at(resources, i), "state", "ready"))
+            address = json_get_string(json_get(json_at(resources, i), "outputs"), "address");
+    return address;
+}
+
+/* Whether none of the ports takes a connection. *is_silent: one does not refuse it either. */
+static bool are_closed(struct session *session, const char *address, json_object *ports, bool *is_silent)
+{
+    AUTO_JSON json_object *endpoints = json_object_new_array();
+    __attribute__((cleanup(http_responses_free))) struct http_responses responses = { 0 };
+    for (size_t i = 0; i < json_count(ports); i++) {
+        AUTO_FREE char *endpoint = balancer_endpoint(NULL, address, json_object_get_int(json_at(ports, i)));
+        if (!endpoint || json_add_string(endpoints, endpoint))
+            return false;
+    }
+    bool is_closed = json_count(ports) && !http_connect(session->environment.http, endpoints, CONNECT_MS,
+                                                        session->environment.cancel, &responses, NULL);
+    for (size_t i = 0; is_closed && i < json_count(ports); i++) {
+        is_closed = responses.items[i].error_code;
+        *is_silent |= responses.items[i].error_code == MEMORIES_TIMEOUT;
+    }
+    return is_closed;
+}
+
+/* Notes the finding, and returns for how long it has been the same. */
+static int64_t note(struct port_watch *watch, struct session *session, const char *text, int64_t cpu_ms)
+{
+    int64_t now_ms = clock_monotonic_ms();
+    bool is_new = strncmp(watch->finding, text, sizeof watch->finding - 1);
+    int64_t lasted_ms = now_ms - watch->since_ms;
+    if (is_new || (cpu_ms - watch->cpu_ms) * 100 > lasted_ms * IDLE_PERCENT) {
+        snprintf(watch->finding, sizeof watch->finding, "%s", text);
+        watch->since_ms = now_ms;
+        watch->cpu_ms = cpu_ms;
+        watch->is_told &= !is_new;
+        lasted_ms = 0;
+    }
+    /* A program may have begun to listen between the connection and the login: only a second look is certain. */
+    if (!is_new && !watch->is_told) {
+        session_say(session, MEMORIES_EVENT_WARNING, "connect", text);
+        watch->is_told = true;
+    }
+    return lasted_ms;
+}
+
+int port_watch_look(struct port_watch *watch, struct session *session, json_object *resources, json_object *awaited,
+                    bool has_start_period, bool is_untried, memories_error **error)
+{
+    int64_t began_ms = clock_monotonic_ms();
+    const char *node = json_get_string(awaited, "node"), *address = node ? address_of(resources, node) : NULL;
+    if (!address || !watch->look_ms) {
+        *watch = (struct port_watch){ .look_ms = began_ms + LOOK_EVERY_MS };
+        return 0;
+    }
+    if (began_ms < watch->look_ms)
+        return 0;
+    /* A new node refuses connections until it is set up. Only a user's program can be at fault for that. */
+    bool is_silent = false;
+    bool asks = are_closed(session, address, json_get_array(awaited, "ports"), &is_silent) &&
+                (is_silent || json_get(awaited, "other_ports") || record_has_worked(session->record));
+    AUTO_JSON json_object *listeners = asks ? listeners_ask(session, resources, node) : NULL;
+    int64_t now_ms = clock_monotonic_ms();
+    watch->look_ms = listeners ? began_ms + LOOK_EVERY_MS : now_ms + LOOK_EVERY_MS + 2 * (now_ms - began_ms);
+    if (asks && !listeners) /* a busy node may miss one question */
+        return 0;
+    const struct port_finding finding = port_find_fault(awaited, address, listeners, is_silent);
+    AUTO_FREE char *text = finding.fault ? describe(&finding, awaited) : NULL;
+    if (!text) {
+        *watch->finding = '\0';
+        return 0;
+    }
+    bool is_port = finding.fault == PORT_WRONG_PORT || finding.fault == PORT_WRONG_LOCAL_PORT;
+    const char *service = json_get_string(finding.socket, "service");
+    int64_t cpu_ms = finding.fault == PORT_BLOCKED ? 0 : json_get_int(json_get(listeners, "cpu_ms"), service, 0);
+    bool has_lasted = note(watch, session, text, cpu_ms) >= patience_ms[finding.fault];
+    bool may_come = finding.fault != PORT_BLOCKED && (has_start_period || (is_port && !is_untried));
+    return has_lasted && !may_come ? give_up(watch, session, &finding, error) : 0;
+}

@@ -1,0 +1,18 @@
+/* listeners.h - the TCP sockets that listen on a node, which is asked by a login */
+#ifndef OPERATIONS_NODE_LISTENERS_H
+#define OPERATIONS_NODE_LISTENERS_H
+
+#include "operations/session/session.h"
+
+/* In place of a service's name: a process of the node that does not tell its service. */
+#define LISTENERS_UNNAMED "-"
+
+/* {"sockets": [{"service", "address", "port", "queued"}], "cpu_ms": {service: the CPU time of its processes}}.
+ * "service" is null for a socket of another program on the same host; "queued" counts the connections that have arrived
+ * and are not accepted yet. New reference; NULL if the node can't be asked. */
+json_object *listeners_ask(struct session *session, json_object *resources, const char *node);
+
+/* The same from the output of listeners.sh, which is changed. Lines of another form are skipped. */
+json_object *listeners_parse(char *output);
+
+#endif
