@@ -2,10 +2,11 @@
  * backup.c - chooses the node whose data are dumped
  *
  * A dump, unlike a copy of the files, fits later major versions, other CPUs and other C libraries. It is taken on the
- * primary, since a standby cancels long queries that hold up its replay.
+ * primary, since a standby cancels long queries that hold up its replay; but not on one with damaged pages.
  */
 #include <stdlib.h>
 
+#include "damage.h"
 #include "data.h"
 
 static int32_t answer_read(const struct postgres *cluster, const struct node *node)
@@ -15,9 +16,15 @@ static int32_t answer_read(const struct postgres *cluster, const struct node *no
     bool is_primary = node == cluster->primary;
     int failed = json_set_string(answer, "node", node->name) | json_set_string(read, "node", node->name) |
                  json_set_string(read, "script", postgres_script(cluster, is_primary ? "dump" : "rescue"));
+    json_object *warnings = is_primary ? NULL : json_set_new_array(answer, "warnings");
+    if (!is_primary && cluster->primary && postgres_is_damaged(cluster, cluster->primary))
+        failed |= json_add_string(warnings, plugin_format(cluster->call,
+                                                          "the primary, %s, has damaged pages: replace it with "
+                                                          "`memories heal %s`",
+                                                          cluster->primary->name, cluster->deployment));
     if (!is_primary)
         failed |= json_add_string(
-            json_set_new_array(answer, "warnings"),
+            warnings,
             plugin_format(cluster->call, "%s is not a primary, so its copy may lack the last commits", node->name));
     return plugin_result(cluster->call, failed ? NULL : json_ref(answer));
 }
@@ -70,6 +77,14 @@ const struct node *postgres_find_furthest(const struct postgres *cluster, json_o
     return best;
 }
 
+/* The damage may be in an index, which a dump does not read. So without a sound standby the primary is tried. */
+static const struct node *choose_sound(const struct postgres *cluster)
+{
+    const struct node *standby =
+        postgres_is_damaged(cluster, cluster->primary) ? postgres_choose_successor(cluster, NULL) : NULL;
+    return standby && !postgres_is_damaged(cluster, standby) ? standby : cluster->primary;
+}
+
 int32_t postgres_backup(struct memories_call *call, const char *request)
 {
     AUTO_POSTGRES struct postgres cluster;
@@ -81,7 +96,7 @@ int32_t postgres_backup(struct memories_call *call, const char *request)
     if (!cluster.primary) /* the core knows only the copies whose servers run */
         node = postgres_find_furthest(&cluster, probed);
     else if (!node)
-        node = cluster.primary;
+        node = choose_sound(&cluster);
     if (node)
         return answer_read(&cluster, node);
     if (!probed)

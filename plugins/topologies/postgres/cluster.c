@@ -2,6 +2,8 @@
 #include "postgres.h"
 
 #define POLL_MS 300
+#define STALLED_MS 8000
+#define POLL_SLOWLY_MS 1500
 #define ANSWER_BYTES_MAX (1 << 20)
 
 int32_t postgres_read(struct postgres *cluster, struct memories_call *call, const char *request)
@@ -15,6 +17,8 @@ int32_t postgres_read(struct postgres *cluster, struct memories_call *call, cons
     cluster->deployment = json_get_string(cluster->request, "deployment");
     if (!cluster->deployment || !nodes)
         return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request lacks its deployment or its nodes");
+    if (json_count(nodes) > NODES_MAX)
+        return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request has more than %d nodes", NODES_MAX);
     if (!(cluster->nodes = plugin_allocate(call, (json_count(nodes) + 1) * sizeof *cluster->nodes)))
         return plugin_no_memory(call);
     for (size_t i = 0; i < json_count(nodes); i++) {
@@ -38,14 +42,40 @@ void postgres_close(struct postgres *cluster)
     json_object_put(cluster->request);
 }
 
+bool postgres_is_stalled(const struct postgres *cluster)
+{
+    return json_get_int(cluster->request, "elapsed_ms", 0) >= STALLED_MS &&
+           !json_get_bool(cluster->request, "never_worked", false) &&
+           !json_get_bool(cluster->request, "restored", false);
+}
+
+/* The core finds out whether a firewall is in the way. Patroni starts only beside an etcd that works. */
+static int add_awaited(const struct postgres *cluster, json_object *answer)
+{
+    for (const struct node *node = cluster->nodes; node < cluster->nodes + cluster->count; node++) {
+        bool lacks_etcd = (node->is_mute || node->patroni) && plugin_etcd_problem(cluster->etcd, node->name);
+        if (!lacks_etcd && !node->is_mute)
+            continue;
+        json_object *awaited = json_set_new_object(answer, "awaited");
+        int port = postgres_port(cluster->settings, lacks_etcd ? PORT_ETCD_CLIENT : PORT_PATRONI);
+        return json_set_string(awaited, "node", node->name) ||
+               json_add(json_set_new_array(awaited, "ports"), json_object_new_int(port));
+    }
+    return 0;
+}
+
 int32_t postgres_answer(const struct postgres *cluster, const char *waiting, json_object *result)
 {
     AUTO_JSON json_object *answer = json_object_new_object();
+    bool logs_in = cluster->primary && postgres_is_stalled(cluster) && postgres_first_problem(cluster);
     int failed = json_set_bool(answer, "done", !waiting);
     if (waiting)
-        failed |= json_set_string(answer, "message", waiting) | json_set_int(answer, "poll_after_ms", POLL_MS);
+        failed |= json_set_string(answer, "message", waiting) |
+                  json_set_int(answer, "poll_after_ms", logs_in ? POLL_SLOWLY_MS : POLL_MS);
     else if (result)
         failed |= json_set(answer, "result", json_ref(result));
+    if (waiting && cluster->etcd && postgres_is_stalled(cluster))
+        failed |= add_awaited(cluster, answer);
     return plugin_result(cluster->call, failed ? NULL : json_ref(answer));
 }
 
@@ -94,6 +124,7 @@ static void read_answer(struct postgres *cluster, struct node *node, const struc
         response->status == 200 || response->status == 503 ? json_tokener_parse(response->body) : NULL;
     const char *state = json_get_string(body, "state");
     if (!state) {
+        node->is_mute = !response->status && !response->sent;
         node->problem = plugin_format(cluster->call, "Patroni: %s", http_problem(cluster->call, response));
         return;
     }

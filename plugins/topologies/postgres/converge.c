@@ -1,4 +1,5 @@
 /* converge.c - waits until the cluster takes writes, and would survive the loss of any node */
+#include "damage.h"
 #include "data.h"
 
 static int32_t gather_etcd(const struct postgres *cluster, const char **waiting)
@@ -17,6 +18,8 @@ static int32_t await_primary(const struct postgres *cluster, const char **waitin
 static int32_t await_standbys(const struct postgres *cluster, const char **waiting)
 {
     *waiting = postgres_first_problem(cluster);
+    if (*waiting && postgres_is_stalled(cluster))
+        return postgres_mend_standbys(cluster, waiting);
     if (!*waiting && !postgres_count_synchronous(cluster))
         *waiting = "waiting for a synchronous standby";
     return MEMORIES_OK;

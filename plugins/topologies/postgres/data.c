@@ -96,6 +96,8 @@ static int add_copy(const struct postgres *cluster, const struct node *node, jso
     int failed = json_set_string(copy, "node", node->name);
     if (is_empty(node))
         return failed | json_set(copy, "lineage", NULL);
+    if (node->pages != PAGES_UNKNOWN)
+        failed |= json_set_bool(copy, "damaged", node->pages == PAGES_DAMAGED);
     if (!lineage || postgres_position(node) < 0)
         return failed;
     bool is_current = node == cluster->primary || node->is_synchronous;
@@ -112,8 +114,10 @@ static int add_copy(const struct postgres *cluster, const struct node *node, jso
  * and no standby that streams from it is ahead. */
 int postgres_tell_data(const struct postgres *cluster, json_object *status)
 {
-    json_object *copies = json_set_new_array(json_set_new_object(json_set_new_object(status, "data"), SET), "copies");
-    int failed = cluster->primary ? add_copy(cluster, cluster->primary, copies) : 0;
+    json_object *set = json_set_new_object(json_set_new_object(status, "data"), SET);
+    json_object *copies = json_set_new_array(set, "copies");
+    int failed = json_set_string(set, "damage", "damaged pages (checksum failures)");
+    failed |= cluster->primary ? add_copy(cluster, cluster->primary, copies) : 0;
     for (size_t i = 0; i < cluster->count; i++)
         if (&cluster->nodes[i] != cluster->primary)
             failed |= add_copy(cluster, &cluster->nodes[i], copies);

@@ -8,6 +8,11 @@
 #     rescue     the same, also if the server does not run
 #     measure    prints the size of the data in MiB; ends with 65 if the seed can't be loaded
 #     begin      has the launcher begin new data, unless there are some
+#     failures   prints "damaged" if the server has met a wrong checksum since the last scan that found none
+#     scan       has the server read all pages, and prints "sound" or "damaged"
+#     log_start  prints the number of the oldest segment of the log, as the last 16 digits of its name
+#     log_end    prints timeline and place of the log's last record; "unreadable" if the server can't start for that;
+#                "copying" during a clone or a rewind
 set -euo pipefail
 step=$1 port=$2
 unset "${!PG@}"
@@ -27,12 +32,68 @@ cd postgres
 server=(--host=/proc/self/cwd --port="$port" --username=postgres)
 
 # The last segments may be recycled ones, without a record. pg_waldump always ends with an error at the log's end.
-identify() {
-    pg_controldata data | sed -n 's/^Database system identifier: *//p'
+last_record() {
     for segment in $(find data/pg_wal/ -maxdepth 1 -name '0*' ! -name '*.*' -printf '%f\n' | sort -r); do
         last=$(pg_waldump "data/pg_wal/$segment" 2>/dev/null | grep -o ' lsn: [0-9A-F/]*' | tail -n 1) || :
         [ -z "$last" ] || { echo "${segment:0:8} ${last##* }" && break; }
     done
+}
+
+control() { pg_controldata data | sed -n "s/^$1: *//p"; }
+
+# The server does not count a base backup's single failure in a file. Data that are cloned again have a newer PG_VERSION.
+failures() {
+    local since=0
+    if [ run/damaged -nt data/PG_VERSION ]; then echo damaged && return; fi
+    [ ! -s run/scanned ] || since=$(<run/scanned)
+    env -C run psql -XAtq "${server[@]}" --no-password --set=since="$since" <<<"SELECT DISTINCT 'damaged'
+        FROM pg_catalog.pg_stat_database WHERE checksum_last_failure > pg_catalog.to_timestamp(:'since')"
+}
+
+# A base backup is the one way to have a running server check every page. Before version 15 it has to be sent.
+scan() {
+    local began said target=(--target=blackhole)
+    began=$(date +%s.%N)
+    [ "$(<data/PG_VERSION)" -ge 15 ] || target=(--pgdata=- --format=tar)
+    if said=$(env -C run pg_basebackup "${server[@]}" --username=replicator --no-password "${target[@]}" \
+        --wal-method=none --checkpoint=fast --no-manifest 2>&1 >/dev/null); then
+        echo "$began" >run/scanned || :
+        rm -f run/damaged
+        echo sound
+    else
+        [[ $said =~ 'checksum verification fail'|'Input/output error' ]] || { echo "$said" >&2 && exit 1; }
+        touch run/damaged || :
+        echo damaged
+    fi
+}
+
+# Patroni's children work where it does.
+is_being_copied() {
+    for process in /proc/[0-9]*; do
+        [ "$process/cwd" -ef run ] && grep -qsx -e pg_rewind -e pg_basebackup "$process/comm" && return
+    done
+    return 1
+}
+
+# has_record PLACE: on any timeline
+has_record() {
+    for segment in data/pg_wal/????????"$(printf '%08X%08X' "0x${1%/*}" $((0x${1#*/} >> 24)))"; do
+        [ -e "$segment" ] && pg_waldump --quiet --path=data/pg_wal --timeline=$((0x${segment: -24:8})) --start="$1" --limit=1 2>/dev/null && return
+    done
+    return 1
+}
+
+# After a copy or a rewind, backup_label names the checkpoint, and the log may yet come from the primary.
+can_start() {
+    local facts
+    facts=$(pg_controldata data 2>&1) && [[ $facts != *'Calculated CRC checksum does not match'* ]] || return
+    [ -e data/backup_label ] || has_record "$(control 'Latest checkpoint location')"
+}
+
+log_end() {
+    if is_being_copied; then echo copying && return; fi
+    [ -s data/PG_VERSION ] || return 0
+    if env -C run pg_isready --quiet "${server[@]}" || can_start; then last_record; else echo unreadable; fi
 }
 
 # dump SOCKET_DIRECTORY
@@ -61,8 +122,14 @@ dump_copy() {
 }
 
 case $step in
-identify) identify ;;
-dump) dump run ;;
+identify) control 'Database system identifier' && last_record ;;
+dump)
+    dump run && exit
+    [ -z "$(failures)" ] || echo "this node has damaged pages: run the backup again, which then takes a sound standby's copy" >&2
+    exit 1
+    ;;
+failures | scan | log_end) "$step" ;;
+log_start) find data/pg_wal/ -maxdepth 1 -name '0*' ! -name '*.*' -printf '%f\n' | cut -c 9- | sort | sed -n 1p ;;
 rescue) if env -C run pg_isready --quiet "${server[@]}"; then dump run; else dump_copy; fi ;;
 measure)
     [ ! -s refusal ] || { cat refusal >&2 && exit 65; }

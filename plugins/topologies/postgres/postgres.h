@@ -22,6 +22,9 @@
 
 enum port { PORT_POSTGRES, PORT_PATRONI, PORT_ETCD_CLIENT, PORT_ETCD_PEER, PORT_COUNT };
 
+/* What the checksums of a node's pages have shown. */
+enum pages { PAGES_UNKNOWN, PAGES_SOUND, PAGES_DAMAGED };
+
 struct node {
     const char *name;
     const char *state;    /* of its machine */
@@ -30,6 +33,8 @@ struct node {
     json_object *patroni; /* its answer to GET /patroni; NULL without one */
     const char *problem;  /* NULL if it is the primary, or a standby that streams from it */
     bool is_synchronous;  /* commits wait for it, and Patroni may promote it */
+    bool is_mute;         /* its Patroni has taken no connection */
+    enum pages pages;     /* after postgres_examine */
 };
 
 struct postgres {
@@ -63,6 +68,8 @@ int32_t postgres_probe(struct postgres *cluster);
 /* A request to a node's Patroni. body: JSON, or NULL. */
 int32_t postgres_send(const struct postgres *cluster, const struct node *node, const char *method, const char *path,
                       const char *body, const struct memories_http_response **response);
+/* Whether a cluster that has worked is waited for so long that it is worth looking for a cause. */
+bool postgres_is_stalled(const struct postgres *cluster);
 /* The answer of a slot that is polled; it is done if `waiting` is NULL. result: borrowed, or NULL. */
 int32_t postgres_answer(const struct postgres *cluster, const char *waiting, json_object *result);
 
@@ -101,7 +108,8 @@ int32_t postgres_share_settings(const struct postgres *cluster, int64_t synchron
 
 /* ---- switchover.c ---- */
 
-/* The best healthy standby that is not among these names (may be NULL); NULL if there is none. */
+/* The best healthy standby, if possible one without damage, that is not among these names (may be NULL); NULL if there
+ * is none. */
 const struct node *postgres_choose_successor(const struct postgres *cluster, json_object *excluded);
 /* A step, with a primary, towards making this standby the primary. It always waits. */
 int32_t postgres_hand_over(const struct postgres *cluster, const struct node *successor, const char **waiting);

@@ -8,6 +8,8 @@ plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/balancer.c \
 	plugins/topologies/postgres/cluster.c \
 	plugins/topologies/postgres/converge.c \
+	plugins/topologies/postgres/damage.c \
+	plugins/topologies/postgres/damage.h \
 	plugins/topologies/postgres/data.c \
 	plugins/topologies/postgres/data.h \
 	plugins/topologies/postgres/plan.c \

@@ -1,5 +1,5 @@
 /* release.c - has the primary hand over before its node restarts or leaves */
-#include "postgres.h"
+#include "damage.h"
 
 /* A restart goes on after a hand-over that has taken so long. */
 #define HAND_OVER_TIMEOUT_MS 120000
@@ -19,8 +19,10 @@ static bool keeps_all_commits(const struct postgres *cluster, json_object *leavi
 /* Without a quorum, etcd's own refusal is the better one. */
 static int32_t check(const struct postgres *cluster, json_object *leaving)
 {
-    if (keeps_all_commits(cluster, leaving) || !plugin_etcd_has_quorum(cluster->etcd))
-        return plugin_etcd_release(cluster->etcd);
+    if (keeps_all_commits(cluster, leaving) || !plugin_etcd_has_quorum(cluster->etcd)) {
+        int32_t code = postgres_check_source(cluster, leaving);
+        return code ? code : plugin_etcd_release(cluster->etcd);
+    }
     const char *hint = plugin_format(
         cluster->call, "start the nodes that are down (memories start %s), or restore a backup", cluster->deployment);
     return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint,

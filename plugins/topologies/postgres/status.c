@@ -1,6 +1,7 @@
 /* status.c - the nodes' roles and lag, whether commits succeed, and how clients connect */
 #include <inttypes.h>
 
+#include "damage.h"
 #include "data.h"
 
 static const char *role_of(const struct postgres *cluster, const struct node *node)
@@ -149,6 +150,8 @@ int32_t postgres_status(struct memories_call *call, const char *request)
         return code;
     if (json_says(cluster.request, "reason", "join"))
         return plugin_etcd_tell_listed(cluster.etcd);
+    if ((code = postgres_examine(&cluster)))
+        return code;
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = add_verdict(&cluster, document);
     failed |= json_set_string(document, "leader", cluster.primary ? cluster.primary->name : NULL);

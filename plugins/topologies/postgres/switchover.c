@@ -2,14 +2,16 @@
 #include <memories/kit/base64.h>
 #include <string.h>
 
-#include "postgres.h"
+#include "damage.h"
 
 /* In etcd: the token of the last action, a space, and its successor. So a resumed action does not switch once more. */
 #define CHOICE_KEY "/memories/switchover"
 #define STEP_TIMEOUT_MS 120000
 
-static bool is_better(const struct node *node, const struct node *other)
+static bool is_better(const struct postgres *cluster, const struct node *node, const struct node *other)
 {
+    if (other && postgres_is_damaged(cluster, node) != postgres_is_damaged(cluster, other))
+        return postgres_is_damaged(cluster, other);
     return !other || (node->is_synchronous && !other->is_synchronous);
 }
 
@@ -19,7 +21,7 @@ const struct node *postgres_choose_successor(const struct postgres *cluster, jso
     for (size_t i = 0; i < cluster->count; i++) {
         const struct node *node = &cluster->nodes[i];
         if (node != cluster->primary && !postgres_problem(cluster, node) && !json_has_string(excluded, node->name) &&
-            is_better(node, best))
+            is_better(cluster, node, best))
             best = node;
     }
     return best;
@@ -105,6 +107,8 @@ static int32_t begin(const struct postgres *cluster, const char *token)
         return refuse(cluster, cluster->deployment, "has no healthy standby");
     if (postgres_problem(cluster, successor))
         return refuse(cluster, successor->name, "is not healthy");
+    if (postgres_is_damaged(cluster, successor) && !postgres_is_damaged(cluster, cluster->primary))
+        return refuse(cluster, successor->name, "has damaged pages");
     const char *value = encode(call, plugin_format(call, "%s %s", token, successor->name));
     const char *body = plugin_format(call, "{\"key\":\"%s\",\"value\":\"%s\"}", encode(call, CHOICE_KEY), value);
     const struct memories_http_response *response;

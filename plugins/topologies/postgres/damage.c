@@ -1,0 +1,260 @@
+/* damage.c - finds damaged pages, and standbys that need a new copy, see damage.h */
+#include "damage.h"
+
+#include <inttypes.h>
+#include <memories/kit/run.h>
+#include <stdio.h>
+
+#include "data.h"
+
+#define QUESTION_MS 10000
+#define SCAN_MS (60 * 60 * 1000)
+/* A standby must be seen at the same place for so long: it may be replaying a log that it gets elsewhere. */
+#define STUCK_MS 4000
+/* The launcher's initdb keeps the default of 16 MiB. */
+#define SEGMENT_BITS 24
+
+bool postgres_is_damaged(const struct postgres *cluster, const struct node *node)
+{
+    return json_has_string(json_get_array(postgres_data_record(cluster), "damaged"), node->name);
+}
+
+/* Runs steps of data.sh side by side: steps[i] on node i, unless it is NULL. */
+static int32_t run_steps(const struct postgres *cluster, const char *const steps[NODES_MAX],
+                         const struct memories_command_result *results[NODES_MAX])
+{
+    const char *words[NODES_MAX][4];
+    struct memories_command commands[NODES_MAX];
+    const struct memories_command_result *answers[NODES_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < NODES_MAX; i++) {
+        if (!steps[i])
+            continue;
+        const char **line = words[count];
+        line[0] = "sh", line[1] = "-c", line[2] = postgres_script(cluster, steps[i]), line[3] = NULL;
+        if (!line[2])
+            return plugin_no_memory(cluster->call);
+        commands[count] = plugin_command(cluster->nodes[i].name, line, NULL);
+        commands[count++].timeout_ms = text_equals(steps[i], "scan") ? SCAN_MS : QUESTION_MS;
+    }
+    int32_t code = count ? plugin_run(cluster->call, commands, count, answers) : MEMORIES_OK;
+    for (size_t i = 0, next = 0; i < NODES_MAX; i++)
+        results[i] = !code && steps[i] ? answers[next++] : NULL;
+    return code;
+}
+
+static const char *output_of(const struct memories_command_result *result)
+{
+    return result && !result->exit_code ? result->output : "";
+}
+
+/* ---- Pages ---- */
+
+static enum pages pages_of(const struct memories_command_result *result)
+{
+    if (text_equals(output_of(result), "damaged\n"))
+        return PAGES_DAMAGED;
+    return text_equals(output_of(result), "sound\n") ? PAGES_SOUND : PAGES_UNKNOWN;
+}
+
+static void warn_unread(const struct postgres *cluster, const struct node *node,
+                        const struct memories_command_result *result)
+{
+    const char *problem = plugin_run_problem(cluster->call, result);
+    plugin_log(cluster->call, MEMORIES_LOG_WARNING, "the pages on %s are not checked: %s", node->name,
+               problem ? problem : "its answer is not understood");
+}
+
+static int32_t run_step(const struct postgres *cluster, const struct node *node, const char *step,
+                        const struct memories_command_result **result)
+{
+    const char *steps[NODES_MAX] = { 0 };
+    const struct memories_command_result *results[NODES_MAX] = { 0 };
+    steps[node - cluster->nodes] = step;
+    int32_t code = run_steps(cluster, steps, results);
+    *result = results[node - cluster->nodes];
+    return code;
+}
+
+/* Reads all pages of a node that is to be copied. pg_basebackup refuses a damaged one. */
+static int32_t require_sound(const struct postgres *cluster, const struct node *source, const char *hint)
+{
+    const struct memories_command_result *result;
+    int32_t code = run_step(cluster, source, "scan", &result);
+    if (code)
+        return code;
+    if (pages_of(result) == PAGES_DAMAGED)
+        return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, hint,
+                           "%s has damaged pages (checksum failures), so no standby can copy its data", source->name);
+    if (result->error_code == MEMORIES_TIMEOUT && result->reached)
+        return plugin_fail(cluster->call, MEMORIES_FAILED, NULL, "try again, with a longer --timeout if it had one",
+                           "the pages on %s were not checked in time", source->name);
+    if (pages_of(result) == PAGES_UNKNOWN)
+        warn_unread(cluster, source, result);
+    return MEMORIES_OK;
+}
+
+static bool may_have_copy(const struct node *node)
+{
+    return node && (text_equals(node->state, "ready") || text_equals(node->state, "stopped")) &&
+           !json_says(node->patroni, "role", "uninitialized");
+}
+
+int32_t postgres_check_source(const struct postgres *cluster, json_object *leaving)
+{
+    bool loses_copy = false;
+    for (size_t i = 0; i < json_count(leaving); i++)
+        loses_copy |= may_have_copy(postgres_find(cluster, json_string_at(leaving, i)));
+    const struct node *source = cluster->primary;
+    if (source && json_has_string(leaving, source->name))
+        source = postgres_choose_successor(cluster, leaving);
+    if (!loses_copy || !source)
+        return MEMORIES_OK;
+    const char *id = cluster->deployment;
+    return require_sound(cluster, source,
+                         plugin_format(cluster->call,
+                                       "see which copies are sound with: memories status %s --verify; then replace "
+                                       "the damaged one first: memories heal %s --node %s",
+                                       id, id, source->name));
+}
+
+/* ---- Standbys that can't follow ---- */
+
+static bool is_cloning(const struct node *node)
+{
+    return json_says(node->patroni, "state", "creating replica") || json_says(node->patroni, "role", "uninitialized");
+}
+
+/* Why a standby needs a new copy, or NULL. own: what its step "log_end" has printed; oldest: the primary's "log_start".
+ */
+static const char *judge_log(struct memories_call *call, const char *own, const char *oldest)
+{
+    uint32_t high, low, oldest_high, oldest_segment;
+    if (text_equals(own, "unreadable\n"))
+        return "PostgreSQL can't start: its control file or its write-ahead log is damaged or gone";
+    if (sscanf(own, "%*x %" SCNx32 "/%" SCNx32, &high, &low) != 2 ||
+        sscanf(oldest, "%8" SCNx32 "%8" SCNx32, &oldest_high, &oldest_segment) != 2 ||
+        (high == oldest_high ? low >> SEGMENT_BITS >= oldest_segment : high > oldest_high))
+        return NULL;
+    return plugin_format(
+        call, "it can't catch up: the primary has removed the write-ahead log after %" PRIX32 "/%" PRIX32, high, low);
+}
+
+/* Sets causes[i] if node i needs a new copy. */
+static int32_t find_stranded(const struct postgres *cluster, const char *causes[NODES_MAX])
+{
+    const char *steps[NODES_MAX] = { 0 };
+    const struct memories_command_result *results[NODES_MAX];
+    if (!cluster->primary)
+        return MEMORIES_OK;
+    size_t primary = (size_t)(cluster->primary - cluster->nodes);
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct node *node = &cluster->nodes[i];
+        bool is_connected =
+            json_find(json_get_array(cluster->primary->patroni, "replication"), "application_name", node->name);
+        if (node->problem && node->patroni && !is_connected && !is_cloning(node)) {
+            steps[i] = "log_end";
+            steps[primary] = "log_start";
+        }
+    }
+    int32_t code = run_steps(cluster, steps, results);
+    for (size_t i = 0; !code && i < cluster->count; i++)
+        if (steps[i] && i != primary)
+            causes[i] = judge_log(cluster->call, output_of(results[i]), output_of(results[primary]));
+    return code;
+}
+
+/* Patroni removes the standby's data before it copies the primary's. */
+static int32_t clone_again(const struct postgres *cluster, const struct node *node, const char *hint,
+                           const char **waiting)
+{
+    const struct memories_http_response *response;
+    int32_t code = require_sound(cluster, cluster->primary, hint);
+    if (code || (code = postgres_send(cluster, node, "POST", "/reinitialize", "{\"force\":true}", &response)))
+        return code;
+    *waiting = response->status == 200 ? plugin_format(cluster->call, "%s copies the primary's data again", node->name)
+                                       : plugin_format(cluster->call, "%s does not copy the primary's data: %s",
+                                                       node->name, http_problem(cluster->call, response));
+    return MEMORIES_OK;
+}
+
+/* A clone that meets a damaged page begins again for ever. The pause between two tries gives it away. */
+static int32_t refuse_vain_clones(const struct postgres *cluster, const char *hint)
+{
+    const struct node *node = cluster->nodes, *end = node + cluster->count;
+    while (node < end && !is_cloning(node))
+        node++;
+    if (node == end || json_find(json_get_array(cluster->primary->patroni, "replication"), "state", "backup"))
+        return MEMORIES_OK;
+    const struct memories_command_result *result;
+    int32_t code = run_step(cluster, node, "log_end", &result);
+    if (code || result->exit_code || text_equals(result->output, "copying\n"))
+        return code;
+    return require_sound(cluster, cluster->primary, hint);
+}
+
+int32_t postgres_mend_standbys(const struct postgres *cluster, const char **waiting)
+{
+    struct memories_call *call = cluster->call;
+    const char *causes[NODES_MAX] = { 0 }, *id = cluster->deployment;
+    const char *hint = plugin_format(
+        call, "make a standby the primary with: memories action %s switchover; then run: memories heal %s", id, id);
+    int32_t code = refuse_vain_clones(cluster, hint);
+    if (code || (code = find_stranded(cluster, causes)))
+        return code;
+    for (size_t i = 0; i < cluster->count; i++) {
+        if (!causes[i])
+            continue;
+        *waiting = plugin_format(call, "%s: %s", cluster->nodes[i].name, causes[i]);
+        if (!*waiting)
+            return plugin_no_memory(call);
+        if (!json_says(cluster->request, "waiting_for", *waiting) ||
+            json_get_int(cluster->request, "waiting_ms", 0) < STUCK_MS)
+            return MEMORIES_OK;
+        if (json_says(cluster->request, "reason", "heal"))
+            return clone_again(cluster, &cluster->nodes[i], hint, waiting);
+        return plugin_fail(call, MEMORIES_FAILED, NULL,
+                           plugin_format(call, "give it a new copy of the data with: memories heal %s", id), "%s",
+                           *waiting);
+    }
+    return MEMORIES_OK;
+}
+
+/* ---- In a status ---- */
+
+/* PostgreSQL's count of failures can only show damage. That a copy is sound takes a scan. */
+static int32_t examine_pages(struct postgres *cluster)
+{
+    const char *steps[NODES_MAX] = { 0 };
+    const struct memories_command_result *results[NODES_MAX];
+    bool verifies = json_get_bool(cluster->request, "verify", false);
+    bool is_thorough = json_get_bool(cluster->request, "thorough", false);
+    for (size_t i = 0; i < cluster->count; i++) {
+        const struct node *node = &cluster->nodes[i];
+        if (json_says(node->patroni, "state", "running"))
+            steps[i] = is_thorough || (verifies && postgres_is_damaged(cluster, node)) ? "scan" : "failures";
+    }
+    int32_t code = run_steps(cluster, steps, results);
+    for (size_t i = 0; !code && i < cluster->count; i++) {
+        cluster->nodes[i].pages = pages_of(results[i]);
+        if (text_equals(steps[i], "scan") && cluster->nodes[i].pages == PAGES_UNKNOWN)
+            warn_unread(cluster, &cluster->nodes[i], results[i]);
+    }
+    return code;
+}
+
+int32_t postgres_examine(struct postgres *cluster)
+{
+    const char *causes[NODES_MAX] = { 0 };
+    if (!json_get_bool(cluster->request, "verify", false) && !json_get_bool(cluster->request, "may_log_in", false))
+        return MEMORIES_OK;
+    int32_t code = examine_pages(cluster);
+    if (code || (code = find_stranded(cluster, causes)))
+        return code;
+    for (size_t i = 0; i < cluster->count; i++)
+        if (causes[i] &&
+            !(cluster->nodes[i].problem = plugin_format(cluster->call, "%s; `memories heal %s` gives it a new copy",
+                                                        causes[i], cluster->deployment)))
+            return plugin_no_memory(cluster->call);
+    return MEMORIES_OK;
+}
