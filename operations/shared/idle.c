@@ -20,7 +20,7 @@
 #define CATALOG "" /* in place of a log's mark */
 
 /* The times are those of clock_boot_ms. */
-struct sighting {
+struct last_seen {
     int64_t number; /* the last entry, or the catalog's version */
     int64_t seen_ms, listed_ms;
     int64_t clock_offset_ms;
@@ -29,7 +29,7 @@ struct sighting {
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct row {
     struct row *next;
-    struct sighting sighting;
+    struct last_seen last;
     char mark[TEAM_MARK_BYTES];
     char directory[];
 } * rows;
@@ -45,7 +45,7 @@ static bool is_within(const struct state *state, int64_t then_ms, int age)
 static struct row *find_row(const struct state *state, const char *mark)
 {
     for (struct row **link = &rows, *row; (row = *link);) {
-        if (!row->sighting.number || !is_within(state, row->sighting.listed_ms, LISTING_AGE)) {
+        if (!row->last.number || !is_within(state, row->last.listed_ms, LISTING_AGE)) {
             *link = row->next;
             free(row);
         } else if (!strcmp(row->mark, mark) && !strcmp(row->directory, state->directory)) {
@@ -58,17 +58,17 @@ static struct row *find_row(const struct state *state, const char *mark)
 }
 
 /* Its number is 0 if there is none. */
-static struct sighting recall(const struct state *state, const char *mark)
+static struct last_seen recall(const struct state *state, const char *mark)
 {
     pthread_mutex_lock(&mutex);
     const struct row *row = find_row(state, mark);
-    struct sighting sighting = row ? row->sighting : (struct sighting){ 0 };
+    struct last_seen last = row ? row->last : (struct last_seen){ 0 };
     pthread_mutex_unlock(&mutex);
-    return sighting;
+    return last;
 }
 
 /* Without memory the next look is an ordinary one. */
-static void remember(const struct state *state, const char *mark, struct sighting sighting)
+static void remember(const struct state *state, const char *mark, struct last_seen last)
 {
     if (!keeper_is_this_process())
         return;
@@ -82,29 +82,29 @@ static void remember(const struct state *state, const char *mark, struct sightin
         rows = row;
     }
     if (row)
-        row->sighting = sighting;
+        row->last = last;
     pthread_mutex_unlock(&mutex);
 }
 
 void idle_saw_catalog(const struct state *state, bool is_read)
 {
     int64_t version = is_read ? team_version(state->team) : 0;
-    remember(state, CATALOG, (struct sighting){ version, state->asked_ms, state->asked_ms, 0 });
+    remember(state, CATALOG, (struct last_seen){ version, state->asked_ms, state->asked_ms, 0 });
 }
 
 void idle_saw_log(const struct replica *replica, bool is_read)
 {
     int64_t number = is_read && !replica->has_ended ? replica->position.number : 0;
     remember(replica->state, replica->log.mark,
-             (struct sighting){ number, replica->asked_ms, replica->asked_ms, replica->clock_offset_ms });
+             (struct last_seen){ number, replica->asked_ms, replica->asked_ms, replica->clock_offset_ms });
 }
 
 static void move_on(const struct replica *replica, int64_t number, int64_t seen_ms)
 {
-    struct sighting sighting = recall(replica->state, replica->log.mark);
-    sighting.number = number;
-    sighting.seen_ms = MAX(sighting.seen_ms, seen_ms);
-    remember(replica->state, replica->log.mark, sighting);
+    struct last_seen last = recall(replica->state, replica->log.mark);
+    last.number = number;
+    last.seen_ms = MAX(last.seen_ms, seen_ms);
+    remember(replica->state, replica->log.mark, last);
 }
 
 void idle_wrote(const struct replica *replica)
@@ -121,29 +121,28 @@ static struct place_limits poll_limits(const struct state *state)
 
 static bool has_current_catalog(struct state *state)
 {
-    struct sighting sighting = recall(state, CATALOG);
-    if (!sighting.number || sighting.number != team_version(state->team) ||
-        state_saved_version(state) > sighting.number)
+    struct last_seen last = recall(state, CATALOG);
+    if (!last.number || last.number != team_version(state->team) || state_saved_version(state) > last.number)
         return false;
-    if (is_within(state, sighting.seen_ms, CATALOG_AGE))
+    if (is_within(state, last.seen_ms, CATALOG_AGE))
         return true;
-    sighting.seen_ms = clock_boot_ms();
+    last.seen_ms = clock_boot_ms();
     if (!team_is_unchanged(state->team, poll_limits(state)))
-        sighting.number = 0;
-    remember(state, CATALOG, sighting);
-    return sighting.number;
+        last.number = 0;
+    remember(state, CATALOG, last);
+    return last.number;
 }
 
 /* Brings the replica to what another context has seen. false: only an ordinary read can. */
-static bool catch_up(struct replica *replica, struct sighting *sighting)
+static bool catch_up(struct replica *replica, struct last_seen *last)
 {
-    *sighting = recall(replica->state, replica->log.mark);
-    if (!sighting->number || replica->is_holder || cache_number(replica->state, &replica->log) > sighting->number)
+    *last = recall(replica->state, replica->log.mark);
+    if (!last->number || replica->is_holder || cache_number(replica->state, &replica->log) > last->number)
         return false;
-    if (replica->position.number < sighting->number)
+    if (replica->position.number < last->number)
         cache_read(replica->state, &replica->log, replica->store, &replica->position);
-    replica->clock_offset_ms = sighting->clock_offset_ms;
-    return replica->position.number == sighting->number;
+    replica->clock_offset_ms = last->clock_offset_ms;
+    return replica->position.number == last->number;
 }
 
 /* Also for a while after the lease's time: rows that are old would show a renewed lease as ended. */
@@ -202,12 +201,12 @@ static bool has_current_logs(struct state *state, const struct log *logs, size_t
     for (size_t i = 0; due && i < count; i++) {
         if (logs[i].end != LOG_LIVE)
             continue;
-        struct sighting sighting;
+        struct last_seen last;
         struct replica *replica = replica_of(state, &logs[i], NULL);
-        if (!replica || !catch_up(replica, &sighting))
+        if (!replica || !catch_up(replica, &last))
             return false;
         replica->refreshes = state->refreshes; /* after a "false" the caller's refresh undoes this */
-        if (!is_recent(replica, sighting.seen_ms))
+        if (!is_recent(replica, last.seen_ms))
             due[due_count++] = replica;
     }
     return due && poll_to_head(state, due, due_count);
@@ -233,8 +232,8 @@ bool idle_is_current(struct state *state, const char *wanted)
 
 bool idle_is_at_head(struct replica *replica)
 {
-    struct sighting sighting;
+    struct last_seen last;
     struct replica *due = replica;
-    return may_be_idle(replica->state) && has_current_catalog(replica->state) && catch_up(replica, &sighting) &&
+    return may_be_idle(replica->state) && has_current_catalog(replica->state) && catch_up(replica, &last) &&
            poll_to_head(replica->state, &due, 1) && !is_worked_on(replica);
 }
