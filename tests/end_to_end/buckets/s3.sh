@@ -68,8 +68,8 @@ equal "$(send "$place?profile=store" get log/a) $(bucket_count)" 'done one 1'
 # So does its endpoint, and that of the address goes before both.
 printf '[profile far]\nendpoint_url = %s\naws_access_key_id = AKIASIMULATOR\naws_secret_access_key = simulated secret\n' \
     "$bucket_url" >>"$AWS_CONFIG_FILE"
-equal "$(AWS_ENDPOINT_URL_S3=$bucket_url/near && send "$place?profile=far" get log/a)" 'done one'
-equal "$(AWS_ENDPOINT_URL_S3=$bucket_url/near && send "$place?profile=store&endpoint=$bucket_url" get log/a)" 'done one'
+equal "$(AWS_ENDPOINT_URL_S3=$bucket_url/near; send "$place?profile=far" get log/a)" 'done one'
+equal "$(AWS_ENDPOINT_URL_S3=$bucket_url/near; send "$place?profile=store&endpoint=$bucket_url" get log/a)" 'done one'
 expect 1 send "$place?profile=far&endpoint=$bucket_url/near" get log/a
 contains "$err" NoSuchBucket
 

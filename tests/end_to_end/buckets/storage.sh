@@ -25,7 +25,7 @@ expect 1 send "$place" create scoped text
 contains "$err" 'scopes=cloud-platform'
 
 # The address can name the endpoint, but none that would get the token in clear.
-equal "$(CLOUDSDK_API_ENDPOINT_OVERRIDES_STORAGE=$bucket_url/near/ && send "$place?endpoint=$bucket_url" get log/a)" 'done one'
+equal "$(CLOUDSDK_API_ENDPOINT_OVERRIDES_STORAGE=$bucket_url/near/; send "$place?endpoint=$bucket_url" get log/a)" 'done one'
 expect 1 send "$place?endpoint=http://storage.example" get log/a
 contains "$err" "in clear"
 
