@@ -18,7 +18,7 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 
-enum { ARGUMENTS_MAX = 9, LOOK_AGAIN_MS = 20 };
+enum { ARGUMENTS_MAX = 10, LOOK_AGAIN_MS = 20 };
 
 /* Starts this same program, even if PATH would find another one now. It gets a session of its own, so that the
  * terminal's signals do not reach it, and no open file of this process. So whoever reads our output sees its end when
@@ -49,8 +49,9 @@ static int start(pid_t *pid, char *const *arguments)
     return failed;
 }
 
-static int start_resume(const struct settings *settings, const char *id, pid_t *pid)
+static int start_resume(const struct program *program, const char *id, pid_t *pid)
 {
+    const struct settings *settings = &program->settings;
     const char *arguments[ARGUMENTS_MAX] = { "memories", "--quiet" };
     size_t count = 2;
     if (settings->state_dir) {
@@ -62,6 +63,8 @@ static int start_resume(const struct settings *settings, const char *id, pid_t *
         arguments[count++] = settings->plugin_path;
     }
     arguments[count++] = "resume";
+    if (program_has(program, OPTION_FROM_CACHE))
+        arguments[count++] = "--from-cache";
     arguments[count++] = id;
     return start(pid, (char *const *)arguments);
 }
@@ -99,7 +102,7 @@ int background_resume(struct program *program, const char *id)
 {
     pid_t pid;
     size_t resumes_before = count_resumes(program, id);
-    int ended, failed = start_resume(&program->settings, id, &pid);
+    int ended, failed = start_resume(program, id, &pid);
     char hint[256];
     snprintf(hint, sizeof hint, "what is left to do is on record; go on with: memories resume %s", id);
     if (failed)

@@ -226,7 +226,7 @@ const struct command commands[] = {
         .arguments = "ID [N]",
         .summary = "Go back to an earlier release",
         .details = "Without N it is the one before the present one; after a failed update, the last that worked.",
-        .options = { CHANGE_OPTIONS, OPTION(DRY_RUN), OPTION(REVEAL_VALUES) },
+        .options = { CHANGE_OPTIONS, OPTION(DRY_RUN), OPTION(REVEAL_VALUES), OPTION(FROM_CACHE) },
         .arguments_min = 1,
         .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_RELEASE },
@@ -304,7 +304,7 @@ const struct command commands[] = {
         .arguments = "ID...",
         .summary = "Switch a deployment off, keeping its data and identity",
         .details = "",
-        .options = { WORK_OPTIONS },
+        .options = { WORK_OPTIONS, OPTION(FROM_CACHE) },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
@@ -315,7 +315,7 @@ const struct command commands[] = {
         .arguments = "ID...",
         .summary = "Switch a stopped deployment on again",
         .details = "",
-        .options = { CHANGE_OPTIONS },
+        .options = { CHANGE_OPTIONS, OPTION(FROM_CACHE) },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
@@ -326,7 +326,7 @@ const struct command commands[] = {
         .arguments = "ID...",
         .summary = "Switch a deployment's nodes off and on again; a rolling restart in a cluster",
         .details = "With --service one service is restarted instead, on one node after the other.",
-        .options = { OPTION(RESTARTED_NODE), OPTION(RESTARTED_SERVICE), WORK_OPTIONS },
+        .options = { OPTION(RESTARTED_NODE), OPTION(RESTARTED_SERVICE), WORK_OPTIONS, OPTION(FROM_CACHE) },
         .arguments_min = 1,
         .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
@@ -348,7 +348,7 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Finish what an interrupted command began",
         .details = "The deployment ends in the state that was last asked for.",
-        .options = { CHANGE_OPTIONS },
+        .options = { CHANGE_OPTIONS, OPTION(FROM_CACHE) },
         .arguments_min = 1,
         .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
@@ -374,7 +374,8 @@ const struct command commands[] = {
                    "An encrypted backup needs only its passphrase on another machine. With "
                    "--allow-data-loss a backup without data may replace one that has some. On a terminal it asks before "
                    "it replaces a file.",
-        .options = { OPTION(SEAL), OPTION(PASSPHRASE_FILE), OPTION(ALLOW_DATA_LOSS), OPTION(YES), OPTION(EVENTS) },
+        .options = { OPTION(SEAL), OPTION(PASSPHRASE_FILE), OPTION(ALLOW_DATA_LOSS), OPTION(YES), OPTION(EVENTS),
+                     OPTION(FROM_CACHE) },
         .arguments_min = 2,
         .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
@@ -407,10 +408,12 @@ const struct command commands[] = {
         .summary = "Share deployments with a team, encrypted in a bucket",
         .details = "`init ADDRESS` creates shared state, `join ADDRESS` lets another machine use it, and `leave` ends "
                    "that. `push ID` moves a deployment there, and `pull ID` back. `rekey` replaces key and passphrase. "
-                   "`forget ID` gives up records that are damaged. "
+                   "`forget ID` gives up records that are damaged. If the bucket is lost or was set back, "
+                   "`push --from-cache` puts this machine's copies back; `reset` takes it as it is. "
                    "Without a verb it shows what is shared. ADDRESS is s3://BUCKET/PATH, gs://BUCKET/PATH, "
                    "azblob://CONTAINER/PATH, ssh://HOST/PATH or a directory.",
-        .options = { OPTION(STATE_PASSPHRASE_FILE), OPTION(YES), OPTION(EVENTS) },
+        .options = { OPTION(STATE_PASSPHRASE_FILE), OPTION(YES), OPTION(EVENTS), OPTION(FROM_CACHE),
+                     OPTION(ALLOW_DATA_LOSS) },
         .arguments_max = 2,
         .words = { WORDS_STATE, WORDS_STATE },
         .run = run_state,

@@ -21,6 +21,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
                                  WORDS_NONE, 0 },
     [OPTION_FORGET] = { "forget", NULL, "give up what can't be deleted, and name what may be left of it", WORDS_NONE,
                         0 },
+    [OPTION_FROM_CACHE] = { "from-cache", NULL, "go by this machine's cache if the shared state can't be used",
+                            WORDS_NONE, 0 },
     [OPTION_ROLLBACK] = { "rollback", NULL, "go back after any failure; without a change, go back now", WORDS_NONE, 0 },
     [OPTION_NO_ROLLBACK] = { "no-rollback", NULL, "keep the new configuration even if it fails", WORDS_NONE, 0 },
     [OPTION_YES] = { "yes", NULL, "do not ask", WORDS_NONE, 'y' },
@@ -131,7 +133,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-const struct option_set added_options[] = { { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY),
+const struct option_set added_options[] = { { OPTION(FROM_CACHE) },
+                                            { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY),
                                               OPTION(CONSOLE), OPTION(ENV) },
                                             { OPTION(REVEAL_VALUES) },
                                             { OPTION(SEAL), OPTION(PASSPHRASE_FILE) } };

@@ -12,7 +12,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 
-enum verb { INIT, JOIN, LEAVE, PUSH, PULL, REKEY, FORGET, VERB_COUNT };
+enum verb { INIT, JOIN, LEAVE, PUSH, PULL, REKEY, FORGET, RESET, VERB_COUNT };
 
 static const struct {
     const char *name;
@@ -36,6 +36,9 @@ static const struct {
                  "No node was touched. If nobody has pulled it, take it over with: memories recover ID FILE --name "
                  "NAME",
                  "Remove its records, secrets and releases from the shared state, for everybody?" },
+    [RESET] = { "reset", NULL, "Reset to",
+                "Restart the agent, if this machine has one. The nodes may differ from the records until an update.",
+                "Go on without what only this machine's cache has?" },
 };
 
 static int print_state(struct program *program, const char *text)
@@ -70,7 +73,7 @@ static int show(struct program *program)
     return code;
 }
 
-static int call(memories_context *context, enum verb verb, const char *argument, const char *passphrase,
+static int call(memories_context *context, enum verb verb, const char *argument, const char *passphrase, uint32_t flags,
                 memories_error **error)
 {
     switch (verb) {
@@ -79,13 +82,15 @@ static int call(memories_context *context, enum verb verb, const char *argument,
     case JOIN:
         return memories_state_join(context, argument, passphrase, 0, error);
     case LEAVE:
-        return memories_state_leave(context, 0, error);
+        return memories_state_leave(context, flags, error);
     case PUSH:
-        return memories_state_push(context, argument, 0, error);
+        return memories_state_push(context, argument, flags, error);
     case PULL:
-        return memories_state_pull(context, argument, 0, error);
+        return memories_state_pull(context, argument, flags, error);
     case FORGET:
         return memories_state_forget(context, argument, 0, error);
+    case RESET:
+        return memories_state_reset(context, 0, error);
     default:
         return memories_state_rekey(context, passphrase, 0, error);
     }
@@ -95,13 +100,13 @@ static int carry_out(struct program *program, enum verb verb, const char *argume
 {
     memories_error *error = NULL;
     work_begin(program);
-    int failed = call(program->context, verb, argument, passphrase, &error);
+    int failed = call(program->context, verb, argument, passphrase, work_flags(program), &error);
     progress_end(&program->progress, !failed, error);
     if (failed)
         return report_error(program, error);
     if (program_has(program, OPTION_JSON))
         return show(program);
-    print_field(verbs[verb].done, argument ? argument : "the shared state");
+    print_field(verbs[verb].done, argument ? argument : verb == PUSH ? "this machine's cache" : "the shared state");
     if (verbs[verb].advice)
         report_advice(program, "%s", verbs[verb].advice);
     return EXIT_OK;
@@ -123,10 +128,16 @@ static int run_verb(struct program *program, const char *name, const char *argum
     while (verb < VERB_COUNT && strcmp(verbs[verb].name, name) != 0)
         verb++;
     if (verb == VERB_COUNT)
-        return report_usage(program, "\"%s\" is not one of init, join, leave, push, pull, rekey and forget", name);
+        return report_usage(program, "\"%s\" is not one of init, join, leave, push, pull, rekey, forget and reset",
+                            name);
     if (argument && !verbs[verb].argument)
         return report_usage(program, "state %s takes no argument", name);
-    if (!argument && verbs[verb].argument)
+    bool from_cache = program_has(program, OPTION_FROM_CACHE), puts_back = from_cache && verb == PUSH;
+    if (from_cache && verb != PUSH && verb != PULL)
+        return report_usage(program, "--from-cache is for push and pull");
+    if (program_has(program, OPTION_ALLOW_DATA_LOSS) && verb != LEAVE && !puts_back)
+        return report_usage(program, "--allow-data-loss is for leave, and for push --from-cache");
+    if (!argument && verbs[verb].argument && !puts_back)
         return report_usage(program, "state %s needs an %s", name, verbs[verb].argument);
     if (verbs[verb].question && confirm_can_ask(program) && !confirm_ask("%s", verbs[verb].question))
         return report_problem(program, EXIT_FAILED, NULL, "nothing was removed");

@@ -211,7 +211,7 @@ static void offer_action(struct program *program, const struct action_word *word
 
 static void offer_state(struct program *program, const char *typed)
 {
-    static const char *const verbs[] = { "forget", "init", "join", "leave", "pull", "push", "rekey", NULL };
+    static const char *const verbs[] = { "forget", "init", "join", "leave", "pull", "push", "rekey", "reset", NULL };
     const char *verb = program->settings.argument_count ? program->settings.arguments[0] : NULL;
     if (!verb)
         offer_each("", typed, verbs);

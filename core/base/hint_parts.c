@@ -14,8 +14,8 @@
 #define ARGUMENTS_MAX 2
 
 /* In these lists each word stands between spaces. */
-static const char flags[] = " allow-data-loss audit ca console dry-run follow forget json keep-on-failure no-rollback"
-                            " no-wait once rollback seal trial tty verify wait yes ";
+static const char flags[] = " allow-data-loss audit ca console dry-run follow forget from-cache json keep-on-failure"
+                            " no-rollback no-wait once rollback seal trial tty verify wait yes ";
 static const char options_with_values[] = " deployment end env for force-new-cluster from group interval isolate job"
                                           " last lines manager-nodes metric name node passphrase-file period"
                                           " plugin-path provider region reveal secret service set since stage start"
@@ -173,7 +173,7 @@ static json_object *add_array(struct reader *reader, json_object *part, const ch
 
 static void read_command(struct reader *reader, struct word verb)
 {
-    if (is_one_of(verb, " state ") && is_one_of(word_after(verb), " forget init join leave pull push rekey "))
+    if (is_one_of(verb, " state ") && is_one_of(word_after(verb), " forget init join leave pull push rekey reset "))
         verb.length += 1 + word_after(verb).length;
     json_object *part = add_object(reader, reader->parts);
     set_word(reader, part, "command", verb);

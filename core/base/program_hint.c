@@ -45,6 +45,7 @@ static const struct option {
     { "force-new-cluster", "force_new_cluster", NULL },
     { "forget", "MEMORIES_FORGET", NULL },
     { "from", "backup", "memories_config_load_backup" },
+    { "from-cache", "MEMORIES_FROM_CACHE", NULL },
     { "isolate", "isolation", "memories_isolate_plugin" },
     { "json", NULL, NULL },
     { "keep-on-failure", "MEMORIES_KEEP_ON_FAILURE", NULL },

@@ -97,7 +97,7 @@ static memories_error *still_pending(const struct engine *engine, const struct t
     memories_error *error = NULL;
     error_set(&error, MEMORIES_TIMEOUT, "%s was still not ready after %lld s", task->key,
               (long long)(engine_timeout_ms(engine, task->type) / 1000));
-    error_deployment_hint(&error, "run the command again to wait longer, or remove everything with: memories delete %s",
+    error_deployment_hint(&error, "run the command again to wait longer, or see why with: memories status %s",
                           engine->deployment);
     return error;
 }

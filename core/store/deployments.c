@@ -306,15 +306,15 @@ int store_deployment_update(struct store *store, const char *id, int64_t fence, 
     return TRANSACTION(store, COMMIT_NOW, update(store, id, fence, changes, error), error);
 }
 
+static int settle(struct store *store, const struct lease *lease, json_object *changes, memories_error **error)
+{
+    int failed = update(store, lease->deployment, lease->fence, changes, error);
+    return failed ? failed : lease_give_back(store, lease, error);
+}
+
 int store_deployment_settle(struct store *store, struct lease *lease, json_object *changes, memories_error **error)
 {
-    int failed = database_begin(store, error);
-    if (failed)
-        return failed;
-    failed = update(store, lease->deployment, lease->fence, changes, error);
-    if (!failed)
-        failed = lease_give_back(store, lease, error);
-    failed = database_end(store, failed, error);
+    int failed = TRANSACTION(store, COMMIT_NOW, settle(store, lease, changes, error), error);
     if (!failed)
         lease_end(store, lease);
     return failed;
@@ -334,9 +334,7 @@ static int remove_deployment(struct store *store, const char *id, int64_t fence,
 
 int store_deployment_delete(struct store *store, const char *id, int64_t fence, memories_error **error)
 {
-    int failed = database_begin(store, error);
-    if (!failed)
-        failed = database_end(store, remove_deployment(store, id, fence, error), error);
+    int failed = TRANSACTION(store, COMMIT_NOW, remove_deployment(store, id, fence, error), error);
     if (!failed)
         history_trim_deleted(store);
     return failed;

@@ -84,20 +84,21 @@ static int prune(struct store *store, const char *deployment, int64_t spared, me
     return statement_run(store, statement, "remove old releases", error);
 }
 
-int store_release_keep(struct store *store, const char *deployment, int64_t fence, json_object *release, int64_t spared,
-                       memories_error **error)
+static int keep(struct store *store, const char *deployment, int64_t fence, json_object *release, int64_t spared,
+                memories_error **error)
 {
-    int failed = database_begin(store, error);
-    if (failed)
-        return failed;
-    failed = lease_check(store, deployment, fence, error);
+    int failed = lease_check(store, deployment, fence, error);
     if (!failed)
         failed = make_ready(store, deployment, error);
     if (!failed)
         failed = insert(store, deployment, release, error);
-    if (!failed)
-        failed = prune(store, deployment, spared, error);
-    return database_end(store, failed, error);
+    return failed ? failed : prune(store, deployment, spared, error);
+}
+
+int store_release_keep(struct store *store, const char *deployment, int64_t fence, json_object *release, int64_t spared,
+                       memories_error **error)
+{
+    return TRANSACTION(store, COMMIT_NOW, keep(store, deployment, fence, release, spared, error), error);
 }
 
 /* ---- Reading ---- */

@@ -163,7 +163,7 @@ int rows_apply(struct store *store, const void *changes, size_t bytes, memories_
 
 /* Others may have used the numbers of new entries of the audit trail. A patchset has its rows in any order, so they
  * get negative numbers first, and then move behind the others together. Old entries are left to the next trimming. */
-static int redo_audit(struct store *store, const void *changes, size_t bytes, memories_error **error)
+int rows_redo_audit(struct store *store, const void *changes, size_t bytes, memories_error **error)
 {
     static const char move[] = "INSERT INTO audit SELECT NULL, deployment, at_ms, actor, event, detail FROM audit"
                                " WHERE sequence < 0 ORDER BY sequence DESC; DELETE FROM audit WHERE sequence < 0";
@@ -192,7 +192,17 @@ static int redo_audit(struct store *store, const void *changes, size_t bytes, me
 int rows_redo(struct store *store, const void *changes, size_t bytes, memories_error **error)
 {
     int failed = apply((struct applying){ .store = store, .is_redo = true }, changes, bytes, error);
-    return failed ? failed : redo_audit(store, changes, bytes, error);
+    return failed ? failed : rows_redo_audit(store, changes, bytes, error);
+}
+
+int rows_raise_fence(struct store *store, int64_t fence, memories_error **error)
+{
+    AUTO_STATEMENT sqlite3_stmt *statement =
+        database_prepare(store, "UPDATE deployments SET lease_fence = max(lease_fence, ?1 + 1)", error);
+    if (!statement)
+        return MEMORIES_FAILED;
+    sqlite3_bind_int64(statement, 1, fence);
+    return statement_run(store, statement, DOING, error);
 }
 
 /* ---- All rows ---- */

@@ -54,6 +54,10 @@ int rows_discard(struct store *store, memories_error **error);
 int rows_apply(struct store *store, const void *changes, size_t bytes, memories_error **error);
 /* Makes discarded changes pending again, on top of those of others. */
 int rows_redo(struct store *store, const void *changes, size_t bytes, memories_error **error);
+/* The same for their events alone. */
+int rows_redo_audit(struct store *store, const void *changes, size_t bytes, memories_error **error);
+/* Makes the fencing number larger than `fence`, as a pending change. */
+int rows_raise_fence(struct store *store, int64_t fence, memories_error **error);
 /* Gives a new deployment the key of its sealed columns, as a pending change. */
 int rows_make_key(struct store *store, memories_error **error);
 

@@ -4,10 +4,10 @@
  * An address is s3://BUCKET/PATH, gs://BUCKET/PATH, azblob://CONTAINER/PATH, ssh://HOST/PATH, or the absolute path of a
  * directory. A context uses the one of memories_context_set_state, else that in MEMORIES_STATE, else the one that its
  * state directory has joined. All other calls then find the deployments there too, and new ones go there unless their
- * provider is `local`.
+ * provider is `local`. While the place fails, calls that only read use this machine's cache, and send a warning.
  *
- * A program includes this file itself. memories/memories.h describes the rules for all functions. No flags are defined
- * yet. Everything here exists since 1.3.
+ * A program includes this file itself. memories/memories.h describes the rules for all functions. They take only the
+ * flags that they name. Everything here exists since 1.3.
  */
 #ifndef MEMORIES_STATE_H
 #define MEMORIES_STATE_H
@@ -17,6 +17,13 @@
 #ifdef __cplusplus
 extern "C" {
 #endif
+
+/* memories_roll_back, memories_roll_back_to, memories_restart, memories_backup, memories_start, memories_stop and
+ * memories_resume: if the shared state can't be used, work from this machine's cache. No lease keeps other machines
+ * away then. What the call records stays in the state directory, until a call finds the shared state in order and sends
+ * it. If others have changed the deployment too, changes fail with MEMORIES_CONFLICT on this machine, until
+ * memories_state_push or memories_state_reset chooses a version. */
+#define MEMORIES_FROM_CACHE 128u
 
 /* Takes the place of MEMORIES_STATE and MEMORIES_STATE_PASSPHRASE for this context; with NULL the variable counts. The
  * address "" means no shared state at all. Both are copied. Nothing is sent or checked before a call needs the state.
@@ -41,17 +48,26 @@ MEMORIES_API int memories_state_init(memories_context *context, const char *addr
 MEMORIES_API int memories_state_join(memories_context *context, const char *address, const char *passphrase,
                                      uint32_t flags, memories_error **error);
 
-/* Removes the key, and all copies of shared deployments, from the state directory. It sends nothing.
- * MEMORIES_BUSY: a process works on one of them through this state directory. */
+/* Removes the key, and all copies of shared deployments, from the state directory.
+ * MEMORIES_BUSY: a process works on one of them through this state directory.
+ * MEMORIES_CONFLICT: the place can't show all that these copies have. With MEMORIES_ALLOW_DATA_LOSS it is not asked. */
 MEMORIES_API int memories_state_leave(memories_context *context, uint32_t flags, memories_error **error);
 
 /* Move a deployment from the state directory to the shared state, and back. Its nodes are not touched. A call that was
  * interrupted is finished by repeating it; one for a deployment that has arrived does nothing.
  *
+ * With MEMORIES_FROM_CACHE, pull takes this machine's copy if the shared state can't be used, and leaves that as it is.
+ * And push puts this machine's copy back where the shared state is lost, damaged or older; id NULL: that of each
+ * deployment. If the shared state has work that the copy lacks, that needs MEMORIES_ALLOW_DATA_LOSS too.
+ *
  * MEMORIES_CONFLICT: its name is taken there, or it has unfinished work. MEMORIES_UNSUPPORTED: its provider is `local`.
  */
 MEMORIES_API int memories_state_push(memories_context *context, const char *id, uint32_t flags, memories_error **error);
 MEMORIES_API int memories_state_pull(memories_context *context, const char *id, uint32_t flags, memories_error **error);
+
+/* Takes the shared state as it is, though this machine has seen a later one, or has work from its cache that it can't
+ * send. The cache is moved to another folder of the state directory, which a warning names. */
+MEMORIES_API int memories_state_reset(memories_context *context, uint32_t flags, memories_error **error);
 
 /* Removes a deployment whose records are damaged from the shared state, by its name or whole id. Its nodes go on, and
  * its keys stay in the state directory, for memories_recover. MEMORIES_CONFLICT: its records can be read.

@@ -120,7 +120,7 @@ static int open_former(struct backup_target *target, memories_error **error)
     if (!strcmp(begin, BACKUP_MAGIC))
         return 0;
     error_set(error, MEMORIES_CONFLICT, "%s is there already, and is not a backup", target->name);
-    error_hint(error, "choose another name, or remove that file first");
+    error_hint(error, "choose another name, or move that file away first");
     return MEMORIES_CONFLICT;
 }
 

@@ -35,6 +35,8 @@ static int refresh_keys(memories_context *context, struct team **team, memories_
     struct state *state = NULL;
     int failed = state_of(context, &state, error);
     *team = state ? state->team : NULL;
+    if (state && state->away && state_is_fresh(state))
+        return error_move(error, error_copy(state->away));
     return failed || !state ? failed : state_refresh(state, NULL, error);
 }
 
@@ -45,7 +47,7 @@ char *backup_team_secret(memories_context *context, memories_error **error)
     char secret[TEAM_SECRET_BYTES];
     struct team *team;
     int failed = refresh_keys(context, &team, &problem);
-    if (team && (!failed || failed == MEMORIES_TRANSIENT) && team_backup_secret(team, team_key_count(team), secret))
+    if (team && (!failed || context->shared->away) && team_backup_secret(team, team_key_count(team), secret))
         return take_secret(secret, error);
     if (!problem)
         error_set(&problem, MEMORIES_FAILED, "there is no shared state whose key could encrypt the backup");

@@ -4,6 +4,8 @@
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include <memories/state.h>
 #include <unistd.h>
 
 #include "common/base/text.h"
@@ -42,6 +44,7 @@ void context_begin(memories_context *context)
     if (!context || context->is_trying)
         return;
     context->calls++;
+    context->from_cache = false;
     context->progress = (struct progress){ 0 };
     atomic_store(&context->cancel, 0);
     context->will_write = context->is_routine = false;
@@ -65,6 +68,14 @@ int context_begin_change(memories_context *context, uint32_t flags, memories_err
     context_begin_writing(context);
     int failed = context_check(context, error);
     return failed ? failed : argument_flags(flags, CHANGE_FLAGS, error);
+}
+
+int context_begin_urgent_change(memories_context *context, uint32_t flags, memories_error **error)
+{
+    int failed = context_begin_change(context, flags & ~MEMORIES_FROM_CACHE, error);
+    if (!failed)
+        context->from_cache = flags & MEMORIES_FROM_CACHE;
+    return failed;
 }
 
 /* Plugins get the path in JSON documents, which have to be UTF-8. */

@@ -50,6 +50,7 @@ struct memories_context {
     char *state_address;     /* in place of MEMORIES_STATE, or NULL; "": no shared state, whatever else is set */
     char *state_passphrase;  /* in place of MEMORIES_STATE_PASSPHRASE, or NULL */
     uint64_t calls;          /* how many public calls have begun */
+    bool from_cache;         /* the present call has MEMORIES_FROM_CACHE */
     struct http_client *http;
     struct context_plugin *plugins; /* the plugins that this context has used */
     struct known_schema *schemas;   /* and the schemas (core/loader/schemas.h) */
@@ -61,6 +62,8 @@ void context_begin(memories_context *context);
 void context_begin_writing(memories_context *context);
 /* Begins a public call that changes a deployment. Fails if the context or the flags can't be used. */
 int context_begin_change(memories_context *context, uint32_t flags, memories_error **error);
+/* The same for a call that also takes MEMORIES_FROM_CACHE. */
+int context_begin_urgent_change(memories_context *context, uint32_t flags, memories_error **error);
 
 /* 0, or MEMORIES_INVALID for NULL and for a context that came into this process by fork(). Everything that opens
  * something through a context calls this first, so every public call is checked. */

@@ -113,6 +113,19 @@ static int name_missing(const struct log *log, const char *name, memories_error 
     return object ? object_missing(log->team->place, object, error) : error_no_memory(error);
 }
 
+int log_files_find(const struct log *log, const char *const *names, size_t count, bool *is_there,
+                   struct place_limits limits, memories_error **error)
+{
+    AUTO_INVENTORY struct inventory inventory = { .log = log };
+    int code = inventory_take(&inventory, limits, error);
+    for (size_t i = 0; !code && i < count; i++) {
+        struct stored *file;
+        code = look_up(&inventory, names[i], &file, error);
+        is_there[i] = file;
+    }
+    return code;
+}
+
 int log_files_oldest_key(const struct log *log, uint32_t *key, struct place_limits limits, memories_error **error)
 {
     AUTO_INVENTORY struct inventory inventory = { .log = log };

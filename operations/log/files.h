@@ -25,6 +25,9 @@ int log_files_put(const struct log *log, int64_t at, const struct log_file *file
  * It does not wait for the disk. */
 int log_files_get(const struct log *log, const struct log_file *files, size_t count, const char *scratch,
                   struct place_limits limits, memories_error **error);
+/* Tells for each name whether the place has an object for it. */
+int log_files_find(const struct log *log, const char *const *names, size_t count, bool *is_there,
+                   struct place_limits limits, memories_error **error);
 /* Removes what was put before entry `at`, except for `kept`: all that the state at that entry refers to. It may be the
  * entry that gave the lease back. */
 int log_files_sweep(const struct log *log, int64_t at, const char *const *kept, size_t count,

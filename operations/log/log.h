@@ -90,6 +90,11 @@ int log_append(const struct log *log, struct log_position *position, struct log_
 int log_compact(const struct log *log, struct log_position *position, struct log_payload whole,
                 struct place_limits limits, memories_error **error);
 
+/* Continues a log that is damaged or was set back with this state, as a snapshot behind *position and behind all that
+ * the place has. Nobody may have the lease. If it fails, the log may be damaged until it is repeated. */
+int log_replace(const struct log *log, struct log_position *position, struct log_payload whole,
+                struct place_limits limits, memories_error **error);
+
 /* log_append for the last entry, which has all that stays known. Then it removes the other entries and the files, and
  * frees the name. If that part is cut off or fails, log_tidy does it, and so does whoever wants the name. */
 int log_end(const struct log *log, struct log_position *position, enum log_end end, struct log_payload whole,

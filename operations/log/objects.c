@@ -98,10 +98,9 @@ void objects_discard_log(struct place *place, const struct log *log, struct plac
 int object_damaged(struct place *place, const char *name, const char *fault, memories_error **error)
 {
     error_set(error, MEMORIES_FAILED, "the shared state at %s is damaged: %s %s", place_address(place), name, fault);
-    error_hint(
-        error,
-        "bring the object back from the bucket's versions or from a copy, and let no lifecycle rule and "
-        "no other program change objects there; team/locking.md of the documentation tells what else can be done");
+    error_hint(error, "bring the object back from the bucket's versions, or run `memories state push --from-cache` on "
+                      "the machine that used the state last; let no lifecycle rule and no other program change objects "
+                      "there");
     return MEMORIES_FAILED;
 }
 
@@ -125,7 +124,19 @@ int object_set_back(struct place *place, const char *name, const char *fault, me
 {
     error_set(error, MEMORIES_FAILED, "the shared state at %s is not what this machine has seen there: %s %s",
               place_address(place), name, fault);
-    error_hint(error, "bring the object back from the bucket's versions; if the state was set back or replaced on "
-                      "purpose, keep a copy of the state directory, run `memories state leave` and join it again");
+    error_hint(error, "it was set back or has lost objects, and this machine's cache may be the last copy: put that "
+                      "back with `memories state push --from-cache`; if the older state is wanted, `memories state "
+                      "reset` sets the cache aside");
+    return MEMORIES_FAILED;
+}
+
+int object_foreign(struct place *place, const char *name, memories_error **error)
+{
+    error_set(error, MEMORIES_FAILED,
+              "the shared state at %s is not what this machine has seen there: %s belongs to another shared state",
+              place_address(place), name);
+    error_hint(error,
+               "this machine's cache may be the last copy of the former one: take each deployment out with "
+               "`memories state pull ID --from-cache`, then run `memories state leave`, join again, and push it");
     return MEMORIES_FAILED;
 }

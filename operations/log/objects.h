@@ -38,6 +38,8 @@ int object_damaged(struct place *place, const char *name, const char *fault, mem
 int object_missing(struct place *place, const char *name, memories_error **error);
 /* For a state that may be sound in itself, but does not go on from what this machine has seen. */
 int object_set_back(struct place *place, const char *name, const char *fault, memories_error **error);
+/* For a catalog with other keys than those that this machine has. */
+int object_foreign(struct place *place, const char *name, memories_error **error);
 /* For one that does not decrypt: it has a newer format, or was changed. bytes: at least its first line. */
 int object_unreadable(struct place *place, const char *name, const void *bytes, size_t count, memories_error **error);
 

@@ -32,7 +32,7 @@ static int load(struct team *team, const char *saved, memories_error **error)
         return 0;
     }
     error_set(error, MEMORIES_FAILED, "this machine's keys for the shared state at %s are damaged", address);
-    error_hint(error, "run `memories state leave`, and then `memories state join %s`", address);
+    error_hint(error, "get them again with `memories state join %s`", address);
     return MEMORIES_FAILED;
 }
 
@@ -67,7 +67,23 @@ char *team_save(struct team *team)
 {
     HOLD(team);
     AUTO_JSON json_object *json = catalog_to_json(&team->catalog);
-    return json_set_string(json, "accepted", team->accepted) ? NULL : json_text(json);
+    int failed = json_set_string(json, "accepted", team->accepted);
+    return failed || json_set_string(json, "address", place_address(team->place)) ? NULL : json_text(json);
+}
+
+bool team_needs_passphrase(struct team *team)
+{
+    return team->needs_passphrase;
+}
+
+/* With a passphrase, other keys will do too. */
+void team_rewind(struct team *team)
+{
+    HOLD(team);
+    if (team->passphrase)
+        catalog_clear(&team->catalog);
+    team->catalog.version = 0;
+    team->catalog.log_count = 0;
 }
 
 int64_t team_version(struct team *team)
@@ -184,8 +200,9 @@ void team_adopt(struct team *team, struct catalog *catalog, bool was_read)
         passphrase_mac(team, team->accepted);
 }
 
-static int refuse_passphrase(const struct team *team, bool has_new_lock, memories_error **error)
+static int refuse_passphrase(struct team *team, bool has_new_lock, memories_error **error)
 {
+    team->needs_passphrase = true;
     const char *address = place_address(team->place);
     if (team->passphrase)
         error_set(error, MEMORIES_DENIED, "the passphrase for the shared state at %s is wrong", address);
@@ -223,6 +240,21 @@ static bool can_follow(const struct catalog *known, const struct catalog *catalo
     return true;
 }
 
+/* A catalog that was set back may have reached the known version again. Returns a log that shows it, or NULL. A live
+ * log leaves the catalog only with a new epoch, or after it has ended and many others have too. */
+static const struct log *find_undone(const struct catalog *known, const struct catalog *catalog)
+{
+    size_t ended = 0;
+    for (size_t i = 0; i < catalog->log_count; i++)
+        ended += catalog->logs[i].end != LOG_LIVE;
+    if (catalog->version < known->version || catalog->epoch >= known->version || ended >= TEAM_ENDED_KEPT)
+        return NULL;
+    for (size_t i = 0; i < known->log_count; i++)
+        if (known->logs[i].end == LOG_LIVE && !catalog_find(catalog, known->logs[i].id))
+            return &known->logs[i];
+    return NULL;
+}
+
 int team_open_catalog(struct team *team, const struct place_request *object, struct catalog *catalog,
                       memories_error **error)
 {
@@ -239,6 +271,8 @@ int team_open_catalog(struct team *team, const struct place_request *object, str
         return number == EBADMSG ? object_unreadable(team->place, object->name, NULL, 0, error)
                                  : error_no_memory(error);
     if (!can_follow(&team->catalog, catalog))
-        return object_set_back(team->place, object->name, "belongs to another shared state", error);
-    return 0;
+        return object_foreign(team->place, object->name, error);
+    const struct log *undone = find_undone(&team->catalog, catalog);
+    AUTO_FREE char *fault = undone ? text_format("lacks %s", undone->id) : NULL;
+    return undone ? object_set_back(team->place, object->name, fault ? fault : "lacks a deployment", error) : 0;
 }

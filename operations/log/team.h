@@ -40,8 +40,8 @@ struct log {
  * team_refresh or team_create. passphrase: may be NULL while the saved keys serve. */
 struct team *team_open(struct place *place, const char *saved, const char *passphrase, memories_error **error);
 void team_close(struct team *team);
-/* The catalog as last seen, with the keys in clear: one line, for a file that only its owner reads. Free it with
- * text_wipe. NULL without memory. */
+/* The catalog as last seen, with the keys in clear and the "address": one line of JSON, for a file that only its owner
+ * reads. Free it with text_wipe. NULL without memory. */
 char *team_save(struct team *team);
 /* Grows with each change of the catalog; 0 while nothing is known. */
 int64_t team_version(struct team *team);
@@ -55,6 +55,15 @@ int team_refresh(struct team *team, const char *wanted, struct place_request *pr
                  memories_error **error);
 /* By one GET: whether the catalog as last seen is still there, which the next change deletes. false after an error. */
 bool team_is_unchanged(struct team *team, struct place_limits limits);
+
+/* Whether the last team_refresh has failed for the passphrase, and not for the place. */
+bool team_needs_passphrase(struct team *team);
+
+/* For a place whose catalog is missing, damaged or older than the one that this machine has seen.
+ * team_put_back writes the latter there, with the logs that only the place's has. If that is sound, it is only read.
+ * team_rewind lets the next team_refresh take it as it is. */
+int team_put_back(struct team *team, struct place_limits limits, memories_error **error);
+void team_rewind(struct team *team);
 
 /* These two go by the catalog as last seen. team_logs: a new array, in which each id occurs once; of logs that have
  * ended the later one comes later. team_find: by the whole id, or by the name of a live log. */

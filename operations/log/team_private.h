@@ -8,6 +8,7 @@
 
 struct team {
     struct place *place;
+    atomic_bool needs_passphrase;
 
     pthread_mutex_t mutex; /* for what follows; never held during a request */
     struct catalog catalog;

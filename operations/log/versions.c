@@ -138,6 +138,7 @@ int team_refresh(struct team *team, const char *wanted, struct place_request *pr
 {
     if (preview)
         *preview = (struct place_request){ 0 };
+    team->needs_passphrase = false;
     int code = try_refresh(team, wanted, wanted ? preview : NULL, limits, error);
     for (int tries = 1; code == OVERTAKEN && tries < TRIES_MAX; tries++)
         code = try_refresh(team, NULL, NULL, limits, error);
@@ -230,6 +231,66 @@ int team_change(struct team *team, catalog_edit_fn *edit, const void *wish, stru
     }
     return code == OVERTAKEN ? too_busy(team, error) : code;
 }
+
+/* ---- Putting a catalog back ---- */
+
+/* *found stays all zero unless a known key opens the newest version. *is_foreign: it has a sound lock all the same. */
+static int read_with_any_key(struct team *team, const struct catalog *known, int64_t *newest, struct catalog *found,
+                             bool *is_foreign, struct place_limits limits, memories_error **error)
+{
+    AUTO_BATCH struct object_batch list = { 0 }, get = { 0 };
+    struct catalog_lock lock;
+    objects_add(&list, PLACE_LIST, LAYOUT_CATALOG);
+    int code = objects_send(team->place, &list, limits, error);
+    if (code || !(*newest = layout_newest(list.requests, LAYOUT_CATALOG, "")))
+        return code;
+    objects_add(&get, PLACE_GET, layout_catalog(*newest).text);
+    code = objects_send(team->place, &get, limits, error);
+    if (code || get.requests->outcome == PLACE_ABSENT)
+        return code ? code : OVERTAKEN;
+    for (uint32_t i = 0; !found->version && i < known->key_count; i++)
+        if (catalog_open(get.requests, &known->keys[i].key, found))
+            catalog_clear(found);
+    *is_foreign = !found->version && !catalog_read_lock(get.requests, &lock) && !catalog_same_lock(&lock, &known->lock);
+    return 0;
+}
+
+static int try_put_back(struct team *team, struct place_limits limits, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_CATALOG struct catalog known = { 0 }, found = { 0 };
+    int64_t newest = 0;
+    bool is_foreign = false;
+    int code = team_refresh(team, NULL, NULL, limits, &problem);
+    bool is_locked = team_needs_passphrase(team);
+    if ((code != MEMORIES_FAILED && !is_locked) || !team_version(team))
+        return error_move(error, STEAL(problem));
+    if ((code = team_catalog(team, &known, error)) ||
+        (code = read_with_any_key(team, &known, &newest, &found, &is_foreign, limits, error)))
+        return code;
+    if (is_locked && (!found.version || found.key_count == known.key_count))
+        return error_move(error, STEAL(problem));
+    if (is_foreign)
+        return object_foreign(team->place, layout_catalog(newest).text, error);
+    for (size_t i = 0; i < found.log_count; i++)
+        if (!catalog_find(&known, found.logs[i].id) && !catalog_add_log(&known, &found.logs[i]))
+            return error_no_memory(error);
+    known.version = (newest > known.version ? newest : known.version) + 1;
+    if ((code = place_probe(team->place, limits, error)) || (code = commit(team, &known, limits, error)))
+        return code;
+    team_adopt(team, &known, false);
+    return 0;
+}
+
+int team_put_back(struct team *team, struct place_limits limits, memories_error **error)
+{
+    int code = OVERTAKEN;
+    for (int tries = 0; code == OVERTAKEN && tries < TRIES_MAX; tries++)
+        code = try_put_back(team, limits, error);
+    return code == OVERTAKEN ? too_busy(team, error) : code;
+}
+
+/* ---- Whether a log is there ---- */
 
 static int require_log(struct catalog *catalog, const void *wish, memories_error **error)
 {

@@ -116,6 +116,24 @@ int log_compact(const struct log *log, struct log_position *position, struct log
     return remove_before(log, batch.requests, position->number, limits, error);
 }
 
+/* The entry follows no other, so no reader takes it without its snapshot. */
+int log_replace(const struct log *log, struct log_position *position, struct log_payload whole,
+                struct place_limits limits, memories_error **error)
+{
+    struct object_name folder = layout_log(log);
+    AUTO_BATCH struct object_batch list = { 0 };
+    objects_add(&list, PLACE_LIST, folder.text);
+    int code = lock_test(log->team->place, limits, error);
+    if (code || (code = objects_send(log->team->place, &list, limits, error)))
+        return code;
+    int64_t newest = layout_newest(list.requests, folder.text, NULL);
+    if (newest > position->number)
+        position->number = newest;
+    memset(position->hash, 0, sizeof position->hash);
+    code = create_entry(log, position, LOG_LIVE, (struct log_payload){ 0 }, limits, error);
+    return code ? code : log_compact(log, position, whole, limits, error);
+}
+
 /* ---- The end ---- */
 
 static int mark_ended(struct catalog *catalog, const void *wish, memories_error **error)
@@ -180,6 +198,7 @@ static int strike_out(struct catalog *catalog, const void *wish, memories_error 
     if (!row)
         return EDIT_NEEDLESS;
     catalog_remove_log(catalog, row);
+    catalog->epoch = catalog->version; /* so that no machine takes the catalog for one that was set back */
     return 0;
 }
 

@@ -85,8 +85,7 @@ static int explain_conflict(struct session *session, json_object *record, memori
     if (!other || !record_is_interrupted(other))
         return error_move(error, problem);
     error_set(error, MEMORIES_CONFLICT, "%s", memories_error_message(problem));
-    error_hint(error, "it was interrupted: finish it with memories resume %s, or remove it with memories delete %s",
-               name, name);
+    error_hint(error, "it was interrupted: finish it with memories resume %s", name);
     memories_error_free(problem);
     return MEMORIES_CONFLICT;
 }
@@ -113,9 +112,9 @@ int session_begin(struct session *session, json_object *record, memories_error *
 int session_lock(struct session *session, memories_error **error)
 {
     int failed = take_lease(session, error);
-    if (!failed)
-        failed = keep_lease(session, error);
     if (failed)
+        shared_offer_cache(session->store, error);
+    if (failed || (failed = keep_lease(session, error)) || (failed = shared_note_offline(session->store, error)))
         return failed;
     if (session->context->purpose.remark)
         session_audit(session, "remark", json_ref(session->context->purpose.remark));

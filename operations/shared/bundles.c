@@ -195,6 +195,40 @@ int bundles_upload_all(struct replica *replica, struct store *from, memories_err
     return upload(replica, digests, error);
 }
 
+static json_object *only_here(struct replica *replica, memories_error **error)
+{
+    AUTO_JSON json_object *digests = on_record(replica, error);
+    json_each_member(digests, digest, unused)
+        if (!is_here(replica->state->context, digest))
+            json_object_object_del(digests, digest);
+    if (!digests || !count_of(digests))
+        return STEAL(digests);
+    size_t count = count_of(digests);
+    AUTO_FREE const char **names = names_of(digests);
+    AUTO_FREE bool *is_there = calloc(count, sizeof *is_there);
+    if (!names || !is_there)
+        return error_null(error);
+    if (log_files_find(&replica->log, names, count, is_there, state_limits(replica->state), error))
+        return NULL;
+    for (size_t i = 0; i < count; i++)
+        if (is_there[i])
+            json_object_object_del(digests, names[i]);
+    return STEAL(digests);
+}
+
+int bundles_count_lacking(struct replica *replica, size_t *count, memories_error **error)
+{
+    AUTO_JSON json_object *digests = only_here(replica, error);
+    *count = digests ? count_of(digests) : 0;
+    return digests ? 0 : MEMORIES_FAILED;
+}
+
+int bundles_put_back(struct replica *replica, memories_error **error)
+{
+    AUTO_JSON json_object *digests = only_here(replica, error);
+    return digests ? upload(replica, digests, error) : MEMORIES_FAILED;
+}
+
 /* ---- Down ---- */
 
 static int read_archive(memories_context *context, const struct log_file *file, struct intake *intake,
@@ -216,6 +250,8 @@ static int fetch(struct replica *replica, json_object *digests, memories_error *
     drop_those_here(context, digests);
     if (!count_of(digests))
         return 0;
+    if (memories_error_code(replica->trouble) == MEMORIES_TRANSIENT) /* another wait would end in the same way */
+        return error_move(error, error_copy(replica->trouble));
     context_say(context, MEMORIES_EVENT_PHASE, NULL, "state", "downloading files from the shared state");
     AUTO_TRANSIT struct transit transit = { 0 };
     int failed = transit_open(&transit, context->state_dir, digests, error);
@@ -233,20 +269,38 @@ int bundles_fetch_all(struct replica *replica, memories_error **error)
     return digests ? fetch(replica, digests, error) : MEMORIES_FAILED;
 }
 
-/* As with a copy that the state directory has lost, only the work that reads a damaged bundle fails. */
-static int fetch_its_part(struct replica *replica, json_object *wanted, memories_error **error)
+/* As with a copy that the state directory has lost, only the work that reads a bundle fails without it. */
+static int fetch_or_warn(struct replica *replica, json_object *digests, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
+    int failed = fetch(replica, digests, &problem);
+    if (!failed || failed == MEMORIES_CANCELLED || (failed != MEMORIES_FAILED && !replica->trouble))
+        return error_move(error, STEAL(problem));
+    warn(replica, "files that the configuration names can't be downloaded", problem);
+    return 0;
+}
+
+int bundles_salvage(struct replica *replica, memories_error **error)
+{
+    AUTO_JSON json_object *digests = on_record(replica, error);
+    int failed = digests ? 0 : MEMORIES_FAILED;
+    json_each_member(digests, digest, unused) {
+        AUTO_JSON json_object *one = json_object_new_object();
+        if (!failed)
+            failed = json_set(one, digest, NULL) ? error_no_memory(error) : fetch_or_warn(replica, one, error);
+    }
+    return failed;
+}
+
+static int fetch_its_part(struct replica *replica, json_object *wanted, memories_error **error)
+{
     AUTO_JSON json_object *digests = on_record(replica, error);
     if (!digests)
         return MEMORIES_FAILED;
     json_each_member(digests, digest, unused)
         if (!json_object_object_get_ex(wanted, digest, NULL))
             json_object_object_del(digests, digest);
-    if (fetch(replica, digests, &problem) != MEMORIES_FAILED)
-        return error_move(error, STEAL(problem));
-    warn(replica, "files that the configuration names can't be downloaded", problem);
-    return 0;
+    return fetch_or_warn(replica, digests, error);
 }
 
 int shared_fetch_bundles(const memories_context *context, json_object *document, memories_error **error)
@@ -283,7 +337,7 @@ int shared_collect_bundles(memories_context *context, json_object *digests, memo
 void shared_sweep_bundles(struct store *store)
 {
     struct replica *replica = store_replica(store);
-    if (!replica || !replica->may_have_unused_files)
+    if (!replica || !replica->may_have_unused_files || replica_is_offline(replica))
         return;
     replica->may_have_unused_files = false;
     AUTO_ERROR memories_error *problem = NULL;

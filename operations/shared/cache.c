@@ -2,13 +2,16 @@
 #include "operations/shared/cache.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <openssl/sha.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "common/base/clock.h"
 #include "common/base/fs.h"
 #include "core/base/cleanup.h"
+#include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/store/replica.h"
 #include "operations/context/unwell.h"
@@ -24,9 +27,15 @@ struct trailer {
     unsigned char digest[SHA256_DIGEST_LENGTH]; /* of all before it: the file is written without a sync */
 };
 
-static char *path_of(const struct state *state, const struct log *log)
+/* log NULL: the folder itself. */
+static char *path_below(const char *top, const char *folder, const struct log *log)
 {
-    return text_format("%s/cache/%s.%s", state->directory, log->id, log->mark);
+    return log ? text_format("%s/%s/%s.%s", top, folder, log->id, log->mark) : text_format("%s/%s", top, folder);
+}
+
+char *cache_path(const struct state *state, const char *folder, const struct log *log)
+{
+    return path_below(state->directory, folder, log);
 }
 
 void cache_read(const struct state *state, const struct log *log, struct store *store, struct log_position *position)
@@ -34,7 +43,7 @@ void cache_read(const struct state *state, const struct log *log, struct store *
     struct trailer trailer;
     unsigned char digest[sizeof trailer.digest];
     size_t bytes = 0;
-    AUTO_FREE char *path = path_of(state, log);
+    AUTO_FREE char *path = cache_path(state, CACHE_ROWS, log);
     AUTO_FREE char *file = path ? fs_read(AT_FDCWD, path, LOG_PAYLOAD_MAX, &bytes) : NULL;
     if (!file || bytes <= sizeof trailer || !SHA256((unsigned char *)file, bytes - sizeof digest, digest))
         return;
@@ -47,42 +56,124 @@ void cache_read(const struct state *state, const struct log *log, struct store *
 int64_t cache_number(const struct state *state, const struct log *log)
 {
     struct trailer trailer;
-    AUTO_FREE char *path = path_of(state, log);
+    AUTO_FREE char *path = cache_path(state, CACHE_ROWS, log);
     AUTO_FD int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
     bool is_read = fd >= 0 && lseek(fd, -(off_t)sizeof trailer, SEEK_END) >= 0 &&
                    read(fd, &trailer, sizeof trailer) == sizeof trailer;
     return is_read && !memcmp(trailer.magic, MAGIC, sizeof MAGIC) ? trailer.position.number : 0;
 }
 
-void cache_write(const struct state *state, const struct log *log, struct store *store,
-                 const struct log_position *position)
+static int write_rows(const char *top, const struct log *log, struct store *store, const struct log_position *position,
+                      bool sync, memories_error **error)
 {
     const struct trailer trailer = { .magic = MAGIC, .position = *position };
     AUTO_BUFFER struct buffer file = { 0 };
-    AUTO_FREE char *directory = text_format("%s/cache", state->directory);
-    AUTO_FREE char *path = path_of(state, log);
-    if (!directory || !path || directory_make(directory, 0700, NULL) || rows_save(store, &file, NULL))
-        return;
+    AUTO_FREE char *directory = text_format("%s/" CACHE_ROWS, top);
+    AUTO_FREE char *path = path_below(top, CACHE_ROWS, log);
+    int failed = directory && path ? directory_make(directory, 0700, error) : error_no_memory(error);
+    if (failed || (failed = rows_save(store, &file, error)))
+        return failed;
     buffer_add_bytes(&file, &trailer, sizeof trailer);
     unsigned char *bytes = (unsigned char *)buffer_text(&file);
     size_t covered = file.length - sizeof trailer.digest;
-    if (bytes && SHA256(bytes, covered, bytes + covered))
-        file_write(path, bytes, file.length, 0600, false, NULL);
+    return bytes && SHA256(bytes, covered, bytes + covered) ? file_write(path, bytes, file.length, 0600, sync, error)
+                                                            : error_no_memory(error);
+}
+
+void cache_write(const struct state *state, const struct log *log, struct store *store,
+                 const struct log_position *position)
+{
+    write_rows(state->directory, log, store, position, false, NULL);
 }
 
 void cache_touch(const struct state *state, const struct log *log)
 {
-    AUTO_FREE char *path = path_of(state, log);
+    AUTO_FREE char *path = cache_path(state, CACHE_ROWS, log);
     if (path)
         utimensat(AT_FDCWD, path, NULL, 0);
 }
 
 int64_t cache_time_ms(const struct state *state, const struct log *log)
 {
-    AUTO_FREE char *path = path_of(state, log);
+    AUTO_FREE char *path = cache_path(state, CACHE_ROWS, log);
     struct stat status;
     return path && !stat(path, &status) ? (int64_t)status.st_mtime * 1000 : 0;
 }
+
+static bool has_files(const char *top, const char *folder)
+{
+    AUTO_FREE char *path = path_below(top, folder, NULL);
+    DIR *directory = path ? opendir(path) : NULL;
+    if (!directory)
+        return !path || (errno != ENOENT && errno != ENOTDIR);
+    const struct dirent *entry;
+    while ((entry = readdir(directory)) && entry->d_name[0] == '.')
+        continue;
+    bool is_found = entry;
+    closedir(directory);
+    return is_found;
+}
+
+bool cache_is_empty(const char *directory)
+{
+    return !has_files(directory, CACHE_ROWS) && !has_files(directory, CACHE_DRAFTS);
+}
+
+/* ---- What is given up ---- */
+
+static char *make_former(const struct state *state, memories_error **error)
+{
+    char now[CLOCK_TEXT_BYTES];
+    clock_format(clock_now_ms(), false, now);
+    AUTO_FREE char *parent = text_format("%s/former", state->directory);
+    AUTO_FREE char *former = parent ? text_format("%s/%s.XXXXXX", parent, now) : NULL;
+    if (!former)
+        return error_null(error);
+    if (directory_make(parent, 0700, error))
+        return NULL;
+    if (!mkdtemp(former)) {
+        error_set_errno(error, errno, "can't create a directory in %s", parent);
+        return NULL;
+    }
+    AUTO_FREE char *keys = text_format("%s/keys", former);
+    if (!keys)
+        return error_null(error);
+    return state->saved && file_write(keys, state->saved, strlen(state->saved), 0600, true, error) ? NULL
+                                                                                                   : STEAL(former);
+}
+
+static int move_aside(const struct state *state, const char *folder, const struct log *log, const char *former,
+                      memories_error **error)
+{
+    AUTO_FREE char *from = cache_path(state, folder, log), *to = path_below(former, folder, log);
+    AUTO_FREE char *parent = path_below(former, folder, NULL);
+    int failed = from && to && parent ? directory_make(parent, 0700, error) : error_no_memory(error);
+    return failed || !rename(from, to) || errno == ENOENT ? failed
+                                                          : error_set_errno(error, errno, "can't move %s", from);
+}
+
+int cache_set_aside(const struct state *state, const struct log *log, memories_error **error)
+{
+    AUTO_FREE char *former = make_former(state, error);
+    if (!former || move_aside(state, CACHE_DRAFTS, log, former, error) ||
+        move_aside(state, CACHE_ROWS, log, former, error))
+        return MEMORIES_FAILED;
+    state_warn(state, log ? log->id : NULL, "what this machine had in its cache is kept in %s", former);
+    return 0;
+}
+
+int cache_keep_rows(const struct state *state, const struct log *log, struct store *store,
+                    const struct log_position *position, memories_error **error)
+{
+    AUTO_FREE char *former = make_former(state, error);
+    if (!former || write_rows(former, log, store, position, true, error))
+        return MEMORIES_FAILED;
+    state_warn(state, log->id, "the records that %s had of %s are kept in %s", place_address(state->place), log->id,
+               former);
+    return 0;
+}
+
+/* ---- What has ended ---- */
 
 static void remove_keys(memories_context *context, const char *id)
 {
@@ -102,8 +193,11 @@ static void sweep_file(const struct state *state, int directory, const char *nam
     struct log log;
     struct stat status;
     if (id && team_find(state->team, id, &log) && !strcmp(log.mark, dot + 1)) {
-        if (log.end == LOG_DELETED)
+        AUTO_FREE char *draft = log.end == LOG_DELETED ? cache_path(state, CACHE_DRAFTS, &log) : NULL;
+        if (draft) {
             remove_keys(state->context, id);
+            unlink(draft);
+        }
         if (log.end != LOG_LIVE)
             unlinkat(directory, name, 0);
     } else if (!fstatat(directory, name, &status, 0) && status.st_mtime < clock_now_ms() / 1000 - UNEXPLAINED_KEPT_S) {
@@ -113,7 +207,7 @@ static void sweep_file(const struct state *state, int directory, const char *nam
 
 void cache_sweep(const struct state *state)
 {
-    AUTO_FREE char *path = text_format("%s/cache", state->directory);
+    AUTO_FREE char *path = cache_path(state, CACHE_ROWS, NULL);
     DIR *directory = path ? opendir(path) : NULL;
     if (!directory)
         return;

@@ -8,6 +8,7 @@
 #include "core/base/cleanup.h"
 #include "operations/context/keeper.h"
 #include "operations/shared/cache.h"
+#include "operations/shared/draft.h"
 
 /* For how long an answer of the place is used, in per cent of a lease. bench/idle.sh counts what follows from them. */
 #define LOG_AGE 25          /* of a log, for a status and the like */
@@ -137,7 +138,8 @@ static bool has_current_catalog(struct state *state)
 static bool catch_up(struct replica *replica, struct last_seen *last)
 {
     *last = recall(replica->state, replica->log.mark);
-    if (!last->number || replica->is_holder || cache_number(replica->state, &replica->log) > last->number)
+    if (!last->number || replica->is_holder || replica->trouble || draft_exists(replica) ||
+        cache_number(replica->state, &replica->log) > last->number)
         return false;
     if (replica->position.number < last->number)
         cache_read(replica->state, &replica->log, replica->store, &replica->position);

@@ -9,7 +9,7 @@
 #include "operations/shared/replica.h"
 #include "operations/shared/shared.h"
 
-/* *state: NULL, or with a catalog that is fresh; or with an old one, while the place is away. */
+/* *state: NULL, or with a catalog that is fresh; or with an old one, while the place fails. */
 static int open_catalog(memories_context *context, const char *wanted, struct state **state, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
@@ -68,22 +68,18 @@ int shared_match(memories_context *context, const char *word, json_object *ids, 
     return MEMORIES_NOT_FOUND;
 }
 
-static int fall_back_to_cache(struct replica *replica, memories_error **error)
-{
-    const struct state *state = replica->state;
-    if (!replica_number(replica))
-        return error_move(error, error_copy(state->away));
-    replica_tell_away(replica);
-    return 0;
-}
-
+/* problems: an error for each replica whose cache does not serve either. */
 static int read_or_fall_back(struct state *state, struct replica *const *replicas, size_t count,
                              memories_error **problems, memories_error **error)
 {
-    if (!state->away)
-        return replicas_read(state, replicas, count, problems, error);
-    for (size_t i = 0; i < count; i++)
-        fall_back_to_cache(replicas[i], &problems[i]);
+    AUTO_ERROR memories_error *of_all = state->away ? error_copy(state->away) : NULL;
+    if (!of_all && replicas_read(state, replicas, count, problems, &of_all) && !state_falls_back(state, of_all))
+        return error_move(error, STEAL(of_all));
+    for (size_t i = 0; i < count; i++) {
+        AUTO_ERROR memories_error *own = STEAL(problems[i]);
+        if (own || of_all)
+            replica_fall_back(replicas[i], own ? own : of_all, &problems[i]);
+    }
     return 0;
 }
 
@@ -145,7 +141,8 @@ int shared_list(memories_context *context, json_object *records, memories_error 
         if (logs[i].end == LOG_LIVE && !(replicas[live++] = replica_of(state, &logs[i], error)))
             return MEMORIES_FAILED;
     if (state->away && !live)
-        state_warn(state, NULL, "%s can't be reached: shared deployments may be missing", place_address(state->place));
+        state_warn(state, NULL, "%s can't be read, so shared deployments may be missing: %s",
+                   place_address(state->place), memories_error_message(state->away));
     failed = read_or_fall_back(state, replicas, live, problems, error);
     for (size_t i = 0; i < live; i++) {
         if (!failed)
@@ -218,6 +215,36 @@ int shared_place_new(memories_context *context, json_object *record, struct stor
         !shared_upload_bundles(replica->store, record_config(record), &problem))
         *store = replica->store;
     return error_move(error, STEAL(problem));
+}
+
+/* ---- Work from the cache ---- */
+
+void shared_offer_cache(struct store *store, memories_error **error)
+{
+    struct replica *replica = store_replica(store);
+    const memories_error *trouble = replica ? replica->trouble : NULL;
+    int code = memories_error_code(trouble);
+    if (!trouble || !state_falls_back(replica->state, trouble) || code == MEMORIES_BUSY || code == MEMORIES_CONFLICT ||
+        replica->state->context->from_cache || replica->state->context->purpose.remark)
+        return;
+    memories_error *more = NULL;
+    error_set(&more, code, "nothing was done to %s", replica->log.id);
+    error_hint(&more, "for a rollback, restart, backup, start, stop or resume that can't wait, add --from-cache");
+    error_chain(error, more);
+}
+
+int shared_note_offline(struct store *store, memories_error **error)
+{
+    struct replica *replica = store_replica(store);
+    if (!replica || !replica_is_offline(replica))
+        return 0;
+    const char *id = replica->log.id;
+    replica_tell_trouble(replica);
+    state_warn(replica->state, id,
+               "working from the cache: no lease keeps other machines away from %s, and they learn of this work "
+               "only when a command of this machine can use %s again",
+               id, place_address(replica->state->place));
+    return store_audit_add(store, id, "from cache", NULL, error);
 }
 
 /* ---- Without a request ---- */

@@ -6,8 +6,11 @@
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "operations/log/objects.h"
 #include "operations/shared/cache.h"
+#include "operations/shared/draft.h"
 #include "operations/shared/idle.h"
+#include "operations/shared/summary.h"
 
 #define CLOCK_STEP_MS 1000 /* a place may tell its time in whole seconds */
 
@@ -18,7 +21,6 @@ static void note_head(struct replica *replica, int64_t place_ms, int64_t asked_m
     int64_t boot_ms = clock_boot_ms(), own_ms = clock_now_ms();
     int64_t latest_ms = place_ms + CLOCK_STEP_MS + (boot_ms - asked_ms);
     replica->asked_ms = asked_ms;
-    replica->is_told_away = false;
     if (replica->is_holder)
         return;
     replica->clock_offset_ms = (own_ms >= place_ms && own_ms <= latest_ms ? own_ms : place_ms) - boot_ms;
@@ -33,6 +35,9 @@ static void replica_free(struct replica *replica)
     state_unlock(&replica->lock);
     pthread_cond_destroy(&replica->arrived);
     memories_error_free(replica->loss);
+    memories_error_free(replica->trouble);
+    buffer_clear(&replica->draft);
+    buffer_clear(&replica->draft_base);
     free(replica);
 }
 
@@ -113,11 +118,14 @@ int64_t replica_number(struct replica *replica)
 
 /* ---- Reading ---- */
 
-static int check_format(const struct replica *replica, const struct log_entry *entry, memories_error **error)
+int replica_rows_of(const struct replica *replica, const struct log_entry *entry, struct log_payload *rows,
+                    memories_error **error)
 {
     int format = entry->payload.count ? *(const unsigned char *)entry->payload.bytes : 0;
-    if (format == REPLICA_FORMAT)
+    if (format == REPLICA_FORMAT) {
+        *rows = (struct log_payload){ (const char *)entry->payload.bytes + 1, entry->payload.count - 1 };
         return 0;
+    }
     error_set(error, MEMORIES_UNSUPPORTED, "entry %lld of %s has format %d; this memories knows formats up to %d",
               (long long)entry->position.number, replica->log.id, format, REPLICA_FORMAT);
     error_where(error, "%s", place_address(replica->state->place));
@@ -125,13 +133,29 @@ static int check_format(const struct replica *replica, const struct log_entry *e
     return MEMORIES_UNSUPPORTED;
 }
 
+/* The hashes of a log go back only to its snapshot. If it was set back, and has since grown beyond what this machine
+ * has seen, only the rows tell. */
+static int check_snapshot(struct replica *replica, struct log_payload rows, int64_t number, memories_error **error)
+{
+    AUTO_SUMMARY struct summary seen = { 0 }, found = { 0 };
+    if (summary_of_replica(replica, &seen, error) || summary_of_payloads(replica, &rows, 1, &found, error))
+        return MEMORIES_FAILED;
+    if (!found.record || summary_follows(&found, &seen))
+        return 0;
+    return object_set_back(replica->state->place, layout_record(&replica->log, number, LAYOUT_SNAPSHOT).text,
+                           "lacks work that was done", error);
+}
+
 static int apply_entry(struct replica *replica, const struct log_entry *entry, memories_error **error)
 {
-    int failed = check_format(replica, entry, error);
+    struct log_payload rows;
+    int failed = replica_rows_of(replica, entry, &rows, error);
     if (failed)
         return failed;
-    const char *rows = (const char *)entry->payload.bytes + 1;
-    failed = (entry->is_whole ? rows_load : rows_apply)(replica->store, rows, entry->payload.count - 1, error);
+    if (entry->is_whole && replica->position.number)
+        failed = check_snapshot(replica, rows, entry->position.number, error);
+    if (!failed)
+        failed = (entry->is_whole ? rows_load : rows_apply)(replica->store, rows.bytes, rows.count, error);
     if (!failed)
         failed = rows_confirm(replica->store, error);
     if (failed)
@@ -184,30 +208,97 @@ int replica_catch_up(struct replica *replica, struct place_limits limits, memori
     return read_one(replica, NULL, clock_boot_ms(), false, limits, error);
 }
 
-int replica_look(struct replica *replica, bool will_write, memories_error **error)
+/* ---- When the log can't be used ---- */
+
+void replica_outdate(struct replica *replica)
 {
-    struct state *state = replica->state;
-    if (state->away && state_is_fresh(state))
-        return error_move(error, error_copy(state->away));
-    int failed = state_refresh(state, replica->log.id, error);
-    if (failed)
-        return failed;
-    if (!replica->is_new)
-        return read_one(replica, &state->preview, state->asked_ms, will_write, state_limits(state), error);
-    note_head(replica, state->preview.now_ms, state->asked_ms);
-    return 0;
+    replica->asked_ms = 0;
+    replica->refreshes = 0;
 }
 
-void replica_tell_away(struct replica *replica)
+void replica_note_trouble(struct replica *replica, const memories_error *problem)
+{
+    memories_error *copy = problem ? error_copy(problem) : NULL;
+    memories_error_free(replica->trouble);
+    replica->trouble = copy;
+    if (!problem) {
+        replica->told_call = 0;
+        return;
+    }
+    replica_outdate(replica);
+    draft_show(replica);
+    /* With these two codes the log is sound, and its lease counts. */
+    int code = memories_error_code(problem);
+    const memories_context *context = replica->state->context;
+    if (context->from_cache && replica->position.number && state_falls_back(replica->state, problem) &&
+        code != MEMORIES_BUSY && code != MEMORIES_CONFLICT)
+        replica->offline_call = context->calls;
+}
+
+bool replica_is_offline(const struct replica *replica)
+{
+    const memories_context *context = replica->state->context;
+    return replica->is_holder ? replica->holds_draft : context->from_cache && replica->offline_call == context->calls;
+}
+
+void replica_tell_trouble(struct replica *replica)
 {
     const struct state *state = replica->state;
+    const char *id = replica->log.id, *hint = memories_error_hint(replica->trouble);
+    if (!replica->trouble || replica->told_call == state->context->calls + 1)
+        return;
+    replica->told_call = state->context->calls + 1;
     int64_t seen_ms = cache_time_ms(state, &replica->log);
     char seen[CLOCK_TEXT_BYTES] = "the last look";
     if (seen_ms)
         clock_format(seen_ms, false, seen);
-    state_warn(state, replica->log.id, "%s can't be reached: the state of %s is that of %s",
-               place_address(state->place), replica->log.id, seen);
-    replica->is_told_away = true;
+    bool is_silent = memories_error_code(replica->trouble) == MEMORIES_TRANSIENT;
+    AUTO_FREE char *reason = is_silent ? NULL : error_reason(replica->trouble);
+    if (reason)
+        state_warn(state, id, "%s%s%s", reason, hint ? "; " : "", hint ? hint : "");
+    state_warn(state, id, "%s can't be %s: the state of %s is that of %s, from this machine's cache%s",
+               place_address(state->place), is_silent ? "reached" : "used", id, seen,
+               replica->draft.length ? ", with work that the team has not got yet" : "");
+}
+
+int replica_fall_back(struct replica *replica, const memories_error *problem, memories_error **error)
+{
+    pthread_mutex_lock(rows_lock(replica->store));
+    if (!replica->is_holder)
+        replica_note_trouble(replica, problem);
+    bool serves = replica->position.number && state_falls_back(replica->state, problem);
+    pthread_mutex_unlock(rows_lock(replica->store));
+    if (!serves)
+        return error_move(error, error_copy(problem));
+    replica_tell_trouble(replica);
+    return 0;
+}
+
+/* ---- Looking for news ---- */
+
+/* problem: of the read, or NULL; it is taken over. */
+static int end_look(struct replica *replica, memories_error *problem, memories_error **error)
+{
+    if (!problem && !replica->has_ended)
+        draft_send(replica, &problem);
+    replica_note_trouble(replica, problem);
+    return error_move(error, problem);
+}
+
+int replica_look(struct replica *replica, bool will_write, memories_error **error)
+{
+    struct state *state = replica->state;
+    memories_error *problem = NULL;
+    if (state->away && state_is_fresh(state))
+        return end_look(replica, error_copy(state->away), error);
+    if (state_refresh(state, replica->log.id, &problem))
+        return end_look(replica, problem, error);
+    draft_hide(replica);
+    if (replica->is_new)
+        note_head(replica, state->preview.now_ms, state->asked_ms);
+    else
+        read_one(replica, &state->preview, state->asked_ms, will_write, state_limits(state), &problem);
+    return end_look(replica, problem, error);
 }
 
 /* Finishes a deletion that was cut off after its last entry. */
@@ -221,7 +312,7 @@ static void tidy(struct replica *replica)
 /* A holder is up to date. Only a holder has other threads, so the others need no lock. */
 static bool is_behind(const struct replica *replica)
 {
-    return !replica->is_holder && replica->refreshes != replica->state->refreshes;
+    return !replica->is_holder && !replica_is_offline(replica) && replica->refreshes != replica->state->refreshes;
 }
 
 int replicas_read(struct state *state, struct replica *const *replicas, size_t count, memories_error **problems,
@@ -232,13 +323,20 @@ int replicas_read(struct state *state, struct replica *const *replicas, size_t c
         return error_no_memory(error);
     size_t read_count = 0;
     for (size_t i = 0; i < count; i++)
-        if (is_behind(replicas[i]))
+        if (is_behind(replicas[i])) {
+            draft_hide(replicas[i]);
             reads[read_count++] = (struct log_read){ .log = replicas[i]->log, .from = replicas[i]->position };
+        }
     reads->tests_lock = count == 1 && state->context->will_write;
     int failed = read_count ? log_read(reads, read_count, &state->preview, state_limits(state), error) : 0;
-    for (size_t i = 0, at = 0; !failed && i < count; i++)
-        if (is_behind(replicas[i]) && !apply_read(replicas[i], &reads[at++], state->asked_ms, &problems[i]))
+    for (size_t i = 0, at = 0; !failed && i < count; i++) {
+        memories_error *problem = NULL;
+        if (!is_behind(replicas[i]))
+            continue;
+        apply_read(replicas[i], &reads[at++], state->asked_ms, &problem);
+        if (!end_look(replicas[i], problem, &problems[i]))
             tidy(replicas[i]);
+    }
     log_reads_clear(reads, read_count);
     return failed;
 }

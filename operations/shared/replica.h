@@ -30,11 +30,12 @@ struct replica {
     struct log_position position; /* of the confirmed rows */
     bool is_new;                  /* its first transaction will begin the log */
     bool has_ended;
-    bool has_sound_lock; /* the place has passed the test of operations/log/lock.h, in the last read or since */
-    bool is_told_away;   /* since the place last answered */
-    enum log_end ending; /* what it means when the record is removed */
-    int64_t asked_ms;    /* when the last request began that has shown the log's head */
-    uint64_t refreshes;  /* of the state, at that time */
+    bool has_sound_lock;     /* the place has passed the test of operations/log/lock.h, in the last read or since */
+    memories_error *trouble; /* why the rows are those of the cache; NULL: the log could be used */
+    uint64_t told_call;      /* 1 + context->calls at the last warning of that; 0 since the log could be used */
+    enum log_end ending;     /* what it means when the record is removed */
+    int64_t asked_ms;        /* when the last request began that has shown the log's head */
+    uint64_t refreshes;      /* of the state, at that time */
     int64_t compacted_ms;
     unsigned overtaken; /* how many transactions in a row were */
     bool writes_notes;  /* see shared_mark_notes */
@@ -44,6 +45,12 @@ struct replica {
     int64_t fence;
     _Atomic int64_t trusted_until_ms; /* 0 without the lease; may be read without the lock */
     memories_error *loss;             /* why the holder may not write any more */
+
+    /* See draft.h. */
+    uint64_t offline_call;    /* context->calls of the last call that gave the log up */
+    bool holds_draft;         /* the lease is one of the draft */
+    struct buffer draft;      /* the file that the rows show; empty if they show none */
+    struct buffer draft_base; /* during a transaction: the image that the draft begins with */
 };
 
 /* The replica of a log in the catalog, as this context or the cache has it. Sends no request. */
@@ -54,22 +61,31 @@ struct replica *replica_new(struct state *state, const char *id, const char *nam
 void replicas_prune(struct state *state);
 void replicas_close(struct state *state);
 
-/* Brings them up to date together, after a state_refresh. problems: an error for each whose log is damaged. */
+/* Brings them up to date together, after a state_refresh. problems: an error for each that can't use its log. */
 int replicas_read(struct state *state, struct replica *const *replicas, size_t count, memories_error **problems,
                   memories_error **error);
 /* Whether it has seen the head of its log within STATE_FRESH_MS. */
 bool replica_is_fresh(const struct replica *replica);
-/* Warns that the place can't be reached, and how old the rows are. */
-void replica_tell_away(struct replica *replica);
+/* For a replica that can't use its log. If the cache serves, it warns and returns 0; otherwise the error is a copy of
+ * `problem`. */
+int replica_fall_back(struct replica *replica, const memories_error *problem, memories_error **error);
+/* Whether its transactions go to a draft (draft.h). */
+bool replica_is_offline(const struct replica *replica);
+
+/* *rows: the payload of an entry without the byte of its format, which has to be known. */
+int replica_rows_of(const struct replica *replica, const struct log_entry *entry, struct log_payload *rows,
+                    memories_error **error);
 
 /* The number of the last confirmed entry: `at` for operations/log/files.h. */
 int64_t replica_number(struct replica *replica);
 /* Writes a snapshot. The lease has to be this replica's or nobody's. */
 int replica_compact(struct replica *replica, memories_error **error);
+/* Makes the rows, with the changes of a draft, the content of the log, whatever that has. fence: the highest there. */
+int replica_replace_log(struct replica *replica, int64_t fence, memories_error **error);
 /* store_deployment_delete for a deployment that goes on in a store of its own. */
 int replica_move_out(struct replica *replica, int64_t fence, memories_error **error);
 
-/* ---- Between replica.c, writer.c and idle.c, with rows_lock and nothing pending ---- */
+/* ---- Between the files of this folder, with rows_lock ---- */
 
 extern const struct replica_ops writer_ops;
 
@@ -79,5 +95,12 @@ int replica_apply(struct replica *replica, const struct log_read *read, memories
  * will_write: it tests the lock on the way. */
 int replica_catch_up(struct replica *replica, struct place_limits limits, memories_error **error);
 int replica_look(struct replica *replica, bool will_write, memories_error **error);
+/* The next use has to read the log. */
+void replica_outdate(struct replica *replica);
+void replica_note_trouble(struct replica *replica, const memories_error *problem);
+/* Warns why the rows are those of the cache, and how old they are; once in a call. */
+void replica_tell_trouble(struct replica *replica);
+/* Sends the pending changes without the lease. May return COMMIT_OVERTAKEN. */
+int replica_send(struct replica *replica, memories_error **error);
 
 #endif

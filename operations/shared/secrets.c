@@ -147,18 +147,24 @@ static bool has_stamp(const memories_context *context, const char *id)
 
 /* ---- From the rows to the directory ---- */
 
+static bool is_leased(struct replica *replica)
+{
+    AUTO_JSON json_object *records = store_deployment_list(replica->store, true, NULL);
+    return !json_count(records) || record_is_leased(json_at(records, 0));
+}
+
 /* Whether nobody had the lease a moment ago. Who has taken it since has a later entry. */
 static bool is_at_rest(struct replica *replica)
 {
-    AUTO_JSON json_object *records =
-        replica_is_fresh(replica) ? store_deployment_list(replica->store, true, NULL) : NULL;
-    return json_count(records) && !record_is_leased(json_at(records, 0));
+    return replica_is_fresh(replica) && !is_leased(replica);
 }
 
 static bool may_rewrite(struct replica *replica, const struct stamp *found, const struct stamp *stamp)
 {
     if (replica->is_holder)
         return !store_has_lost_lease(replica->store);
+    if (replica->draft.length && is_leased(replica)) /* a draft has no numbers that could tell who is ahead */
+        return false;
     if (memcmp(found->mark, stamp->mark, sizeof stamp->mark) != 0)
         return true;
     return memcmp(found->number, stamp->number, sizeof stamp->number) <= 0 &&

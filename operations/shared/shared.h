@@ -2,7 +2,7 @@
  * shared.h - state that a team shares, as the folders above see it
  *
  * Each shared deployment has a store of its own, which belongs to the context. Without shared state these functions
- * succeed and find nothing. While its place can't be reached, they warn and go by this machine's cache.
+ * succeed and find nothing. While its place fails, they warn and go by this machine's cache.
  */
 #ifndef OPERATIONS_SHARED_SHARED_H
 #define OPERATIONS_SHARED_SHARED_H
@@ -28,6 +28,11 @@ void shared_close(memories_context *context);
 /* Until it is taken back, transactions without a lease are notes that their writer repeats anyway, and whose loss does
  * no harm. An idle keeper (idle.h) writes these without listing the log. Any store may be given. */
 void shared_mark_notes(struct store *store, bool are_notes);
+
+/* After a lease was refused: if the cache could serve instead, adds an error that says how. */
+void shared_offer_cache(struct store *store, memories_error **error);
+/* After a lease was taken: if it is one of this machine alone, warns, and says so in the audit trail. */
+int shared_note_offline(struct store *store, memories_error **error);
 
 /* The content of secrets/ID, as the files of a deployment that comes into a shared store. New reference. */
 json_object *shared_secrets_read(const memories_context *context, const char *id, memories_error **error);

@@ -15,6 +15,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "core/base/json.h"
+#include "operations/context/keeper.h"
 #include "operations/shared/idle.h"
 
 #define JOINED_FILE "%s/shared/address"
@@ -147,12 +149,15 @@ static int open_team(struct state *state, const char *passphrase, memories_error
     int failed = state->directory ? read_keys(state, error) : error_no_memory(error);
     if (failed)
         return failed;
+    bool is_joining = passphrase;
     if (!passphrase)
         passphrase = state_passphrase(state->context);
     char *trimmed = passphrase ? trim_passphrase(passphrase) : NULL;
     if (passphrase && !trimmed)
         return error_no_memory(error);
-    state->team = team_open(state->place, state->saved, trimmed, error);
+    state->team = team_open(state->place, state->saved, trimmed, is_joining ? NULL : error);
+    if (!state->team && is_joining)
+        state->team = team_open(state->place, NULL, trimmed, error);
     text_wipe(&trimmed);
     return state->team ? 0 : MEMORIES_FAILED;
 }
@@ -168,6 +173,24 @@ struct state *state_open(memories_context *context, const char *address, const c
     if (!state->place || open_team(state, passphrase, error))
         state_close(STEAL(state));
     return state;
+}
+
+/* Keys that an earlier version has saved lack their address. */
+struct state *state_open_directory(memories_context *context, const char *directory, memories_error **error)
+{
+    AUTO_FREE char *path = text_format(KEYS_FILE, directory), *present = NULL;
+    char *text = path ? fs_read(AT_FDCWD, path, 2 * PLACE_CONTENT_MAX, NULL) : NULL;
+    AUTO_JSON json_object *keys = text ? json_tokener_parse(text) : NULL;
+    text_wipe(&text);
+    const char *address = json_get_string(keys, "address");
+    if (!address && state_address(context, &present, error))
+        return NULL;
+    struct state *state = address || present ? state_open(context, address ? address : present, NULL, error) : NULL;
+    if (state && team_version(state->team) && text_equals(state->directory, directory))
+        return state;
+    state_close(state);
+    error_set(error, MEMORIES_FAILED, "%s has no keys that tell its address", directory);
+    return NULL;
 }
 
 void state_close(struct state *state)
@@ -252,7 +275,19 @@ struct place_limits state_limits(const struct state *state)
 bool state_is_fresh(const struct state *state)
 {
     return state->answered_ms && state->call == state->context->calls &&
-           clock_boot_ms() - state->answered_ms < STATE_FRESH_MS;
+           (clock_boot_ms() - state->answered_ms < STATE_FRESH_MS || (state->away && state->context->from_cache));
+}
+
+/* A wrong passphrase and a newer format are faults of this machine. An agent has to report what does not pass by
+ * itself, and learns of it by the error. */
+bool state_falls_back(const struct state *state, const memories_error *problem)
+{
+    int code = memories_error_code(problem);
+    if (!problem || code == MEMORIES_CANCELLED || code == MEMORIES_NO_MEMORY || code == MEMORIES_NOT_FOUND)
+        return false;
+    if (state->context->from_cache || code == MEMORIES_TRANSIENT || code == MEMORIES_BUSY)
+        return true;
+    return code != MEMORIES_UNSUPPORTED && !team_needs_passphrase(state->team) && !keeper_is_this_process();
 }
 
 static int read_catalog(struct state *state, const char *wanted, memories_error **error)
@@ -268,10 +303,10 @@ static int read_catalog(struct state *state, const char *wanted, memories_error 
     state->call = state->context->calls;
     state->asked_ms = clock_boot_ms();
     int failed = team_refresh(state->team, wanted, wanted ? &state->preview : NULL, limits, &problem);
-    if (failed == MEMORIES_TRANSIENT)
-        state->away = error_copy(problem);
     if (failed == MEMORIES_NOT_FOUND) /* as in state_of */
         problem->code = MEMORIES_FAILED;
+    if (state_falls_back(state, problem))
+        state->away = error_copy(problem);
     if (!failed)
         state_save(state, NULL); /* a full disk must not stop the work: the next command reads it again */
     idle_saw_catalog(state, !failed);

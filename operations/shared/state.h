@@ -32,7 +32,7 @@ struct state {
     uint64_t call;      /* context->calls */
     int64_t asked_ms, answered_ms;
     struct place_request preview;
-    memories_error *away; /* the place could not be reached */
+    memories_error *away; /* the catalog could not be read, and the cache may serve */
 };
 
 /* *address: a new string; NULL if there is no shared state. state_joined goes by the state directory alone. */
@@ -45,12 +45,15 @@ int state_join(const memories_context *context, const char *address, memories_er
  * descriptor, or -1 with errno: EWOULDBLOCK if it is taken. */
 int state_lock(const memories_context *context, bool is_exclusive);
 void state_unlock(int *lock);
+#define AUTO_STATE_LOCK __attribute__((cleanup(state_unlock)))
 
 /* The context's, or MEMORIES_STATE_PASSPHRASE. NULL if it is missing or empty. */
 const char *state_passphrase(const memories_context *context);
-/* Sends no request. passphrase NULL: state_passphrase. */
+/* Sends no request. passphrase NULL: state_passphrase; any other also takes the place of keys that are damaged. */
 struct state *state_open(memories_context *context, const char *address, const char *passphrase,
                          memories_error **error);
+/* The same for the state whose keys and cache are in this directory. */
+struct state *state_open_directory(memories_context *context, const char *directory, memories_error **error);
 void state_close(struct state *state);
 /* *state: the context's, which is opened at its first use; NULL if it has none. */
 int state_of(memories_context *context, struct state **state, memories_error **error);
@@ -58,8 +61,10 @@ int state_of(memories_context *context, struct state **state, memories_error **e
 /* id: of the deployment that it concerns, or NULL. */
 void state_warn(const struct state *state, const char *id, const char *format, ...) PRINTF_LIKE(3, 4);
 
-/* Reads the catalog and saves it. wanted: as for team_refresh. MEMORIES_TRANSIENT also sets `away`. */
+/* Reads the catalog and saves it. wanted: as for team_refresh. A failure may set `away`. */
 int state_refresh(struct state *state, const char *wanted, memories_error **error);
+/* Whether the cache serves the present call after this failure of the place. */
+bool state_falls_back(const struct state *state, const memories_error *problem);
 bool state_is_fresh(const struct state *state);
 /* Writes the catalog with its keys to the directory, if it has changed. */
 int state_save(struct state *state, memories_error **error);

@@ -6,6 +6,8 @@
  * The holder's transactions gather until one of them can't wait. Entries that come first are then notes, such as a
  * remark or a request to stop, and the holder's changes are put on top of them; or they have taken the lease over.
  * Not all work begins with an entry, so the holder also stops by itself, well before anybody may take over.
+ *
+ * The transactions of a replica that is offline go to its draft instead (draft.h).
  */
 #include <string.h>
 
@@ -14,6 +16,7 @@
 #include "core/base/error.h"
 #include "operations/log/lock.h"
 #include "operations/shared/cache.h"
+#include "operations/shared/draft.h"
 #include "operations/shared/idle.h"
 #include "operations/shared/replica.h"
 
@@ -197,8 +200,11 @@ static int try_flush(struct replica *replica, memories_error **error)
     if (failed || changes.length == 1)
         return failed;
     failed = send_entry(replica, &changes, &lease, &problem);
-    if (!failed && lease.expires_ms)
+    if (!failed && lease.expires_ms) {
         trust(replica, &lease);
+        /* If the place fails in the middle of the work, the cache has to know how far that has come. */
+        cache_write(replica->state, &replica->log, replica->store, &replica->position);
+    }
     if (failed != MEMORIES_CONFLICT)
         return error_move(error, STEAL(problem));
     failed = read_notes(replica, limits_of(replica), error);
@@ -237,11 +243,9 @@ static int tend(struct replica *replica, memories_error **error)
     return check_lease(replica, error);
 }
 
-static void end_lease(struct replica *replica)
+static void end_lease_of_log(struct replica *replica)
 {
-    pthread_mutex_lock(rows_lock(replica->store));
     rows_discard(replica->store, NULL);
-    replica->is_holder = false;
     replica->trusted_until_ms = 0;
     replica->refreshes = replica->state->refreshes; /* its preview may be older than our entries */
     if (replica->loss) {
@@ -253,6 +257,15 @@ static void end_lease(struct replica *replica)
         come_to_rest(replica);
     }
     memories_error_free(STEAL(replica->loss));
+}
+
+static void end_lease(struct replica *replica)
+{
+    pthread_mutex_lock(rows_lock(replica->store));
+    replica->is_holder = false;
+    if (!replica->holds_draft)
+        end_lease_of_log(replica);
+    replica->holds_draft = false;
     state_unlock(&replica->lock);
     pthread_mutex_unlock(rows_lock(replica->store));
 }
@@ -271,10 +284,10 @@ static int get_ready(struct replica *replica, memories_error **error)
     replica->polled_ms = replica->writes_notes && idle_is_at_head(replica) ? asked_ms : 0;
     if (replica->polled_ms)
         return 0;
-    int failed = 0;
-    for (int i = 0; !failed && i < CLOCK_TRIES && !replica_is_fresh(replica); i++)
-        failed = replica_look(replica, true, error);
-    return failed;
+    AUTO_ERROR memories_error *problem = NULL;
+    for (int i = 0; !problem && i < CLOCK_TRIES && !replica_is_fresh(replica) && !replica_is_offline(replica); i++)
+        replica_look(replica, true, &problem);
+    return replica_is_offline(replica) ? draft_begin(replica, error) : error_move(error, STEAL(problem));
 }
 
 static int give_way(struct replica *replica, memories_error **error)
@@ -299,6 +312,14 @@ static int test_lock(struct replica *replica, memories_error **error)
     return failed;
 }
 
+static void become_holder(struct replica *replica, int64_t fence)
+{
+    replica->is_holder = true;
+    if (replica->lock < 0)
+        replica->lock = state_lock(replica->state->context, false);
+    replica->fence = fence;
+}
+
 static int commit_alone(struct replica *replica, enum commit kind, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
@@ -317,16 +338,42 @@ static int commit_alone(struct replica *replica, enum commit kind, memories_erro
     replica->overtaken = 0;
     replica->refreshes = replica->state->refreshes;
     if (kind == COMMIT_LEASE) {
-        replica->is_holder = true;
-        if (replica->lock < 0)
-            replica->lock = state_lock(replica->state->context, false);
-        replica->fence = lease.fence;
+        become_holder(replica, lease.fence);
         replica->compacted_ms = clock_boot_ms();
         trust(replica, &lease);
     }
-    come_to_rest(replica);
+    if (!replica->has_ended)
+        come_to_rest(replica);
     if (replica->polled_ms)
         idle_wrote(replica);
+    return 0;
+}
+
+int replica_send(struct replica *replica, memories_error **error)
+{
+    replica->polled_ms = 0;
+    return commit_alone(replica, COMMIT_NOW, error);
+}
+
+/* A place may answer reads and refuse writes. The transaction then runs again, for the draft. */
+static int commit_or_go_offline(struct replica *replica, enum commit kind, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    int failed = commit_alone(replica, kind, &problem);
+    if (failed >= 0)
+        return failed;
+    replica_note_trouble(replica, problem);
+    return replica_is_offline(replica) ? COMMIT_OVERTAKEN : error_move(error, STEAL(problem));
+}
+
+static int commit_offline(struct replica *replica, enum commit kind, memories_error **error)
+{
+    struct rows_lease lease;
+    int failed = draft_commit(replica, error);
+    if (failed || kind != COMMIT_LEASE || (failed = rows_lease(replica->store, &lease, error)))
+        return failed;
+    become_holder(replica, lease.fence);
+    replica->holds_draft = true;
     return 0;
 }
 
@@ -338,13 +385,17 @@ static int begin(struct replica *replica, memories_error **error)
     pthread_mutex_lock(rows_lock(replica->store));
     if (!--replica->arriving)
         pthread_cond_broadcast(&replica->arrived);
+    if (replica->holds_draft)
+        return draft_begin(replica, error);
     return replica->is_holder ? check_lease(replica, error) : get_ready(replica, error);
 }
 
 static int commit(struct replica *replica, enum commit kind, memories_error **error)
 {
+    if (replica_is_offline(replica))
+        return commit_offline(replica, kind, error);
     if (!replica->is_holder)
-        return commit_alone(replica, kind, error);
+        return commit_or_go_offline(replica, kind, error);
     if (kind == COMMIT_SOON)
         return 0;
     /* Group commit: the threads that have queued up during the last entry share the next one. */
@@ -357,14 +408,19 @@ static int refresh(struct replica *replica, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
     pthread_mutex_lock(rows_lock(replica->store));
-    int failed = replica->is_holder          ? tend(replica, &problem)
-                 : replica_is_fresh(replica) ? 0
-                                             : replica_look(replica, false, &problem);
+    int failed = 0;
+    if (replica_is_offline(replica))
+        draft_show(replica);
+    else if (replica->is_holder)
+        failed = tend(replica, &problem);
+    else if (!replica_is_fresh(replica))
+        failed = replica_look(replica, false, &problem);
+    bool falls_back = !replica->is_holder && state_falls_back(replica->state, problem);
     pthread_mutex_unlock(rows_lock(replica->store));
-    if (failed == MEMORIES_TRANSIENT && !replica->is_told_away)
-        replica_tell_away(replica);
+    if (falls_back)
+        replica_tell_trouble(replica);
     /* A reader gets the news when the place is back, and sees a cancellation by itself. */
-    return failed == MEMORIES_TRANSIENT || failed == MEMORIES_CANCELLED ? 0 : error_move(error, STEAL(problem));
+    return falls_back || failed == MEMORIES_CANCELLED ? 0 : error_move(error, STEAL(problem));
 }
 
 /* The lock is held during requests, so the usual answer does without it. */
@@ -395,6 +451,38 @@ int replica_compact(struct replica *replica, memories_error **error)
     int failed = replica->is_holder ? flush(replica, error) : 0;
     if (!failed)
         failed = compact(replica, error);
+    pthread_mutex_unlock(rows_lock(replica->store));
+    return failed;
+}
+
+static int replace_log(struct replica *replica, int64_t fence, memories_error **error)
+{
+    AUTO_BUFFER struct buffer whole = { 0 };
+    AUTO_FREE char *draft = cache_path(replica->state, CACHE_DRAFTS, &replica->log);
+    struct log_position position = replica->position;
+    if (!draft)
+        return error_no_memory(error);
+    if (rows_raise_fence(replica->store, fence, error) || rows_confirm(replica->store, error) ||
+        make_payload(replica, rows_save, &whole, error) ||
+        log_replace(&replica->log, &position, payload_of(&whole), state_limits(replica->state), error))
+        return MEMORIES_FAILED;
+    replica->position = position;
+    cache_write(replica->state, &replica->log, replica->store, &position);
+    buffer_clear(&replica->draft);
+    unlink(draft); /* if it stays, the next read finds that the log has its events */
+    return 0;
+}
+
+int replica_replace_log(struct replica *replica, int64_t fence, memories_error **error)
+{
+    pthread_mutex_lock(rows_lock(replica->store));
+    int failed = replace_log(replica, fence, error);
+    if (failed) { /* the rows have changes that no entry has */
+        buffer_clear(&replica->draft);
+        replica->position = (struct log_position){ 0 };
+        cache_read(replica->state, &replica->log, replica->store, &replica->position);
+    }
+    replica_outdate(replica);
     pthread_mutex_unlock(rows_lock(replica->store));
     return failed;
 }

@@ -769,6 +769,12 @@ int memories_state_rekey(memories_context *context, const char *new_passphrase, 
     return tell_state_call("rekey", NULL, new_passphrase);
 }
 
+int memories_state_reset(memories_context *context, uint32_t flags, memories_error **error)
+{
+    (void)context, (void)flags, (void)error;
+    return tell_state_call("reset", NULL, NULL);
+}
+
 char *memories_defragment(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
     (void)flags;

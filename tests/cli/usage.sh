@@ -129,7 +129,8 @@ contains "$err" "--from"
 expect 4 "$m" backup missing file
 expect 0 "$m" state
 contains "$out" "Shared State: s3://b/t"
-for wrong in "frob" "push" "rekey x" "init /place" "pull x --passphrase-file -"; do
+for wrong in "frob" "push" "rekey x" "init /place" "pull x --passphrase-file -" "pull --from-cache" \
+    "leave --from-cache" "push x --allow-data-loss" "reset x"; do
     # shellcheck disable=SC2086
     expect 2 "$m" state $wrong
 done

@@ -1,5 +1,6 @@
 /* structures.c - prints the layout of memories.h's structures as JSON: {name: [size, [offsets of the members]]} */
 #include <memories/memories.h>
+#include <memories/state.h>
 
 #include <stdio.h>
 
@@ -59,10 +60,10 @@ int main(void)
 #undef STRUCTURE
 #define STRUCTURE memories_trial_options
     printf("\"TrialOptions\": [%zu, [%zu, %zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags), AT(stages));
-    printf("\"flags\": [%u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u]}\n", MEMORIES_KEEP_ON_FAILURE,
+    printf("\"flags\": [%u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u, %u]}\n", MEMORIES_KEEP_ON_FAILURE,
            MEMORIES_NO_WAIT, MEMORIES_ALLOW_DATA_LOSS, MEMORIES_ROLL_BACK, MEMORIES_ROTATE_AUTHORITY,
            MEMORIES_TRIAL_DRY_RUN, MEMORIES_LOG_FOLLOW, MEMORIES_LOG_CONSOLE, MEMORIES_ROLL_BACK_UNHEALTHY,
            MEMORIES_RESTART_AT_ONCE, MEMORIES_EXEC_INPUT, MEMORIES_EXEC_TERMINAL, MEMORIES_AUTOSCALE_ONCE,
-           MEMORIES_AUTOSCALE_DRY_RUN, MEMORIES_FORGET);
+           MEMORIES_AUTOSCALE_DRY_RUN, MEMORIES_FORGET, MEMORIES_FROM_CACHE);
     return 0;
 }

@@ -9,6 +9,7 @@ import logging
 import os
 import pathlib
 import pickle
+import shutil
 import signal
 import subprocess
 import sys
@@ -86,6 +87,13 @@ class PackageTest(unittest.TestCase):
         job.rekey_state("second words")
         self.assertEqual(job.get_state()["deployments"], [{"id": deployment.id, "name": None, "shared": True}])
         ann.join_state(place, "second words")
+        deployment.stop()
+        shutil.rmtree(place / "catalog")
+        with self.assertRaisesRegex(MemoriesError, r"push_deployment\(from_cache=True\)"):
+            deployment.start()
+        deployment.start(from_cache=True)
+        ann.push_deployment(from_cache=True)
+        job.reset_state()
         deployment.pull()
         ann.leave_state()
         self.assertIsNone(ann.get_state()["address"])
@@ -335,7 +343,7 @@ except MemoriesError as error:
             expected = json.load(file)
         names = ("KEEP_ON_FAILURE", "NO_WAIT", "ALLOW_DATA_LOSS", "ROLL_BACK", "ROTATE_AUTHORITY", "TRIAL_DRY_RUN",
                  "LOG_FOLLOW", "LOG_CONSOLE", "ROLL_BACK_UNHEALTHY", "RESTART_AT_ONCE", "EXEC_INPUT", "EXEC_TERMINAL",
-                 "AUTOSCALE_ONCE", "AUTOSCALE_DRY_RUN", "FORGET")
+                 "AUTOSCALE_ONCE", "AUTOSCALE_DRY_RUN", "FORGET", "FROM_CACHE")
         flags = [getattr(_library, name) for name in names]
         self.assertEqual(expected.pop("flags"), flags)
         for name, layout in expected.items():

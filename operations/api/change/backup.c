@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include <memories/backups.h>
+#include <memories/state.h>
 
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
@@ -144,11 +145,12 @@ char *memories_backup(memories_context *context, const char *id, const char *fil
                       const struct memories_backup_options *options, memories_error **error)
 {
     struct memories_backup_options known = MEMORIES_BACKUP_OPTIONS_INIT;
-    context_begin_writing(context);
     if (argument_given(file, "file", error) ||
         argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_backup_options, flags), options,
                          "memories_backup_options", error) ||
-        argument_flags(known.flags, MEMORIES_ALLOW_DATA_LOSS | MEMORIES_BACKUP_NAME_BY_CONTENT, error))
+        context_begin_urgent_change(context, known.flags & MEMORIES_FROM_CACHE, error) ||
+        argument_flags(known.flags, MEMORIES_ALLOW_DATA_LOSS | MEMORIES_BACKUP_NAME_BY_CONTENT | MEMORIES_FROM_CACHE,
+                       error))
         return NULL;
     if (known.passphrase && !*known.passphrase) {
         error_set(error, MEMORIES_INVALID, "the passphrase is empty");

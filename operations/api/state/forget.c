@@ -4,6 +4,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "operations/api/state/verb.h"
+#include "operations/shared/cache.h"
 #include "operations/shared/secrets.h"
 #include "operations/shared/shared.h"
 
@@ -33,11 +34,13 @@ static int require_damage(struct state *state, const struct log *log, memories_e
     return MEMORIES_CONFLICT;
 }
 
-/* What this machine has seen of the keys may be their last copy. */
+/* What this machine has seen of the keys and records may be their last copy. */
 static int keep_keys(struct state *state, const struct log *log, memories_error **error)
 {
     struct replica *cached = replica_of(state, log, error);
     if (!cached || shared_load_secrets(cached->store, error) || shared_secrets_keep(state->context, log->id, error))
+        return MEMORIES_FAILED;
+    if (replica_number(cached) && cache_set_aside(state, log, error))
         return MEMORIES_FAILED;
     return file_sync_disk(state->context->state_dir, error);
 }

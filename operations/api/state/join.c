@@ -1,5 +1,4 @@
 /* join.c - which shared state a context and its state directory use: set, show, init, join and leave */
-#include <errno.h>
 #include <string.h>
 
 #include "core/base/argument.h"
@@ -7,9 +6,11 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "operations/api/state/cached.h"
 #include "operations/api/state/verb.h"
 #include "operations/packing/packing.h"
 #include "operations/record/find.h"
+#include "operations/shared/cache.h"
 #include "operations/shared/secrets.h"
 #include "operations/shared/shared.h"
 
@@ -64,8 +65,23 @@ static int refuse_second(const struct state *state, memories_error **error)
     return MEMORIES_CONFLICT;
 }
 
+/* New keys would shut out the cache of a state that was there. */
+static int check_former(struct state *state, memories_error **error)
+{
+    AUTO_ERROR memories_error *problem = NULL;
+    if (!team_version(state->team) ||
+        team_refresh(state->team, NULL, NULL, state_limits(state), &problem) != MEMORIES_FAILED)
+        return 0;
+    if (!cache_is_empty(state->directory))
+        return error_move(error, STEAL(problem));
+    team_rewind(state->team);
+    return 0;
+}
+
 static int create(struct state *state, memories_error **error)
 {
+    if (check_former(state, error))
+        return MEMORIES_FAILED;
     int failed = place_probe(state->place, state_limits(state), error);
     return failed ? failed : team_create(state->team, state_limits(state), error);
 }
@@ -108,17 +124,14 @@ int memories_state_join(memories_context *context, const char *address, const ch
 
 int memories_state_leave(memories_context *context, uint32_t flags, memories_error **error)
 {
-    int failed = verb_begin(context, flags, error);
+    AUTO_STATE_LOCK int lock = -1;
+    int failed = verb_begin(context, flags & ~MEMORIES_ALLOW_DATA_LOSS, error);
     if (failed)
         return failed;
     shared_close(context);
-    int lock = state_lock(context, true);
-    if (lock < 0 && errno == EWOULDBLOCK) {
-        error_set(error, MEMORIES_BUSY, "a process works on a shared deployment with the keys in %s",
-                  context->state_dir);
-        error_hint(error, "wait until it is done; `memories list` shows what is going on");
-        return MEMORIES_BUSY;
-    }
+    if ((failed = verb_lock_keys(context, &lock, error)) ||
+        (!(flags & MEMORIES_ALLOW_DATA_LOSS) && (failed = cached_require_copies(context, error))))
+        return failed;
     AUTO_FREE char *directory = text_format("%s/shared", context->state_dir);
     failed = directory ? state_join(context, NULL, error) : error_no_memory(error);
     if (!failed)
@@ -126,7 +139,6 @@ int memories_state_leave(memories_context *context, uint32_t flags, memories_err
     if (!failed)
         failed = shared_secrets_remove_all(context, error);
     packing_sweep(context);
-    state_unlock(&lock);
     if (!shared_is_configured(context))
         text_wipe(&context->state_passphrase);
     return failed;

@@ -17,6 +17,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/api/export.h"
+#include "operations/api/state/cached.h"
 #include "operations/api/state/hold.h"
 #include "operations/api/state/verb.h"
 #include "operations/bundle/intake.h"
@@ -25,6 +26,7 @@
 #include "operations/record/pending.h"
 #include "operations/record/record.h"
 #include "operations/shared/bundles.h"
+#include "operations/shared/cache.h"
 #include "operations/shared/secrets.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"
@@ -163,8 +165,14 @@ static int begin_log(struct move *move, memories_error **error)
     json_object *record = move->own.record;
     const char *name = record_name(record);
     struct log other;
-    if (is_live(move) || (name && team_find(move->state->team, name, &other)))
-        return refuse_taken(place_address(move->state->place), is_live(move) ? move->id : name, error);
+    if (is_live(move)) {
+        error_set(error, MEMORIES_CONFLICT, "%s has a deployment %s already", place_address(move->state->place),
+                  move->id);
+        error_hint(error, "this machine's copy takes its place with: memories state push %s --from-cache", move->id);
+        return MEMORIES_CONFLICT;
+    }
+    if (name && team_find(move->state->team, name, &other))
+        return refuse_taken(place_address(move->state->place), name, error);
     AUTO_JSON json_object *files = shared_secrets_read(move->context, move->id, error);
     if (files && own_programs_are_used(record) && sharing_add_version(files, error))
         return MEMORIES_FAILED;
@@ -245,11 +253,39 @@ static int finish_pull(struct move *move, memories_error **error)
     return failed ? failed : write_mark(move, NULL, error);
 }
 
+/* The log stays as it is, so there is nothing that a mark would have to decide. */
+static int pull_cache(struct move *move, memories_error **error)
+{
+    struct store *store = move->shared.store;
+    struct replica *replica = store_replica(store);
+    if (refuse_unfinished(move->shared.record, error) || check_own_name(move, error))
+        return MEMORIES_FAILED;
+    struct intake *intake = intake_open(move->context->state_dir, error);
+    bool failed = !intake || shared_load_secrets(store, error) || bundles_salvage(replica, error) ||
+                  file_sync_disk(move->context->state_dir, error) ||
+                  copy(&move->shared, move->context->store, NULL, NULL, error);
+    intake_close(intake);
+    hold_end(&move->shared);
+    if (failed || shared_secrets_keep(move->context, move->id, error) ||
+        store_audit_add(move->context->store, move->id, "from cache", NULL, error))
+        return MEMORIES_FAILED;
+    state_warn(move->state, move->id, "%s was not told: if it comes back, other machines still work on %s there",
+               place_address(move->state->place), move->id);
+    return cache_set_aside(move->state, &replica->log, error);
+}
+
 static int pull(struct move *move, json_object *record, bool is_shared, memories_error **error)
 {
     enum trace trace;
     if (!is_shared && !pending_get(record, PENDING_MOVE))
         return 0;
+    if (is_shared && move->context->from_cache) {
+        if (hold_begin(&move->shared, move->context, find_store(move->context, move->id), move->id, error))
+            return MEMORIES_FAILED;
+        if (replica_is_offline(store_replica(move->shared.store)))
+            return pull_cache(move, error);
+        hold_end(&move->shared);
+    }
     int failed = is_shared ? 0 : hold_own(move, error);
     if (failed || (!is_shared && !move->mark) || (failed = look(move, &trace, error)))
         return failed;
@@ -284,7 +320,9 @@ static int carry_out(const char *verb, move_fn *work, memories_context *context,
                      memories_error **error)
 {
     memories_error *problem = NULL;
-    struct state *state = verb_begin_shared(context, flags, &problem);
+    struct state *state = verb_begin_shared(context, flags & ~MEMORIES_FROM_CACHE, &problem);
+    if (state)
+        context->from_cache = flags & MEMORIES_FROM_CACHE;
     AUTO_JSON json_object *record = state ? find_record(context, id, &problem) : NULL;
     struct move move = { .verb = verb, .context = context, .state = state, .id = record_id(record) };
     if (record && work(&move, record, store_is_shared(find_store(context, move.id)), &problem))
@@ -297,7 +335,20 @@ static int carry_out(const char *verb, move_fn *work, memories_context *context,
 
 int memories_state_push(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
-    return carry_out("push", push, context, id, flags, error);
+    if (!(flags & MEMORIES_FROM_CACHE))
+        return carry_out("push", push, context, id, flags, error);
+    memories_error *problem = NULL;
+    AUTO_JSON json_object *pulled = json_object_new_array();
+    struct state *state =
+        verb_begin_shared(context, flags & ~(MEMORIES_FROM_CACHE | MEMORIES_ALLOW_DATA_LOSS), &problem);
+    if (state)
+        cached_put_back(state, id, flags & MEMORIES_ALLOW_DATA_LOSS, pulled, &problem);
+    for (size_t i = 0; i < json_count(pulled); i++) {
+        memories_error *more = NULL;
+        carry_out("push", push, context, json_string_at(pulled, i), 0, &more);
+        error_chain(&problem, more);
+    }
+    return error_move(error, problem);
 }
 
 int memories_state_pull(memories_context *context, const char *id, uint32_t flags, memories_error **error)

@@ -69,6 +69,10 @@ static int finish(struct state *state, const char *passphrase, memories_error **
         failed = rekey_logs(state, error);
     if (!failed)
         failed = team_rekey_end(state->team, state_limits(state), error);
+    if (!failed)
+        state_warn(state, NULL,
+                   "if the shared state is lost, backups from before now open only with the former passphrase: keep "
+                   "it, or make new backups");
     return failed ? failed : state_save(state, error);
 }
 

@@ -1,5 +1,6 @@
 operations_sources += \
 	%D%/backups.c \
+	%D%/cached.c %D%/cached.h \
 	%D%/forget.c \
 	%D%/hold.c %D%/hold.h \
 	%D%/join.c \

@@ -1,6 +1,7 @@
 /* verb.c - what the calls of memories/state.h have in common, see verb.h */
 #include "operations/api/state/verb.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "common/base/encoding.h"
@@ -27,6 +28,16 @@ struct state *verb_begin_shared(memories_context *context, uint32_t flags, memor
     error_set(error, MEMORIES_FAILED, "%s has joined no shared state", context->state_dir);
     error_hint(error, "create one with `memories state init ADDRESS`, or use `memories state join ADDRESS`");
     return NULL;
+}
+
+int verb_lock_keys(const memories_context *context, int *lock, memories_error **error)
+{
+    *lock = state_lock(context, true);
+    if (*lock >= 0 || errno != EWOULDBLOCK)
+        return 0;
+    error_set(error, MEMORIES_BUSY, "a process works on a shared deployment with the keys in %s", context->state_dir);
+    error_hint(error, "wait until it is done; `memories list` shows what is going on");
+    return MEMORIES_BUSY;
 }
 
 int verb_check_passphrase(const char *passphrase, memories_error **error)

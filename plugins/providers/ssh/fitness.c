@@ -192,7 +192,8 @@ static void judge_engine(const struct survey *survey, struct host *host, const s
         if (is_of_node && (!survey->request || !engine->is_alone || survey_is_own_unit(survey, runs)))
             continue;
         if (runs)
-            survey_find(survey, host, severity, is_of_node ? "take another host, or delete that deployment" : remedy,
+            survey_find(survey, host, severity,
+                        is_of_node ? "take another host, or back that deployment up and delete it" : remedy,
                         "another %s runs there (%s)", engine->title, *runs == '-' ? "in no unit" : runs);
         else if (enabled)
             survey_find(survey, host, severity, remedy, "another %s starts at boot (%s)", engine->title, enabled);

@@ -54,15 +54,14 @@ static void judge_port(const struct survey *survey, struct host *host, const str
         guest = NULL;
     }
     if (guest && guest != survey_own_node(survey, host)) {
-        survey_find(
-            survey, host, FINDING_CLASH,
-            port->is_shared
-                ? "sites need it: give that deployment a network.domain instead, or choose another host"
-                : "choose another port or host, or delete that deployment; network.load_balancer.ports moves the "
-                  "port of a Memories Server",
-            "port %d/%s belongs to the %sdeployment %s", port->number, port->protocol,
-            guest->state == LINUX_STOPPED ? "stopped " : "",
-            claim_parse(guest->claim, &claim) ? claim.deployment : guest->layout);
+        survey_find(survey, host, FINDING_CLASH,
+                    port->is_shared
+                        ? "sites need it: give that deployment a network.domain instead, or choose another host"
+                        : "choose another port or host, or back that deployment up and delete it; "
+                          "network.load_balancer.ports moves the port of a Memories Server",
+                    "port %d/%s belongs to the %sdeployment %s", port->number, port->protocol,
+                    guest->state == LINUX_STOPPED ? "stopped " : "",
+                    claim_parse(guest->claim, &claim) ? claim.deployment : guest->layout);
         return;
     }
     /* The sockets of its containers, and those that the kernel has for them, are in none of a node's units. */

@@ -195,7 +195,7 @@ expect 1 memories exec slow -- true
 contains "$err" 'finish what was interrupted with `memories resume standalone-local-'
 expect 1 memories deploy "$test_dir/slow.yaml" --name slow
 contains "$err" "a deployment named slow is there already
-  it was interrupted: finish it with memories resume slow, or remove it with memories delete slow"
+  it was interrupted: finish it with memories resume slow"
 memories resume slow >"$test_dir/resumed" 2>&1 &
 resumed=$!
 is_resuming() { memories list | finds resuming; }

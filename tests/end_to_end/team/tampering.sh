@@ -59,16 +59,18 @@ colleague() {
     MEMORIES_STATE_DIR=$test_dir/colleague "$aws_program" "$@"
 }
 
-# refuses TEXT PROGRAM…: to look, and to change
+# refuses TEXT PROGRAM…: to change, and without a cache to look
+code_of_show=1
 refuses() {
     words=$1
     shift
     before=$(fingerprint)
     aws_forget
-    for verb in show delete; do
-        expect 1 "$@" $verb shop
-        contains "$err" "$words"
-    done
+    expect "$code_of_show" "$@" show shop
+    contains "$err" "$words"
+    [ "$code_of_show" != 0 ] || aws_forget
+    expect 1 "$@" delete shop
+    contains "$err" "$words"
     equal "$(fingerprint)" "$before"
     aws_is calls '[]'
     mend
@@ -84,12 +86,14 @@ for object in "$catalog" "$snapshot" "$entry"; do
 done
 
 # A cache does not hide a loss.
+code_of_show=0
 for object in "$catalog" "$snapshot" "$entry" "$last"; do
     rm "$place/$object"
     refuses "$object" memories
     contains "$err" "is missing"
 done
 
+code_of_show=1
 refuses "passphrase for the shared state at $place is wrong" env MEMORIES_STATE="$place" MEMORIES_STATE_PASSPHRASE=wrong \
     MEMORIES_STATE_DIR="$test_dir/job" memories
 

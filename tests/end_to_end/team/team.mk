@@ -2,6 +2,7 @@
 sanitized_tests += %D%/verbs.sh
 system_tests += %D%/files.sh
 sanitized_tests += %D%/lease.sh
+system_tests += %D%/outage.sh
 plain_tests += %D%/places.sh %D%/releases.sh
 sanitized_tests += %D%/tampering.sh
 system_tests += %D%/rotation_walk.sh %D%/walk.sh

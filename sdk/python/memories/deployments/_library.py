@@ -12,6 +12,7 @@ SONAME = "libmemories-core.so.0"
 
 # Flags of memories.h
 KEEP_ON_FAILURE, NO_WAIT, ALLOW_DATA_LOSS, ROLL_BACK, ROLL_BACK_UNHEALTHY, FORGET = 1, 2, 4, 8, 16, 32
+FROM_CACHE = 128
 DEFRAGMENT_KEEP_REVISIONS = 1
 RESTART_AT_ONCE = 1
 ROTATE_AUTHORITY = 1
@@ -263,6 +264,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_state_forget": (c_int, [c_void_p, c_char_p, c_uint32, _ERROR]),
     "memories_state_init": (c_int, [c_void_p, c_char_p, c_char_p, c_uint32, _ERROR]),
     "memories_state_join": (c_int, [c_void_p, c_char_p, c_char_p, c_uint32, _ERROR]),
+    "memories_state_reset": (c_int, [c_void_p, c_uint32, _ERROR]),
     "memories_state_leave": (c_int, [c_void_p, c_uint32, _ERROR]),
     "memories_state_push": (c_int, [c_void_p, c_char_p, c_uint32, _ERROR]),
     "memories_state_pull": (c_int, [c_void_p, c_char_p, c_uint32, _ERROR]),

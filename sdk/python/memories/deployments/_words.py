@@ -65,6 +65,7 @@ METHODS = {
     "state pull": "pull_deployment",
     "state push": "push_deployment",
     "state rekey": "rekey_state",
+    "state reset": "reset_state",
     "status": "get_cluster_status",
     "stop": "stop_deployment",
     "update": "update_deployment",

@@ -225,16 +225,24 @@ class Deployment:
         own: Config = self.config
         return own if changes is None and (own or self._knows_config) else None
 
-    def roll_back(self, *, allow_data_loss: bool = False, wait: bool = True) -> Document:
+    def roll_back(self, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True) -> Document:
         """Goes back to the last configuration with which it worked before. self.config stays as it is."""
-        return self.manager.roll_back_deployment(self.id, allow_data_loss=allow_data_loss, wait=wait)
+        return self.manager.roll_back_deployment(
+            self.id, allow_data_loss=allow_data_loss, from_cache=from_cache, wait=wait
+        )
 
     def roll_back_to_release(
-        self, release: Optional[int] = None, *, allow_data_loss: bool = False, reveal: bool = False, wait: bool = True
+        self,
+        release: Optional[int] = None,
+        *,
+        allow_data_loss: bool = False,
+        reveal: bool = False,
+        from_cache: bool = False,
+        wait: bool = True,
     ) -> Document:
         """Goes to a release of `get_releases`. self.config stays as it is."""
         return self.manager.roll_back_to_release(
-            self.id, release, allow_data_loss=allow_data_loss, reveal=reveal, wait=wait
+            self.id, release, allow_data_loss=allow_data_loss, reveal=reveal, from_cache=from_cache, wait=wait
         )
 
     def plan_roll_back(self, release: Optional[int] = None, *, reveal: bool = False) -> Document:
@@ -297,9 +305,13 @@ class Deployment:
         """What `heal` would do."""
         return self.manager.plan_heal(self.id, nodes, force_new_cluster=force_new_cluster)
 
-    def backup(self, file: Path, *, passphrase: Optional[str] = None, allow_data_loss: bool = False) -> Document:
+    def backup(
+        self, file: Path, *, passphrase: Optional[str] = None, allow_data_loss: bool = False, from_cache: bool = False
+    ) -> Document:
         """Writes its data and configuration into a file, or to a URL given as a str. A passphrase encrypts it."""
-        return self.manager.backup_deployment(self.id, file, passphrase=passphrase, allow_data_loss=allow_data_loss)
+        return self.manager.backup_deployment(
+            self.id, file, passphrase=passphrase, allow_data_loss=allow_data_loss, from_cache=from_cache
+        )
 
     def restore(self, file: Path, *, passphrase: Optional[str] = None, wait: bool = True) -> Document:
         """Gives it the data of a backup in place of its own."""
@@ -315,6 +327,7 @@ class Deployment:
         *,
         service: Optional[str] = None,
         at_once: bool = False,
+        from_cache: bool = False,
         wait: bool = True,
     ) -> Document:
         """Switches all nodes off and on again, or those that are named, in turns where it is a cluster.
@@ -322,19 +335,21 @@ class Deployment:
         service: restarts this service instead, on one node after the other; of a swarm it replaces the tasks.
         at_once: for nodes that do not work anyway: no turns, and no waiting until the whole works.
         """
-        return self.manager.restart_deployment(self.id, nodes, service=service, at_once=at_once, wait=wait)
+        return self.manager.restart_deployment(
+            self.id, nodes, service=service, at_once=at_once, from_cache=from_cache, wait=wait
+        )
 
     def defragment(self, *, keep_revisions: bool = False) -> Document:
         """Gives free room in a cluster's databases back, in turns. A full cluster takes writes again."""
         return self.manager.defragment_deployment(self.id, keep_revisions=keep_revisions)
 
-    def push(self) -> None:
+    def push(self, *, from_cache: bool = False, allow_data_loss: bool = False) -> None:
         """Moves it from the state directory to the shared state."""
-        self.manager.push_deployment(self.id)
+        self.manager.push_deployment(self.id, from_cache=from_cache, allow_data_loss=allow_data_loss)
 
-    def pull(self) -> None:
+    def pull(self, *, from_cache: bool = False) -> None:
         """Moves it from the shared state to the state directory."""
-        self.manager.pull_deployment(self.id)
+        self.manager.pull_deployment(self.id, from_cache=from_cache)
 
     def forget_state(self) -> None:
         """Removes its damaged records from the shared state."""
@@ -348,17 +363,19 @@ class Deployment:
         """Runs one of them; the answer has its "result"."""
         return self.manager.run_action(self.id, name, arguments)
 
-    def stop(self, *, wait: bool = True) -> Document:
+    def stop(self, *, from_cache: bool = False, wait: bool = True) -> Document:
         """Switches all nodes off. They keep their data."""
-        return self.manager.stop_deployment(self.id, wait=wait)
+        return self.manager.stop_deployment(self.id, from_cache=from_cache, wait=wait)
 
-    def start(self, *, allow_data_loss: bool = False, wait: bool = False) -> Document:
+    def start(self, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = False) -> Document:
         """Switches them on again."""
-        return self.manager.start_deployment(self.id, allow_data_loss=allow_data_loss, wait=wait)
+        return self.manager.start_deployment(self.id, allow_data_loss=allow_data_loss, from_cache=from_cache, wait=wait)
 
-    def resume(self, *, allow_data_loss: bool = False, wait: bool = True) -> Document:
+    def resume(self, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True) -> Document:
         """Finishes what was interrupted, or what goes on in the background."""
-        return self.manager.resume_deployment(self.id, allow_data_loss=allow_data_loss, wait=wait)
+        return self.manager.resume_deployment(
+            self.id, allow_data_loss=allow_data_loss, from_cache=from_cache, wait=wait
+        )
 
     def interrupt(self) -> None:
         """Asks whoever works on it to stop."""

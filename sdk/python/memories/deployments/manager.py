@@ -42,6 +42,7 @@ from ._config import (
 from ._library import (
     ALLOW_DATA_LOSS,
     FORGET,
+    FROM_CACHE,
     AUTOSCALE_DRY_RUN,
     AUTOSCALE_ONCE,
     DEFRAGMENT_KEEP_REVISIONS,
@@ -99,6 +100,8 @@ class DeploymentManager:
     status; resume_deployment waits for that work, and finishes it. Other changes of the same deployment come after it,
     while stop_deployment and delete_deployment end it.
 
+    Methods with from_cache=True work from this machine's cache if the shared state can't be used.
+
     Objects of this class may be used from several threads at a time.
     """
 
@@ -151,10 +154,16 @@ class DeploymentManager:
         """Keeps the address and its key in the state directory."""
         self._do("state_join", encode(address), encode_passphrase(passphrase), 0)
 
-    def leave_state(self) -> None:
-        """Removes the key and all copies of shared deployments from the state directory."""
+    def leave_state(self, *, allow_data_loss: bool = False) -> None:
+        """Removes the key and all copies of shared deployments from the state directory. allow_data_loss: also if the
+        shared state can't show what these copies have."""
         _background.settle_all(self._settings)
-        self._do("state_leave", 0)
+        self._do("state_leave", _loss(allow_data_loss))
+
+    def reset_state(self) -> None:
+        """Takes the shared state as it is, though this machine's cache has more. The cache is set aside."""
+        _background.settle_all(self._settings)
+        self._do("state_reset", 0)
 
     def rekey_state(self, passphrase: str) -> None:
         """Encrypts the shared state with a new key and this new passphrase. Other machines have to join again."""
@@ -163,15 +172,24 @@ class DeploymentManager:
         if self._settings.state:
             self._settings.state.passphrase = encode_passphrase(passphrase)
 
-    def push_deployment(self, deployment: str) -> None:
-        """Moves it from the state directory to the shared state."""
-        _background.settle(self._settings, deployment)
-        self._do("state_push", encode(deployment), 0)
+    def push_deployment(
+        self, deployment: Optional[str] = None, *, from_cache: bool = False, allow_data_loss: bool = False
+    ) -> None:
+        """Moves it from the state directory to the shared state.
 
-    def pull_deployment(self, deployment: str) -> None:
-        """Moves it from the shared state to the state directory."""
+        from_cache: puts this machine's copy back where the shared state is lost, damaged or older; without a
+        deployment, that of each. allow_data_loss: also over work that the copy lacks."""
+        if deployment is None:
+            _background.settle_all(self._settings)
+        else:
+            _background.settle(self._settings, deployment)
+        self._do("state_push", encode(deployment), _cache(from_cache) | _loss(allow_data_loss))
+
+    def pull_deployment(self, deployment: str, *, from_cache: bool = False) -> None:
+        """Moves it from the shared state to the state directory. from_cache: if that can't be used, takes this
+        machine's copy."""
         _background.settle(self._settings, deployment)
-        self._do("state_pull", encode(deployment), 0)
+        self._do("state_pull", encode(deployment), _cache(from_cache))
 
     def forget_state(self, deployment: str) -> None:
         """Removes its damaged records from the shared state. Its nodes go on, and can be recovered."""
@@ -666,10 +684,12 @@ class DeploymentManager:
 
         return self._change("update", work, wait, after=deployment)
 
-    def roll_back_deployment(self, deployment: str, *, allow_data_loss: bool = False, wait: bool = True) -> Document:
+    def roll_back_deployment(
+        self, deployment: str, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True
+    ) -> Document:
         """Goes back to the last configuration with which a deployment worked before the present one."""
         work = _change_of("roll_back", deployment, flags=_loss(allow_data_loss))
-        return self._change("roll back", work, wait, after=deployment)
+        return self._change("roll back", work, wait, after=deployment, from_cache=from_cache)
 
     def roll_back_to_release(
         self,
@@ -678,6 +698,7 @@ class DeploymentManager:
         *,
         allow_data_loss: bool = False,
         reveal: bool = False,
+        from_cache: bool = False,
         wait: bool = True,
     ) -> Document:
         """Goes to a release of `get_releases`, by its number. Without one: to the release before the present one, or
@@ -688,7 +709,7 @@ class DeploymentManager:
             call.library.memories_context_set_reveal(call.context, reveal)
             return call.get("roll_back_to", encode(deployment), number, _loss(allow_data_loss) | wait_flag)
 
-        return self._change("roll back", work, wait, after=deployment)
+        return self._change("roll back", work, wait, after=deployment, from_cache=from_cache)
 
     def scale_deployment(
         self,
@@ -762,14 +783,20 @@ class DeploymentManager:
         return self._change("heal", work, wait, after=deployment)
 
     def backup_deployment(
-        self, deployment: str, file: Path, *, passphrase: Optional[str] = None, allow_data_loss: bool = False
+        self,
+        deployment: str,
+        file: Path,
+        *,
+        passphrase: Optional[str] = None,
+        allow_data_loss: bool = False,
+        from_cache: bool = False,
     ) -> Document:
         """Writes the data and the configuration into a file. Returns its name, "bytes", in "keep" the other files that
         a restoration needs, "warnings", and what the topology tells.
 
         passphrase: seals the file, so that it needs nothing of this state directory.
         allow_data_loss: a backup without data may replace one that has some."""
-        options = options_of(BackupOptions, _loss(allow_data_loss), encode_passphrase(passphrase))
+        options = options_of(BackupOptions, _loss(allow_data_loss) | _cache(from_cache), encode_passphrase(passphrase))
         _background.settle(self._settings, deployment)
         backup: Document = self._ask("backup", encode(deployment), encode(file), options, title="backup")
         return backup
@@ -798,6 +825,7 @@ class DeploymentManager:
         *,
         service: Optional[str] = None,
         at_once: bool = False,
+        from_cache: bool = False,
         wait: bool = True,
     ) -> Document:
         """Switches all nodes off and on again, or those that are named, in turns where it is a cluster.
@@ -806,7 +834,8 @@ class DeploymentManager:
         at_once: for nodes that do not work anyway: no turns, and no waiting until the whole works.
         """
         options = options_of(RestartOptions, RESTART_AT_ONCE if at_once else 0, strings(nodes), encode(service))
-        return self._change("restart", _change_of("restart", deployment, options), wait, after=deployment)
+        work = _change_of("restart", deployment, options)
+        return self._change("restart", work, wait, after=deployment, from_cache=from_cache)
 
     def defragment_deployment(self, deployment: str, *, keep_revisions: bool = False) -> Document:
         """Gives free room in a cluster's databases back, in turns. Returns the sizes of the "members". A full cluster
@@ -829,15 +858,17 @@ class DeploymentManager:
         result: Document = self._ask("action", encode(deployment), encode(name), encode(text), 0, title="action")
         return result
 
-    def stop_deployment(self, deployment: str, *, wait: bool = True) -> Document:
+    def stop_deployment(self, deployment: str, *, from_cache: bool = False, wait: bool = True) -> Document:
         """Switches all nodes off. They keep their data."""
         _background.settle(self._settings, deployment, stop=True)
-        return self._change("stop", _change_of("stop", deployment), wait)
+        return self._change("stop", _change_of("stop", deployment), wait, from_cache=from_cache)
 
-    def start_deployment(self, deployment: str, *, allow_data_loss: bool = False, wait: bool = False) -> Document:
+    def start_deployment(
+        self, deployment: str, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = False
+    ) -> Document:
         """Switches them on again."""
         work = _change_of("start", deployment, flags=_loss(allow_data_loss))
-        return self._change("start", work, wait, after=deployment)
+        return self._change("start", work, wait, after=deployment, from_cache=from_cache)
 
     def delete_deployment(self, deployment: str, *, forget: bool = False, wait: bool = False) -> Document:
         """Removes a deployment and everything that was made for it, its data too. A new deployment that is to have its
@@ -848,10 +879,12 @@ class DeploymentManager:
         _background.settle(self._settings, deployment, stop=True)
         return self._change("delete", _change_of("delete", deployment, flags=FORGET if forget else 0), wait)
 
-    def resume_deployment(self, deployment: str, *, allow_data_loss: bool = False, wait: bool = True) -> Document:
+    def resume_deployment(
+        self, deployment: str, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True
+    ) -> Document:
         """Finishes what was interrupted."""
         work = _change_of("resume", deployment, flags=_loss(allow_data_loss))
-        return self._change("resume", work, wait, after=deployment)
+        return self._change("resume", work, wait, after=deployment, from_cache=from_cache)
 
     def interrupt_deployment(self, deployment: str) -> None:
         """Asks whoever works on it, in any thread or process, to stop; their call fails with Cancelled. It does not
@@ -886,17 +919,19 @@ class DeploymentManager:
             raise error_of({"code": "cancelled", "message": "cancelled; nothing was deployed"})
         return call.get("deploy", config, (KEEP_ON_FAILURE if keep_on_failure else 0) | wait_flag)
 
-    def _change(self, title: str, work: _Change, wait: bool, after: Optional[str] = None) -> Document:
+    def _change(
+        self, title: str, work: _Change, wait: bool, after: Optional[str] = None, from_cache: bool = False
+    ) -> Document:
         """after: the deployment whose work in the background comes first."""
 
         def change(call: Call) -> Any:
-            return call.document(work(call, 0 if wait else NO_WAIT), "deployment")
+            return call.document(work(call, (0 if wait else NO_WAIT) | _cache(from_cache)), "deployment")
 
         if after:
             _background.settle(self._settings, after)
         result: Document = make_call(self._settings, change, title)
         if not wait and result["status"] not in _OVER:
-            resume = _change_of("resume", result["id"])
+            resume = _change_of("resume", result["id"], flags=_cache(from_cache))
             settings = self._settings.for_going_on()
             _background.go_on(settings, result, lambda call: call.document(resume(call, 0), "deployment"))
         return result
@@ -909,6 +944,10 @@ def _change_of(function: str, deployment: str, *arguments: Any, flags: int = 0) 
 
 def _loss(allowed: bool) -> int:
     return ALLOW_DATA_LOSS if allowed else 0
+
+
+def _cache(wanted: bool) -> int:
+    return FROM_CACHE if wanted else 0
 
 
 def _heal_options(nodes: Optional[Iterable[str]], force_new_cluster: Optional[str]) -> Any:

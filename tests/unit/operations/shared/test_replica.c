@@ -46,7 +46,8 @@ static _Atomic int64_t passed_ms, skew_ms;
 static atomic_int round_trips;
 static atomic_int requests_sent, listings_sent;
 static bool is_away, loses_answers, ignores_conditions;
-static void (*before_create)(void); /* once */
+static int refusal, refusal_of_writes; /* the code of the error that requests get; or 0 */
+static void (*before_create)(void);    /* once */
 
 int64_t real_now_ms(void) __asm__("__real_clock_now_ms");
 int64_t test_now_ms(void) __asm__("__wrap_clock_now_ms");
@@ -72,6 +73,8 @@ int test_send(struct place *place, struct place_request *requests, size_t count,
     round_trips += count > 0;
     if (creates && before_create)
         STEAL(before_create)();
+    if (refusal || (creates && refusal_of_writes))
+        return error_set(problem, refusal ? refusal : refusal_of_writes, "the place refuses");
     int failed = is_away ? 0 : real_send(place, requests, count, limits, problem);
     for (size_t i = 0; i < count; i++) {
         requests[i].now_ms = (real_now_ms() + passed_ms) / 1000 * 1000;
@@ -133,7 +136,7 @@ static void set_up(void)
         .verb = PLACE_CREATE, .name = catalog.name, .content = catalog.found, .content_bytes = catalog.found_bytes
     };
     is_away = loses_answers = ignores_conditions = false;
-    skew_ms = 0;
+    skew_ms = refusal = refusal_of_writes = 0;
     api_set_up();
     ann = machine("ann");
     bob = machine("bob");
@@ -1032,7 +1035,329 @@ START_TEST(a_holder_outlasts_a_rekey_which_is_finished_afterwards)
     ok(intend("a", &error));
     store_lease_release(held, lease);
     ok(memories_state_rekey(bob, "new words", 0, &error));
+    ck_assert_ptr_nonnull(strstr(buffer_text(&warnings), "only with the former passphrase"));
     expect_list(store_resource_list(look(bob), ID, &error), "key", "a ");
+}
+END_TEST
+
+/* ---- A place that fails, loses objects, or is set back ---- */
+
+static void in_test_directory(const char *command)
+{
+    AUTO_FREE char *line = text_format("cd '%s' && %s", api_state_dir, command);
+    ck_assert_int_eq(system(line), 0);
+    passed_ms += STATE_FRESH_MS;
+}
+#define KEEP_A_COPY "cp -a place copy"
+#define SET_BACK "rm -r place && cp -a copy place"
+
+static void restart_machines(void)
+{
+    memories_context_free(ann);
+    ann = machine("ann");
+    restart_bob();
+    buffer_clear(&warnings);
+}
+
+static void was_warned(const char *part)
+{
+    ck_assert_msg(strstr(buffer_text(&warnings), part), "%s", buffer_text(&warnings));
+}
+
+static void expect_status(memories_context *who, const char *status)
+{
+    memories_deployment *shown = memories_show(who, "one", &error);
+    api_expect(shown, error, status);
+}
+
+static void change(memories_context *who, __typeof__(memories_stop) *call, uint32_t flags, const char *status)
+{
+    memories_deployment *changed = call(who, "one", flags, &error);
+    api_expect(changed, error, status);
+}
+
+static void update_to(memories_context *who, const char *settings)
+{
+    memories_config *config = api_config("fake", settings);
+    memories_deployment *updated = memories_update(who, "one", config, 0, &error);
+    memories_config_free(config);
+    api_expect(updated, error, "running");
+}
+
+static int64_t nodes_on_record(memories_context *who)
+{
+    AUTO_JSON json_object *record = find(who, "one");
+    ok(!record);
+    return json_get_int(record_config(record), "fake_nodes", 0);
+}
+
+static size_t count_events(memories_context *who, const char *event)
+{
+    AUTO_FREE char *text = memories_audit(who, "one", &error);
+    ok(!text);
+    AUTO_JSON json_object *trail = json_tokener_parse(text);
+    size_t count = 0;
+    for (size_t i = 0; i < json_count(trail); i++)
+        count += json_says(json_at(trail, i), "event", event);
+    return count;
+}
+
+/* Ann deploys "one" with one node, and updates it to two. Bob has seen that. */
+static void deploy_one(void)
+{
+    in_test_directory("mkdir ann/fake && ln -s ../ann/fake bob/fake");
+    memories_config *config = api_config("fake", "{fake_nodes: 1}");
+    ok(memories_config_set_name(config, "one", &error));
+    memories_deployment *made = memories_deploy(ann, config, 0, &error);
+    memories_config_free(config);
+    api_expect(made, error, "running");
+    in_test_directory(KEEP_A_COPY);
+    update_to(ann, "{fake_nodes: 2}");
+    expect_status(bob, "running");
+    restart_machines();
+}
+
+static const struct outage {
+    int refusal, refusal_of_writes;
+    const char *loss;
+} outages[] = {
+    { .refusal = MEMORIES_TRANSIENT },
+    { .refusal = MEMORIES_DENIED },
+    { .refusal = MEMORIES_NOT_FOUND },
+    { .refusal_of_writes = MEMORIES_DENIED },
+    { .loss = "rm -r place/*" },
+    { .loss = "rm place/catalog/*" },
+    { .loss = "rm -r place/logs" },
+    { .loss = "for file in place/catalog/*; do echo garbled >$file; done" },
+    { .loss = "for file in place/logs/*/*/*; do echo garbled >$file; done" },
+    { .loss = SET_BACK },
+};
+
+static void begin_outage(const struct outage *outage)
+{
+    refusal = outage->refusal;
+    refusal_of_writes = outage->refusal_of_writes;
+    if (outage->loss)
+        in_test_directory(outage->loss);
+}
+
+START_TEST(after_any_failure_the_cache_serves_and_goes_back_to_the_place)
+{
+    deploy_one();
+    begin_outage(&outages[_i]);
+    ck_assert_int_eq(nodes_on_record(ann), 2);
+    if (!refusal_of_writes) {
+        was_warned("from this machine's cache");
+        memories_state_leave(ann, 0, &error);
+        failed_with(MEMORIES_CONFLICT, "the last copy");
+    }
+    ck_assert_ptr_null(memories_stop(ann, "one", 0, &error));
+    failed_with(memories_error_code(error), "--from-cache");
+
+    change(ann, memories_roll_back, MEMORIES_FROM_CACHE | MEMORIES_ALLOW_DATA_LOSS, "running");
+    restart_machines();
+    change(ann, memories_stop, MEMORIES_FROM_CACHE, "stopped");
+    restart_machines();
+    expect_status(ann, "stopped");
+    was_warned("work that the team has not got yet");
+    memories_state_leave(ann, 0, &error);
+    failed_with(MEMORIES_CONFLICT, "the last copy");
+
+    refusal = refusal_of_writes = 0;
+    if (outages[_i].loss)
+        ok(memories_state_push(ann, NULL, MEMORIES_FROM_CACHE, &error));
+    expect_status(ann, "stopped");
+    restart_machines();
+    memories_context *job = machine("job");
+    ck_assert_int_eq(nodes_on_record(job), 1);
+    memories_context_free(job);
+    ck_assert_uint_eq(count_events(bob, "from cache"), 2);
+    change(bob, memories_start, 0, "running");
+    expect_status(ann, "running");
+    ck_assert_str_eq(buffer_text(&warnings), "");
+    ok(memories_state_leave(ann, 0, &error));
+}
+END_TEST
+
+START_TEST(a_deployment_is_pulled_from_the_cache_and_pushed_again)
+{
+    deploy_one();
+    begin_outage(&outages[_i ? ARRAY_COUNT(outages) - 1 : 4]);
+    ok(memories_state_pull(ann, "one", MEMORIES_FROM_CACHE, &error));
+    change(ann, memories_stop, 0, "stopped");
+    ck_assert_int_ne(memories_state_push(ann, "one", 0, &error), 0);
+    failed_with(memories_error_code(error), "--from-cache");
+    ok(memories_state_push(ann, "one", MEMORIES_FROM_CACHE, &error));
+    expect_list(store_deployment_list(ann->store, true, &error), "id", "");
+    expect_status(bob, "stopped");
+    ck_assert_int_eq(nodes_on_record(bob), 2);
+}
+END_TEST
+
+static void ann_works_from_the_cache(__typeof__(memories_stop) *call, const char *status)
+{
+    refusal = MEMORIES_DENIED;
+    change(ann, call, MEMORIES_FROM_CACHE, status);
+    refusal = 0;
+    restart_machines();
+}
+
+START_TEST(a_draft_and_other_work_both_count_if_one_has_changed_nothing)
+{
+    deploy_one();
+    ann_works_from_the_cache(_i ? memories_resume : memories_stop, _i ? "running" : "stopped");
+    if (_i) {
+        change(bob, memories_stop, 0, "stopped");
+    } else {
+        AUTO_JSON json_object *record = find(bob, "one");
+        struct store *store = find_store(bob, record_id(record));
+        for (int i = 0; i < 3; i++) {
+            ok(store_lease_take(store, record_id(record), LEASE_MS, &lease, &error));
+            ok(store_audit_add(store, record_id(record), "backup", NULL, &error));
+            store_lease_release(store, lease);
+        }
+    }
+    AUTO_JSON json_object *before = find(bob, "one");
+    in_test_directory("cp -a ann/shared/*/drafts .");
+    expect_status(ann, "stopped");
+    was_warned("from its cache is in");
+    in_test_directory("cp -a drafts ann/shared/*/"); /* as after a kill before the draft is removed */
+    expect_status(ann, "stopped");
+    expect_status(bob, "stopped");
+    ck_assert_uint_eq(count_events(bob, "from cache"), 1);
+    ck_assert_uint_eq(count_events(bob, "backup"), _i ? 0 : 3);
+    AUTO_JSON json_object *after = find(bob, "one");
+    ck_assert_int_eq(json_get_int(after, "revision", 0), json_get_int(before, "revision", 0) + !_i);
+}
+END_TEST
+
+START_TEST(a_draft_never_undoes_the_work_of_others_unasked)
+{
+    deploy_one();
+    ann_works_from_the_cache(memories_stop, "stopped");
+    update_to(bob, "{fake_nodes: 3}");
+    for (uint32_t flags = 0; flags <= MEMORIES_FROM_CACHE; flags += MEMORIES_FROM_CACHE) {
+        ck_assert_ptr_null(memories_start(ann, "one", flags, &error));
+        failed_with(MEMORIES_CONFLICT, "and differently in");
+    }
+    memories_state_push(ann, "one", MEMORIES_FROM_CACHE, &error);
+    failed_with(MEMORIES_CONFLICT, "that this machine's copy lacks");
+    ck_assert_int_eq(nodes_on_record(bob), 3);
+    if (_i) {
+        ok(memories_state_push(ann, "one", MEMORIES_FROM_CACHE | MEMORIES_ALLOW_DATA_LOSS, &error));
+        ck_assert_ptr_null(memories_start(bob, "one", 0, &error));
+        failed_with(MEMORIES_FAILED, "is not what this machine has seen");
+    }
+    ok(memories_state_reset(_i ? bob : ann, 0, &error));
+    in_test_directory(_i ? "test -s ann/shared/*/former/*/cache/*" : "test -s ann/shared/*/former/*/drafts/*");
+    ck_assert_int_eq(nodes_on_record(ann), _i ? 2 : 3);
+    ck_assert_int_eq(nodes_on_record(bob), _i ? 2 : 3);
+    change(_i ? bob : ann, memories_stop, 0, "stopped");
+}
+END_TEST
+
+START_TEST(the_lease_of_a_draft_keeps_this_machines_processes_apart)
+{
+    ok(add(ann, "fake", ID, "shop"));
+    memories_context *second = machine("ann");
+    struct store *stores[] = { look(ann), look(second) };
+    refusal = MEMORIES_DENIED;
+    passed_ms += STATE_FRESH_MS;
+    ann->from_cache = second->from_cache = true;
+    lease = take(held = stores[0]);
+    ok(store_audit_add(held, ID, "first", NULL, &error));
+    store_lease_take(stores[1], ID, LEASE_MS, &(struct lease *){ NULL }, &error);
+    failed_with(MEMORIES_BUSY, "is being worked on");
+    ok(store_audit_add(stores[1], ID, "second", NULL, &error) || intend("a", &error));
+    refusal = 0;
+    store_lease_take(look(second), ID, LEASE_MS, &(struct lease *){ NULL }, &error);
+    failed_with(MEMORIES_BUSY, "a command of this machine");
+    store_lease_release(held, lease);
+    look(second);
+    expect_list(store_audit_list(look(bob), ID, STORE_ALL, &error), "event", "first second ");
+    expect_resources(look(bob), "a ");
+    memories_context_free(second);
+}
+END_TEST
+
+START_TEST(the_cache_has_the_steps_of_work_that_an_outage_has_stopped)
+{
+    ann_begins();
+    ok(intend("a", &error));
+    is_away = true;
+    memories_context *later = machine("ann");
+    expect_resources(look(later), "a ");
+    memories_context_free(later);
+    store_lease_release(held, lease);
+}
+END_TEST
+
+START_TEST(a_log_that_was_set_back_is_noticed_after_it_has_grown_again)
+{
+    ok(add(ann, "fake", ID, "shop"));
+    in_test_directory(KEEP_A_COPY);
+    ok(memories_remark(ann, "shop", "test", "today", &error));
+    in_test_directory(SET_BACK);
+    for (int i = 0; i <= LOG_COMPACT_AFTER; i++)
+        ok(memories_remark(bob, "shop", "test", "a job", &error));
+    expect_list(store_audit_list(look(ann), ID, STORE_ALL, &error), "event", "remark ");
+    memories_remark(ann, "shop", "test", "text", &error);
+    failed_with(MEMORIES_FAILED, "lacks work that was done");
+}
+END_TEST
+
+START_TEST(a_catalog_that_was_set_back_is_noticed_after_it_has_grown_again)
+{
+    in_test_directory(KEEP_A_COPY);
+    ok(add(ann, "fake", ID, "shop"));
+    in_test_directory(SET_BACK);
+    ok(add(bob, "fake", "fake-fake-2", NULL) || (_i && add(bob, "fake", "fake-fake-3", NULL)));
+    expect_records(ann, ID " ");
+    was_warned("lacks " ID);
+    add(ann, "fake", "fake-fake-4", "shop");
+    failed_with(MEMORIES_FAILED, "memories state push --from-cache");
+    ok(memories_state_push(ann, NULL, MEMORIES_FROM_CACHE, &error));
+    expect_records(bob, _i ? ID " fake-fake-2 fake-fake-3 " : ID " fake-fake-2 ");
+    look(bob);
+}
+END_TEST
+
+START_TEST(a_running_program_goes_by_what_its_machine_has_seen)
+{
+    ok(add(ann, "fake", ID, "shop"));
+    memories_context *agent = machine("ann");
+    look(agent);
+    in_test_directory(KEEP_A_COPY);
+    ok(memories_remark(ann, "shop", "test", "today", &error));
+    in_test_directory(SET_BACK);
+    memories_remark(agent, "shop", "test", "text", &error);
+    failed_with(MEMORIES_FAILED, "is not what this machine has seen");
+    memories_context_free(agent);
+}
+END_TEST
+
+START_TEST(no_new_state_begins_over_the_last_copy_of_one)
+{
+    AUTO_FREE char *address = text_format("%s/place", api_state_dir);
+    ok(add(ann, "fake", ID, "shop"));
+    in_test_directory("rm -r place/*");
+    memories_state_init(ann, address, "other words", 0, &error);
+    failed_with(MEMORIES_FAILED, "memories state push --from-cache");
+    ok(memories_state_init(bob, address, "other words", 0, &error));
+    memories_state_push(ann, NULL, MEMORIES_FROM_CACHE, &error);
+    failed_with(MEMORIES_FAILED, "belongs to another shared state");
+    ok(memories_state_pull(ann, "shop", MEMORIES_FROM_CACHE, &error) || memories_state_leave(ann, 0, &error));
+    ok(memories_state_join(ann, address, "other words", 0, &error) || memories_state_push(ann, "shop", 0, &error));
+    look(bob);
+}
+END_TEST
+
+START_TEST(a_log_that_was_forgotten_is_not_taken_for_a_loss)
+{
+    ok(add(ann, "fake", ID, "shop"));
+    look(bob);
+    ok(memories_state_pull(ann, "shop", 0, &error) || memories_state_forget(ann, ID, 0, &error));
+    expect_records(bob, "");
 }
 END_TEST
 
@@ -1043,7 +1368,7 @@ int main(void)
     TCase *tests = tcase_create("replica");
     tcase_add_unchecked_fixture(tests, make_keys, NULL);
     tcase_add_checked_fixture(tests, set_up, tear_down);
-    tcase_set_timeout(tests, 60);
+    tcase_set_timeout(tests, 180);
     tcase_add_test(tests, outcomes_travel_with_the_next_intent_or_after_a_while);
     tcase_add_test(tests, notes_of_others_and_the_holders_changes_all_stay);
     tcase_add_test(tests, threads_commit_as_a_group);
@@ -1081,6 +1406,17 @@ int main(void)
     tcase_add_test(tests, the_holder_of_a_forgotten_log_stops);
     tcase_add_test(tests, the_team_reads_the_secrets_of_a_plain_backup_also_after_a_rekey);
     tcase_add_test(tests, a_holder_outlasts_a_rekey_which_is_finished_afterwards);
+    tcase_add_loop_test(tests, after_any_failure_the_cache_serves_and_goes_back_to_the_place, 0, ARRAY_COUNT(outages));
+    tcase_add_loop_test(tests, a_deployment_is_pulled_from_the_cache_and_pushed_again, 0, 2);
+    tcase_add_loop_test(tests, a_draft_and_other_work_both_count_if_one_has_changed_nothing, 0, 2);
+    tcase_add_loop_test(tests, a_draft_never_undoes_the_work_of_others_unasked, 0, 2);
+    tcase_add_test(tests, the_lease_of_a_draft_keeps_this_machines_processes_apart);
+    tcase_add_test(tests, the_cache_has_the_steps_of_work_that_an_outage_has_stopped);
+    tcase_add_test(tests, a_log_that_was_set_back_is_noticed_after_it_has_grown_again);
+    tcase_add_loop_test(tests, a_catalog_that_was_set_back_is_noticed_after_it_has_grown_again, 0, 2);
+    tcase_add_test(tests, a_running_program_goes_by_what_its_machine_has_seen);
+    tcase_add_test(tests, no_new_state_begins_over_the_last_copy_of_one);
+    tcase_add_test(tests, a_log_that_was_forgotten_is_not_taken_for_a_loss);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_NORMAL);
