@@ -36,11 +36,12 @@ static json_object *find_halted(json_object *programs, bool *is_young)
 }
 
 /* Removes those from `silent` ({node: true}; NULL: all nodes) that are healthy now. A restart would not bring a
- * program the files for which it waits, and might cut off a migration. */
+ * program the files for which it waits, and might cut off a migration. Nor does it bring a member new data. */
 static json_object *find_silent(struct session *session, json_object *silent, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
-    AUTO_JSON json_object *status = resources ? inspect_status(session, resources, error) : NULL;
+    AUTO_JSON json_object *status =
+        resources ? inspect_status_with(session, resources, silent ? 0 : INSPECT_CAUSES, error) : NULL;
     AUTO_JSON json_object *left = json_object_new_object();
     json_object *members = json_get_array(status, "members");
     if (!status)
@@ -49,7 +50,7 @@ static json_object *find_silent(struct session *session, json_object *silent, me
         json_object *member = json_object_array_get_idx(members, i);
         const char *name = json_get_string(member, "name");
         bool is_silent = name && !json_get_bool(member, "healthy", true) && (!silent || json_get(silent, name)) &&
-                         !json_says(member, "program", "waiting");
+                         !json_says(member, "program", "waiting") && !json_get_bool(member, "needs_copy", false);
         if (is_silent && json_set_bool(left, name, true))
             return error_null(error);
     }

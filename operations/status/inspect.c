@@ -26,7 +26,8 @@ static unsigned survey_flags_of(unsigned flags)
 /* The agent asks too often for a login to each node. Only a check that is asked for as such may read all data. */
 static unsigned depth_of(unsigned flags)
 {
-    unsigned depth = flags & INSPECT_UNITS && !keeper_is_this_process() ? STATUS_MAY_LOG_IN : 0;
+    bool may_log_in = flags & INSPECT_CAUSES || (flags & INSPECT_UNITS && !keeper_is_this_process());
+    unsigned depth = may_log_in ? STATUS_MAY_LOG_IN : 0;
     if (!(flags & INSPECT_VERIFY))
         return depth;
     return depth | STATUS_VERIFY | (flags & (INSPECT_FOR_BACKUP | INSPECT_AFTER_WORK) ? 0 : STATUS_THOROUGH);

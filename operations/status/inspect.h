@@ -12,6 +12,7 @@ enum inspect_flags {
     INSPECT_VERIFY = 1 << 1,     /* the copies of the data are compared */
     INSPECT_FOR_BACKUP = 1 << 2, /* a login is about to be made anyway, and may tell which data a node has */
     INSPECT_AFTER_WORK = 1 << 3, /* the session has just brought the deployment to work */
+    INSPECT_CAUSES = 1 << 4,     /* the topology may log in, as it may for a person with INSPECT_UNITS */
 };
 json_object *inspect_status_with(struct session *session, json_object *resources, unsigned flags,
                                  memories_error **error);

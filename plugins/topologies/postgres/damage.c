@@ -251,10 +251,15 @@ int32_t postgres_examine(struct postgres *cluster)
     int32_t code = examine_pages(cluster);
     if (code || (code = find_stranded(cluster, causes)))
         return code;
-    for (size_t i = 0; i < cluster->count; i++)
-        if (causes[i] &&
-            !(cluster->nodes[i].problem = plugin_format(cluster->call, "%s; `memories heal %s` gives it a new copy",
-                                                        causes[i], cluster->deployment)))
+    for (size_t i = 0; i < cluster->count; i++) {
+        struct node *node = &cluster->nodes[i];
+        if (!causes[i])
+            continue;
+        node->needs_copy = true;
+        node->problem =
+            plugin_format(cluster->call, "%s; `memories heal %s` gives it a new copy", causes[i], cluster->deployment);
+        if (!node->problem)
             return plugin_no_memory(cluster->call);
+    }
     return MEMORIES_OK;
 }

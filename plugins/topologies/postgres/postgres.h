@@ -35,6 +35,7 @@ struct node {
     bool is_synchronous;  /* commits wait for it, and Patroni may promote it */
     bool is_mute;         /* its Patroni has taken no connection */
     enum pages pages;     /* after postgres_examine */
+    bool needs_copy;      /* the same: it is a standby that can't follow with the data that it has */
 };
 
 struct postgres {

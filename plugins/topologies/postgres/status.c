@@ -46,6 +46,8 @@ static int add_member(const struct postgres *cluster, const struct node *node, j
     failed |= json_set_string(entry, "message", problem);
     if (problem && (node->patroni || !plugin_etcd_problem(cluster->etcd, node->name)))
         failed |= json_set_bool(entry, "reached", true);
+    if (node->needs_copy)
+        failed |= json_set_bool(entry, "needs_copy", true);
     if (is_starting(node))
         failed |= json_set_bool(entry, "starting", true);
     int version = (int)json_get_int(node->patroni, "server_version", 0);

@@ -50,6 +50,7 @@ contains "$err" "memories: $standby: it can't catch up: the primary has removed 
 contains "$err" "memories heal"
 says "gives it a new copy"
 expect 0 memories heal db
+case $err in *"restarting what hangs"*) fail "it was restarted in vain: $err" ;; esac
 is_whole
 
 echo "a standby without its own log"
