@@ -36,6 +36,12 @@ static int create_file(int directory, const char *name)
     return openat(directory, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 }
 
+/* A provider gives what is restored to one service's account, and the others get at it by their group. */
+static int share(int directory, const char *name, mode_t mode)
+{
+    return fchmodat(directory, name, mode, 0) ? errno : 0;
+}
+
 /* `number`, or else why the file can't be closed. */
 static int finish(int file, int number)
 {
@@ -67,10 +73,8 @@ static int copy(struct memories_call *call, int from, int to)
     return 0;
 }
 
-static int fill_postgres(const struct restoration *restoration, int directory)
+static int add_seed(const struct restoration *restoration, int directory)
 {
-    if (!restoration->dump)
-        return 0;
     int number = write_file(directory, LOADER, postgres_loader);
     if (number)
         return number;
@@ -78,7 +82,16 @@ static int fill_postgres(const struct restoration *restoration, int directory)
     if (dump < 0)
         return errno;
     int seed = create_file(directory, SEED);
-    return finish(dump, seed < 0 ? errno : finish(seed, copy(restoration->call, dump, seed)));
+    number = finish(dump, seed < 0 ? errno : finish(seed, copy(restoration->call, dump, seed)));
+    if (!number)
+        number = share(directory, LOADER, 0660);
+    return number ? number : share(directory, SEED, 0660);
+}
+
+static int fill_postgres(const struct restoration *restoration, int directory)
+{
+    int number = restoration->dump ? add_seed(restoration, directory) : 0;
+    return number ? number : share(directory, ".", 0770);
 }
 
 static bool is_private(int directory)

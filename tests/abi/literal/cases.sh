@@ -198,6 +198,11 @@ case_postgres() {
     equal "$(sql 'SELECT note FROM notes')" hail
     can_enter || return 0
     expect 0 memories backup one one.backup
+    if [ -n "${restores_postgres:-}" ]; then
+        sql 'DELETE FROM notes'
+        expect 0 memories restore one one.backup --yes
+        equal "$(sql 'SELECT note FROM notes')" hail
+    fi
     rm one.backup
 }
 

@@ -3,6 +3,7 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/abi/literal/cases.sh"
 
+restores_postgres=yes
 if [ $# = 0 ]; then
     for release in "$srcdir"/tests/abi/[0-9]*; do
         for name in workload application site server consensus swarmed postgres; do set -- "$@" "${release##*/}:$name"; done
