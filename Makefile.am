@@ -7,7 +7,7 @@ AM_CFLAGS = -std=gnu17 -fvisibility=hidden $(WARNINGS) $(C_WARNINGS) $(SANITIZE)
 AM_CXXFLAGS = -std=c++17 $(WARNINGS) $(SANITIZE)
 AM_LDFLAGS = $(SANITIZE) $(SANITIZE_LDFLAGS)
 
-# Two short cuts, each worth a tenth of a build. The compiler notes which headers an object needs: automake's way first has
+# Two short cuts for a quicker build. The compiler notes which headers an object needs: automake's way first has
 # configure write a file for each. And libtool does not compile, unless it is asked for static libraries too.
 %.o %.lo: private override CPPFLAGS += -MMD -MP -MT $@ -MF $@.d
 find_dependencies = find agent bench cli common core node operations plugins sdk server tests -name '*o.d' 2>/dev/null

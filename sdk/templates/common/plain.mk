@@ -1,6 +1,7 @@
 # plain.mk - builds the plugin with make, pkg-config and a compiler alone, in the directory where it is called:
 #
 #     make -f plain.mk                     and from elsewhere: make -f /path/to/plain.mk
+#     make -f plain.mk LDLIBS=-ljansson    with further libraries
 #     make -f plain.mk check
 #     make -f plain.mk install [DESTDIR=…] [plugindir=…] [mandir=…]
 #
@@ -25,7 +26,7 @@ plugin_ldflags = $(shell $(PKG_CONFIG) --variable=plugin_ldflags memories-core)
 all: $(plugin)
 
 $(plugin): $(objects)
-	$(CC) $(plugin_ldflags) $(LDFLAGS) -o $@ $(objects) $(shell $(PKG_CONFIG) --libs memories-kit)
+	$(CC) $(plugin_ldflags) $(LDFLAGS) -o $@ $(objects) $(shell $(PKG_CONFIG) --libs memories-kit) $(LDLIBS)
 
 %.o: %.c $(wildcard $(srcdir)/*.h) $(lastword $(MAKEFILE_LIST))
 	$(CC) $(packages) $(plugin_cflags) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
