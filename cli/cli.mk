@@ -60,6 +60,11 @@ cli_memories_SOURCES =
 cli_memories_LDFLAGS = $(AM_LDFLAGS) $(bin_RUNPATH)
 cli_memories_LDADD = cli/libcli.la core/libmemories-core.la $(JSON_C_LIBS) -lpthread -lm
 
+pkglibexec_PROGRAMS += cli/watchdog/memories-watchdog
+cli_watchdog_memories_watchdog_SOURCES = cli/watchdog/main.c
+cli_watchdog_memories_watchdog_LDFLAGS = $(AM_LDFLAGS) $(pkglibexec_RUNPATH)
+cli_watchdog_memories_watchdog_LDADD = core/libmemories-core.la
+
 # One script a shell; each asks `memories __complete`, so that they say what the program says.
 EXTRA_DIST += cli/completion/memories.bash cli/completion/memories.zsh cli/completion/memories.fish
 install-data-local: install-completions

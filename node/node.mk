@@ -20,6 +20,7 @@ EXTRA_DIST += node/postgresql.py node/memories_server.py
 
 # So does a shell script, which the core carries: node/scripts/node_data.sh -> script_node_data[]
 node_scripts = node/scripts/units.sh node/scripts/unit_logs.sh node/scripts/node_data.sh node/scripts/listeners.sh
+node_scripts += node/scripts/way_back.sh
 CLEANFILES += $(node_scripts:.sh=.sh.c)
 EXTRA_DIST += $(node_scripts)
 .sh.sh.c:

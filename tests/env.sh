@@ -74,6 +74,7 @@ export MEMORIES_SERVER_PROGRAM="$builddir/server/memories-server"
 link_program "$builddir/server/worker/memories-worker" "$libexec/memories-worker"
 export MEMORIES_WORKER_PROGRAM="$builddir/server/worker/memories-worker"
 link_program "$builddir/agent/.libs/memories-agent" "$libexec/memories-agent"
+link_program "$builddir/cli/watchdog/.libs/memories-watchdog" "$libexec/memories-watchdog"
 link_program "$builddir/agent/courier/memories-courier" "$libexec/memories-courier"
 link_program "$srcdir/plugins/providers/local/machine/memories-machine-root" "$libexec/memories-machine-root"
 

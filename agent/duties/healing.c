@@ -203,7 +203,7 @@ static bool can_resume(const struct visit *visit, const struct triage *triage)
 {
     if (!json_get_bool(visit->state, "is_replacing", false))
         return !triage->count;
-    return !triage->gone && !census_lacks_majority(&triage->census);
+    return !triage->gone && !majority_is_lost(triage->census.majority);
 }
 
 /* Somebody may have finished the replacement, or have begun something else that has failed. */

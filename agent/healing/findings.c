@@ -60,25 +60,10 @@ struct census census_take(json_object *status)
         json_object *member = json_object_array_get_idx(members, i);
         census.healthy += is_healthy(member);
         census.reached += is_healthy(member) || json_get_bool(member, "reached", false);
-        census.voters += json_get(member, "voting") != NULL;
-        census.voting += json_get_bool(member, "voting", false);
+        census.majority.voters += json_get(member, "voting") != NULL;
+        census.majority.voting += json_get_bool(member, "voting", false);
     }
     return census;
-}
-
-static size_t majority(const struct census *census)
-{
-    return census->voters / 2 + 1;
-}
-
-bool census_lacks_majority(const struct census *census)
-{
-    return census->voters && census->voting < majority(census);
-}
-
-size_t census_spare(const struct census *census)
-{
-    return census->voting > majority(census) ? census->voting - majority(census) : 0;
 }
 
 /* ---- One node ---- */
@@ -88,12 +73,12 @@ size_t census_spare(const struct census *census)
 static enum finding find_in_silence(json_object *member, const struct census *census)
 {
     bool is_reached = json_get_bool(member, "reached", false), peers_have_told = json_get(member, "seen_by_peers");
-    bool is_only_voter = census->voters == 1 && json_get(member, "voting");
+    bool is_only_voter = census->majority.voters == 1 && json_get(member, "voting");
     if (json_get_bool(member, "starting", false))
         return FOUND_UNCLEAR;
     if (json_get_bool(member, "seen_by_peers", false))
         return FOUND_SEEN_BY_PEERS;
-    if (census_lacks_majority(census) && !is_only_voter)
+    if (majority_is_lost(census->majority) && !is_only_voter)
         return census->reached ? FOUND_WITHOUT_MAJORITY : FOUND_UNREACHED;
     if (peers_have_told)
         return FOUND_CUT_OFF;

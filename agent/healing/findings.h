@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "common/product/majority.h"
+
 enum finding {
     FOUND_WELL,
     FOUND_UNCLEAR, /* it is starting or being switched, or the provider can't tell */
@@ -39,15 +41,11 @@ struct census {
     size_t members;
     size_t healthy;
     size_t reached; /* by this machine: the healthy ones, and others */
-    size_t voters;  /* 0: the topology has no majority, or does not tell of it */
-    size_t voting;  /* voters that take part in a majority now */
+    struct majority majority;
     bool is_untried;
 };
 
 struct census census_take(json_object *status);
-bool census_lacks_majority(const struct census *census);
-/* How many of the voting members can be switched off without loss of the majority. */
-size_t census_spare(const struct census *census);
 
 enum finding finding_of(json_object *member, const struct census *census);
 enum finding_group group_of(enum finding finding);

@@ -167,7 +167,7 @@ static int64_t evidence_needed_ms(const struct judging *judging, const struct pa
 /* A member may vote while another of its programs fails. A cluster of one has no majority to lose. */
 static enum decision if_spared(struct judging *judging, const struct patient *patient, enum decision remedy)
 {
-    if (!patient->is_voting || (remedy == DECISION_RESTART && judging->triage->census.voters == 1))
+    if (!patient->is_voting || (remedy == DECISION_RESTART && judging->triage->census.majority.voters == 1))
         return remedy;
     if (!judging->spare)
         return DECISION_NEEDED;
@@ -185,7 +185,7 @@ static bool has_only_copy(const struct judging *judging, const struct patient *p
 
 static enum decision judge_replacement(struct judging *judging, const struct patient *patient)
 {
-    if (census_lacks_majority(&judging->triage->census))
+    if (majority_is_lost(judging->triage->census.majority))
         return DECISION_NO_MAJORITY;
     if (has_only_copy(judging, patient))
         return DECISION_ONLY_COPY;
@@ -197,9 +197,9 @@ static enum decision judge_replacement(struct judging *judging, const struct pat
 static enum decision judge_last_resort(struct judging *judging, const struct patient *patient)
 {
     const struct census *census = &judging->triage->census;
-    if (census->voters > 1 && census_lacks_majority(census))
+    if (census->majority.voters > 1 && majority_is_lost(census->majority))
         return DECISION_NO_MAJORITY;
-    if (count_of(patient, "replacements") || !census->voters || census->healthy * 2 < census->members)
+    if (count_of(patient, "replacements") || !census->majority.voters || census->healthy * 2 < census->members)
         return DECISION_NO_HELP;
     return judge_replacement(judging, patient);
 }
@@ -303,7 +303,7 @@ bool triage_make(struct triage *triage, json_object *state, json_object *status,
     if (!examine_all(triage, state, json_get_array(status, "members"), now_ms))
         return false;
     note_replicas(triage, json_get(status, "data"));
-    struct judging judging = { triage, now_ms, after_ms, .spare = census_spare(&triage->census) };
+    struct judging judging = { triage, now_ms, after_ms, .spare = majority_spare(triage->census.majority) };
     judge_each(&judging);
     /* The majority may come back with the nodes that are still being looked after. */
     bool has_hope = awaits_recovery(triage) || triage->decisions[DECISION_REPLACE];

@@ -275,6 +275,8 @@ static void reap(struct run *run)
 /* Whether the program is over. It is ended if it is late or not wanted any more. */
 static bool finish(struct run *run)
 {
+    if (run->child->on_look)
+        run->child->on_look(run->child->user_data);
     bool is_over = run->fds[EXIT] < 0 && awaits_exit(run) && has_exited(run);
     if (is_over)
         take(run, OUTPUT);

@@ -20,6 +20,7 @@ struct child {
     /* Gets what the program writes to standard output, as it comes. If it returns non-zero, the program is ended. NULL:
      * the output is added to `words`. */
     int (*on_output)(const char *bytes, size_t count, void *user_data);
+    void (*on_look)(void *user_data); /* called several times a second while it runs; may be NULL */
     void *user_data;
     struct buffer *output;    /* instead of on_output: gets the output; or NULL */
     size_t output_bytes_max;  /* with `output`: if there is more, the program is ended */

@@ -154,6 +154,12 @@ void error_from_wait(memories_error **error)
         (*error)->is_from_wait = true;
 }
 
+void error_from_gate(memories_error **error)
+{
+    if (error && *error && *error != &out_of_memory)
+        (*error)->is_from_gate = true;
+}
+
 void error_from_creation(memories_error **error)
 {
     if (error && *error && *error != &out_of_memory)

@@ -30,6 +30,7 @@ struct memories_error {
     bool is_from_creation;      /* a resource could not be created */
     bool locks_out;        /* the provider refuses to look at anything: these may be another account's credentials */
     bool is_from_converge; /* the wait for the deployment to work has failed or timed out */
+    bool is_from_gate;     /* a node was left running, because the others could not do without it */
     bool is_from_wait;     /* a wait for the nodes has timed out: that one, or another */
     bool is_unhealthy;     /* the nodes have what they should have, and the deployment does not work with it */
     bool is_login_denied;   /* a node does not accept the keys of this machine */
@@ -61,6 +62,8 @@ void error_deployment(memories_error **error, const char *id);
 void error_needs_heal(memories_error **error);
 /* Marks the timeout of a wait for the nodes. */
 void error_from_wait(memories_error **error);
+/* Marks the refusal to restart a node that the others need. */
+void error_from_gate(memories_error **error);
 /* Marks an error of a creation. */
 void error_from_creation(memories_error **error);
 /* Marks an error after which the provider must not be asked to change anything. */

@@ -29,14 +29,6 @@ void engine_token(const char *deployment, const char *key, uint32_t generation, 
 
 /* ---- Running a plan ---- */
 
-static bool units_are_done(const struct executor *executor)
-{
-    for (uint32_t unit = 1; unit <= executor->units_released; unit++)
-        if (executor->unit_left[unit])
-            return false;
-    return true;
-}
-
 static int pass_gate(struct executor *executor)
 {
     struct engine *engine = executor->engine;
@@ -52,54 +44,69 @@ static int pass_gate(struct executor *executor)
     return failed;
 }
 
-static int announce_turn(struct executor *executor)
+static const char *node_of(const struct task *task)
+{
+    return task->operation->node ? task->operation->node : task->key;
+}
+
+/* Lets the operations of these nodes ({node: true}; NULL: all) begin. */
+static void release(struct executor *executor, json_object *nodes)
+{
+    for (size_t i = 0; i < executor->count; i++) {
+        struct task *task = &executor->tasks[i];
+        if (!task->held || (nodes && !json_get(nodes, node_of(task))))
+            continue;
+        task->held = false;
+        executor->held--;
+        executor->in_turn++;
+    }
+}
+
+/* {node: true} of those whose turn it is, out of the ones that need no other node's change first. New reference. */
+static json_object *choose_turn(struct executor *executor)
 {
     struct engine *engine = executor->engine;
     AUTO_JSON json_object *nodes = json_object_new_object();
-    for (size_t i = 0; i < executor->count; i++) {
-        const struct plan_operation *operation = executor->tasks[i].operation;
-        bool is_next = executor->tasks[i].held && operation->unit <= executor->units_released + engine->max_unavailable;
-        if (is_next && operation->node && json_set_bool(nodes, operation->node, true))
-            return error_no_memory(&executor->error);
+    size_t most = engine->choose_turn ? SIZE_MAX : engine->max_unavailable;
+    for (size_t i = 0; nodes && i < executor->count && (size_t)json_object_object_length(nodes) < most; i++) {
+        const struct task *task = &executor->tasks[i];
+        if (task->held && task->state == TASK_READY && json_set_bool(nodes, node_of(task), true))
+            return error_null(&executor->error);
     }
-    return nodes ? engine->before_turn(nodes, engine->user_data, &executor->error) : error_no_memory(&executor->error);
+    AUTO_JSON json_object *names = nodes ? json_keys(nodes) : NULL;
+    if (!names)
+        return error_null(&executor->error);
+    return engine->choose_turn && json_count(names) ? engine->choose_turn(names, engine->user_data, &executor->error)
+                                                    : STEAL(nodes);
 }
 
 /* Releases the next running nodes that are to be changed, when the deployment works again after the change of the nodes
  * before them. */
-static void release_units(struct executor *executor)
+static void release_turn(struct executor *executor)
 {
     struct engine *engine = executor->engine;
-    if (executor->units_released == executor->plan->unit_count || executor->failing || engine_is_cancelled(engine) ||
-        !units_are_done(executor))
+    if (!executor->held || executor->in_turn || executor->failing || engine_is_cancelled(engine))
         return;
-    /* Nodes that are added join before a running one is changed. So does a node that was off, for example since an
-     * earlier run ended in the middle of its change. */
-    bool is_gated = executor->units_released || executor->brings_nodes;
-    /* These calls block this thread, so that other operations under way would not be seen to end. */
-    if ((is_gated || engine->before_turn) && (executor->running || executor_has_open_tasks(executor)))
+    /* The calls below block this thread, so that other operations under way would not be seen to end. */
+    if (executor->running || executor_has_open_tasks(executor))
         return;
-    if ((is_gated && engine->gate && pass_gate(executor)) || (engine->before_turn && announce_turn(executor))) {
+    AUTO_JSON json_object *nodes =
+        executor->has_changed_nodes && engine->gate && pass_gate(executor) ? NULL : choose_turn(executor);
+    executor->has_changed_nodes = true;
+    if (nodes)
+        release(executor, nodes);
+    else
         executor->failing = true;
-        return;
-    }
-    executor->units_released += engine->max_unavailable;
-    if (executor->units_released > executor->plan->unit_count)
-        executor->units_released = executor->plan->unit_count;
-    for (size_t i = 0; i < executor->count; i++)
-        executor->tasks[i].held = executor->tasks[i].operation->unit > executor->units_released;
 }
 
 /* Nodes can't be changed in turns when an operation needs all of them at once: a network that is replaced, say, waits
  * for every node in it. Then all are released together. */
-static bool release_all_units(struct executor *executor)
+static bool release_all(struct executor *executor)
 {
     struct engine *engine = executor->engine;
-    if (executor->units_released == executor->plan->unit_count || executor->failing)
+    if (!executor->held || executor->failing)
         return false;
-    executor->units_released = executor->plan->unit_count;
-    for (size_t i = 0; i < executor->count; i++)
-        executor->tasks[i].held = false;
+    release(executor, NULL);
     struct engine_event event = {
         .kind = MEMORIES_EVENT_WARNING,
         .text = "all nodes are changed at the same time, because something that they need changes too"
@@ -124,11 +131,6 @@ static uint32_t recorded_group(const struct engine *engine, const struct plan_op
 static int prepare_tasks(struct executor *executor, json_object *recorded, memories_error **error)
 {
     const struct plan *plan = executor->plan;
-    executor->unit_left = calloc(plan->unit_count + 1, sizeof *executor->unit_left);
-    if (!executor->unit_left)
-        return error_no_memory(error);
-    if (!executor->engine->max_unavailable)
-        executor->units_released = plan->unit_count;
     for (size_t i = 0; i < plan->count; i++) {
         const struct plan_operation *operation = &plan->operations[i];
         struct task *task = &executor->tasks[i];
@@ -137,9 +139,11 @@ static int prepare_tasks(struct executor *executor, json_object *recorded, memor
         task->type = operation->type;
         task->waits_for = operation->wait_count;
         task->state = operation->wait_count ? TASK_WAITING : TASK_READY;
-        task->held = operation->unit > executor->units_released;
-        executor->brings_nodes |= operation->node && (operation->kind == OPERATION_START ||
-                                                      (operation->kind == OPERATION_CREATE && !operation->replaces));
+        task->held = operation->unit && executor->engine->max_unavailable;
+        executor->held += task->held;
+        executor->has_changed_nodes |=
+            operation->node &&
+            (operation->kind == OPERATION_START || (operation->kind == OPERATION_CREATE && !operation->replaces));
         task->outputs = json_ref(operation->outputs);
         /* A provider gets the inputs as well, in case it has lost its own definition of what it switches or tells. */
         bool removes = operation->kind == OPERATION_DELETE;
@@ -151,7 +155,6 @@ static int prepare_tasks(struct executor *executor, json_object *recorded, memor
         bool is_spent = was_begun && !task->may_exist && json_get(operation->recorded, "outputs");
         task->group = recorded_group(executor->engine, operation) + is_spent;
         task->attempt = task->may_exist ? 1 : 0;
-        executor->unit_left[operation->unit]++;
     }
     for (size_t i = 0; i < json_count(recorded); i++) {
         json_object *resource = json_object_array_get_idx(recorded, i);
@@ -187,12 +190,12 @@ static void run_to_end(struct executor *executor)
 {
     const struct engine *engine = executor->engine;
     while (executor->finished < executor->count || executor->running) {
-        release_units(executor);
+        release_turn(executor);
         if (!engine_is_cancelled(engine) && executor_start_due(executor))
             executor_fail(executor, NULL);
         if (!executor->running && engine_is_cancelled(engine))
             break;
-        if (is_stuck(executor) && !release_all_units(executor))
+        if (is_stuck(executor) && !release_all(executor))
             break;
         struct job *job = executor_next_completed(executor, executor_next_look(executor));
         if (job)

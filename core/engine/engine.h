@@ -52,8 +52,9 @@ struct engine {
     /* With max_unavailable set, waits until the deployment works again: after each group of changed nodes, and before
      * the first group when nodes are added or switched on. May be NULL. */
     int (*gate)(void *user_data, memories_error **error);
-    /* With max_unavailable set, gets {node: true} of each group before it is changed, after `gate`. May be NULL. */
-    int (*before_turn)(json_object *nodes, void *user_data, memories_error **error);
+    /* With max_unavailable set, before each group and after `gate`: gets the names of the nodes that wait, and returns
+     * {node: true} of the group, at least one, as a new reference. If it is NULL, they go in the order of the plan. */
+    json_object *(*choose_turn)(json_object *waiting, void *user_data, memories_error **error);
     json_object *held_nodes;  /* while `gate` runs: {node: true} of those whose turn has not come; else NULL */
     uint32_t max_unavailable; /* nodes updated or replaced at one time; 0: no limit */
     int64_t timeout_ms;       /* for one operation; 0: what the provider says of its type */

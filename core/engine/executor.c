@@ -353,8 +353,8 @@ static void finish_task(struct executor *executor, struct task *task)
     executor->finished++;
     remember_outputs(executor, task);
     report_done(executor, task);
-    if (task->operation->unit)
-        executor->unit_left[task->operation->unit]--;
+    if (task->operation->unit && executor->engine->max_unavailable)
+        executor->in_turn--;
     release_successors(executor, task, false);
 }
 
@@ -551,7 +551,6 @@ void executor_clear(struct executor *executor)
     for (size_t i = 0; executor->tasks && i < executor->count; i++)
         task_clear(&executor->tasks[i]);
     free(executor->tasks);
-    free(executor->unit_left);
     json_object_put(executor->outputs);
     memories_error_free(executor->error);
     memories_error_free(executor->setback);

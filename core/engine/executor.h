@@ -75,9 +75,10 @@ struct executor {
     json_object *outputs;    /* {key: outputs} of all resources that exist */
     size_t running;          /* number of jobs */
     _Atomic size_t finished; /* number of operations */
-    uint32_t units_released;
-    uint32_t *unit_left; /* for each unit (plan.h), how many of its operations are not done */
-    bool brings_nodes;   /* the plan adds nodes or switches them on, which may happen at any time */
+    size_t held;             /* operations of nodes whose turn has not come */
+    size_t in_turn;          /* those of the present turn that are not done */
+    /* Nodes have had their turn; or the plan adds nodes or switches them on, which happens before the first turn. */
+    bool has_changed_nodes;
     bool goes_on; /* the plan only switches, or deletes everything: a failure does not end the other operations */
     bool failing; /* no operation begins any more */
     memories_error *error;

@@ -6,7 +6,7 @@
 #
 # UNITS: how the names of the services' units begin; that of UNITSbootstrap.service starts all of them. PLACE: what changes in
 # the data directory; "." is all of it. SECONDS: how long services may take to start, and end meanwhile. Whatever ends a step, it
-# may be called again, and then ends what was begun.
+# may be called again, and then ends what was begun. The step `pause` needs way_back.sh before this script.
 #
 # What is not in its place lies in .memories-restore, on the same disk:
 #
@@ -21,7 +21,7 @@ set -eu
 step=$1 units=$2 area=.memories-restore here=$(pwd -P)
 steady_s=10 patience_s=10
 shift 2
-held=/etc/systemd/system/$units.service.d/held.conf
+held=/etc/systemd/system/$units.service.d/held.conf held_until_boot=/run/${units}held.conf
 fail() { echo "$*" >&2; exit 1; }
 
 # Only one program works on a deployment, so an earlier step that is still there has lost its connection. It may end by itself, or wait
@@ -44,10 +44,13 @@ flock -w "$patience_s" 9 || end_former
 
 # ---- Services ----
 
-# Off, also if the machine boots in between: a program must not find half of its data.
+# hold [FILE] - off, also if the machine boots in between: a program must not find half of its data. With FILE, only as long as
+# that exists.
 hold() {
     systemctl start "${units}bootstrap.service" || : # waits while that is at work
     mkdir -p "${held%/*}"
+    [ ! -L "$held" ] || rm "$held"
+    [ $# = 0 ] || [ -e "$held" ] || ln -s "$1" "$held"
     printf '[Unit]\nConditionPathExists=!/\n' >"$held"
     sync "$held"
     systemctl daemon-reload
@@ -59,11 +62,19 @@ hold() {
 
 # As at a boot: those that run go on.
 start() {
-    rm -f "$held"
+    rm -f "$held" "$held_until_boot"
     [ ! -d "${held%/*}" ] || rmdir --ignore-fail-on-non-empty "${held%/*}"
     sync -f "${held%/*/*}"
     systemctl daemon-reload
     systemctl restart "${units}bootstrap.service"
+}
+
+# For a backup: off until the operator's side has read the data, or has gone.
+pause() {
+    trap start EXIT
+    trap : HUP PIPE TERM
+    hold "$held_until_boot" </dev/null
+    await_operator || :
 }
 
 services() { systemctl show --property=Id,ActiveState,Result,ExecMainStatus,NRestarts "$units*.service"; }
@@ -183,7 +194,7 @@ back() {
 case $step in
 await) systemctl start "${units}bootstrap.service" ;; # until the machine has become a node
 look) systemctl cat "${units}bootstrap.service" >/dev/null ;;
-hold) hold ;;
+pause) pause ;;
 start) start ;;
 watch) watch "$@" ;;
 receive) receive ;;

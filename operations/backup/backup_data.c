@@ -176,18 +176,21 @@ static int archive(struct session *session, bool is_used, struct backup_output *
 
 /* ---- All of it ---- */
 
-int backup_data_read(struct session *session, struct backup_output *output, memories_error **error)
+int backup_data_read(struct session *session, struct way_back *way, struct backup_output *output,
+                     memories_error **error)
 {
     bool are_files = restore_has_files(session->topology) && !restore_is_live(session->topology);
     int failed = are_files ? archive(session, false, output, error) : write_data(session, output, error);
+    if (!failed)
+        failed = way_back_confirm(way, error);
     return failed ? failed : backup_output_complete(output, error);
 }
 
 /* A node that was never set up to its end may lack the workload's commands. */
-static int begin_holding(struct session *session, const char *status, memories_error **error)
+static int begin_holding(struct session *session, const char *status, struct way_back **way, memories_error **error)
 {
     memories_error *problem = NULL;
-    int failed = hooks_begin(session, &problem);
+    int failed = hooks_begin(session, way, &problem);
     if (failed == MEMORIES_FAILED && !strcmp(status, "deploying")) {
         error_set(error, failed, "%s may not be ready for a backup: its deploy was interrupted", session->id);
         error_hint(error, "finish that with: memories resume %s", session->id);
@@ -203,14 +206,17 @@ int backup_data_read_held(struct session *session, struct backup_output *output,
     int failed = status ? session_set_goal(session, NULL, "updating", error) : error_no_memory(error);
     if (failed)
         return failed;
-    failed = begin_holding(session, status, error);
+    struct way_back *way = NULL;
+    failed = begin_holding(session, status, &way, error);
     if (!failed)
         failed = archive(session, true, output, error);
+    if (!failed)
+        failed = way_back_confirm(way, error);
     /* the workload must go on, even if the caller has cancelled the backup */
     if (!atomic_load(&session->lease_lost))
         context_hold_cancel(session->context);
     memories_error *problem = NULL;
-    int unended = hooks_end(session, &problem);
+    int unended = hooks_end(session, way, &problem);
     if (!unended)
         unended = session_settle(session, status, &problem);
     context_release_cancel(session->context);

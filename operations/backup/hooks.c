@@ -19,6 +19,11 @@ static json_object *hooks_of(const struct session *session)
     return json_get_object(record_spec(session->record), "backup");
 }
 
+static int64_t timeout_s_of(const struct session *session)
+{
+    return json_get_int(hooks_of(session), "timeout_s", TIMEOUT_S);
+}
+
 bool hooks_are_given(const struct session *session)
 {
     return hooks_of(session) && (session->provider->ops.provider.enter || !hooks_left_out(session));
@@ -55,13 +60,18 @@ static const char run_alone[] =
     "done\n"
     "exec \"$@\"\n";
 
+/* As the way back, `after` has no standard output: that carries the answers to the signs of life. */
+static const char run_when_due[] = "await_operator; exec >&2 </dev/null\n";
+
 /* The command line for the node. Without a command, `after` only waits for the end of `before`. NULL without memory. */
-static json_object *prepare(const struct session *session, bool is_before, json_object *command)
+static json_object *prepare(const struct session *session, bool is_before, bool is_way_back, json_object *command)
 {
     AUTO_JSON json_object *words = json_object_new_array();
     AUTO_FREE char *mark = text_format("%s%s", is_before ? MARK : "", session->id);
-    int failed = !words || !mark || json_add_string(words, "sh") || json_add_string(words, "-c") ||
-                 json_add_string(words, is_before ? run_marked : run_alone) || json_add_string(words, mark) ||
+    AUTO_FREE char *script = text_format("%s%s%s", is_way_back ? script_way_back : "", is_way_back ? run_when_due : "",
+                                         is_before ? run_marked : run_alone);
+    int failed = !words || !mark || !script || json_add_string(words, "sh") || json_add_string(words, "-c") ||
+                 json_add_string(words, script) || json_add_string(words, mark) ||
                  (json_count(command) ? json_add_all(words, command) : json_add_string(words, "true"));
     return failed ? NULL : STEAL(words);
 }
@@ -102,12 +112,12 @@ static int explain(const struct session *session, const char *which, int64_t tim
 static int run(struct session *session, const char *which, bool *has_ended, memories_error **error)
 {
     json_object *hooks = hooks_of(session), *command = json_get_array(hooks, which);
-    int64_t timeout_s = json_get_int(hooks, "timeout_s", TIMEOUT_S);
+    int64_t timeout_s = timeout_s_of(session);
     bool is_before = !strcmp(which, "before");
     *has_ended = false;
     if (is_before && !command)
         return 0;
-    AUTO_JSON json_object *prepared = prepare(session, is_before, command);
+    AUTO_JSON json_object *prepared = prepare(session, is_before, false, command);
     AUTO_FREE const char **words = prepared ? exec_argv(prepared) : NULL;
     AUTO_LOGIN struct login login = { 0 };
     const struct node_command asked = { .words = words, .service = json_get_string(hooks, "service") };
@@ -128,20 +138,47 @@ static int run(struct session *session, const char *which, bool *has_ended, memo
     return explain(session, which, timeout_s, &result, error);
 }
 
-int hooks_begin(struct session *session, memories_error **error)
+static int open_way_back(struct session *session, struct way_back **way, memories_error **error)
+{
+    json_object *hooks = hooks_of(session), *command = json_get_array(hooks, "after");
+    if (!json_count(command))
+        return 0;
+    AUTO_JSON json_object *prepared = prepare(session, false, true, command);
+    AUTO_FREE const char **words = prepared ? exec_argv(prepared) : NULL;
+    const struct node_command asked = { .words = words,
+                                        .service = json_get_string(hooks, "service"),
+                                        .doing = "prepare the workload's command after a backup" };
+    return words ? way_back_open(session, &asked, way, error) : error_no_memory(error);
+}
+
+int hooks_begin(struct session *session, struct way_back **way, memories_error **error)
 {
     bool has_ended;
     json_object *yes = json_object_new_boolean(true);
     int failed = yes ? session_set_pending(session, PENDING_HELD, yes, error) : error_no_memory(error);
+    if (!failed)
+        failed = open_way_back(session, way, error);
     return failed ? failed : run(session, "before", &has_ended, error);
 }
 
-int hooks_end(struct session *session, memories_error **error)
+/* By the way back, and by a new login if that is lost. */
+static int run_after(struct session *session, struct way_back *way, bool *has_ended, memories_error **error)
 {
-    if (!pending_get(session->record, PENDING_HELD))
+    struct child_result result;
+    if (way)
+        session_say(session, MEMORIES_EVENT_PHASE, "backup", "the workload goes on");
+    if (!way_back_take(way, (timeout_s_of(session) + ALONE_S) * 1000, &result))
+        return run(session, "after", has_ended, error);
+    *has_ended = result.end == CHILD_WELL || result.end == CHILD_FAILED;
+    return explain(session, "after", timeout_s_of(session), &result, error);
+}
+
+int hooks_end(struct session *session, struct way_back *way, memories_error **error)
+{
+    if (!way && !pending_get(session->record, PENDING_HELD))
         return 0;
     bool has_ended;
-    int failed = run(session, "after", &has_ended, error);
+    int failed = run_after(session, way, &has_ended, error);
     memories_error *problem = NULL;
     /* If this can't be recorded, `after` is run once more later. */
     int unnoted = has_ended ? session_set_pending(session, PENDING_HELD, NULL, &problem) : 0;
@@ -155,7 +192,7 @@ int hooks_catch_up(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
     (void)error;
-    if (hooks_end(session, &problem))
+    if (hooks_end(session, NULL, &problem))
         session_say(session, MEMORIES_EVENT_PHASE, "backup", memories_error_message(problem));
     return 0;
 }

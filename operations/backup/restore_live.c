@@ -27,6 +27,7 @@
 #include "operations/backup/restore_method.h"
 #include "operations/backup/restore_record.h"
 #include "operations/converge/run.h"
+#include "operations/node/watchdog.h"
 #include "operations/session/lineages.h"
 #include "operations/session/topology_request.h"
 
@@ -182,8 +183,11 @@ static int undo(struct session *session, memories_error **error)
                                                          : restore_enter(session, "undo", error);
 }
 
-static int halt(struct session *session, memories_error **error)
+static int halt(struct session *session, struct way_back **way, memories_error **error)
 {
+    int failed = watchdog_open(session, NULL, way, error);
+    if (failed)
+        return failed;
     session_say(session, MEMORIES_EVENT_PHASE, "stop", "stopping what uses the data, so that they stay as they are");
     return session_quiesce(session, error);
 }

@@ -18,6 +18,7 @@
 #include "operations/backup/restore_record.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/converge/run.h"
+#include "operations/node/watchdog.h"
 
 /* A node starts no job while its data have AREA/kept, where node/scripts/node_data.sh keeps the former ones. */
 #define AREA "/.memories-restore"
@@ -279,8 +280,11 @@ static int undo(struct session *session, memories_error **error)
     return failed ? failed : take_back(session, error);
 }
 
-static int halt(struct session *session, memories_error **error)
+static int halt(struct session *session, struct way_back **way, memories_error **error)
 {
+    int failed = watchdog_open(session, NULL, way, error);
+    if (failed)
+        return failed;
     session_say(session, MEMORIES_EVENT_PHASE, "stop", "switching the nodes off, so that their data stay as they are");
     return session_run_engine(session, record_resources(session->record), true, error);
 }

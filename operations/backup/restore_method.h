@@ -8,7 +8,7 @@
 #define OPERATIONS_BACKUP_RESTORE_METHOD_H
 
 #include "operations/archive/backup_file.h"
-#include "operations/session/session.h"
+#include "operations/node/way_back.h"
 
 struct restore_method {
     const char *first_phase; /* of a restoration into a deployment that exists */
@@ -23,7 +23,9 @@ struct restore_method {
     session_step *undo;  /* when they do not: with the nodes' next start the old data are back */
     /* For a backup: */
     session_step *check_halt; /* before anything is recorded */
-    session_step *halt;       /* stops all that uses the data, until the deployment is realized again */
+    /* Stops all that uses the data, until the deployment is realized again. Before that it opens a way back. */
+    int (*halt)(struct session *session, struct way_back **way, memories_error **error);
+    session_step *went_on; /* records that the way back has started it all; NULL: the way is the watchdog */
 };
 
 extern const struct restore_method restore_live;   /* the topology moves them over the network */

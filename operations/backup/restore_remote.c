@@ -227,12 +227,12 @@ static int look(struct session *session, memories_error **error)
     return node_data_step(session, "look", error);
 }
 
-static int halt(struct session *session, memories_error **error)
+static int halt(struct session *session, struct way_back **way, memories_error **error)
 {
     session_say(session, MEMORIES_EVENT_PHASE, "stop", "stopping the services, so that their data stay as they are");
     json_object *state = restore_new_state(session, "read", NULL, NULL);
     int failed = state ? session_set_pending(session, PENDING_RESTORING, state, error) : error_no_memory(error);
-    return failed ? failed : node_data_step(session, "hold", error);
+    return failed ? failed : node_data_pause(session, way, error);
 }
 
 const struct restore_method restore_remote = { .first_phase = "put",
@@ -242,4 +242,5 @@ const struct restore_method restore_remote = { .first_phase = "put",
                                                .end = end,
                                                .undo = undo,
                                                .check_halt = look,
-                                               .halt = halt };
+                                               .halt = halt,
+                                               .went_on = restore_finish };

@@ -2,6 +2,7 @@ operations_sources += \
 	%D%/admit.c %D%/admit.h \
 	%D%/copies.c %D%/copies.h \
 	%D%/entrances.c %D%/entrances.h \
+	%D%/gate.c %D%/gate.h \
 	%D%/new_keys.c %D%/new_keys.h \
 	%D%/port_watch.c %D%/port_watch.h \
 	%D%/repeat.c %D%/repeat.h \

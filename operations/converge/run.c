@@ -7,6 +7,7 @@
 #include "core/base/json.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/converge/entrances.h"
+#include "operations/converge/gate.h"
 #include "operations/converge/new_keys.h"
 #include "operations/converge/repeat.h"
 #include "operations/converge/replacement.h"
@@ -132,9 +133,12 @@ static int gate(void *user_data, memories_error **error)
     return session_converge(user_data, error);
 }
 
-static int before_turn(json_object *nodes, void *user_data, memories_error **error)
+static json_object *choose_turn(json_object *waiting, void *user_data, memories_error **error)
 {
-    return traffic_rest(user_data, nodes, error);
+    struct session *session = user_data;
+    const struct gate next = { waiting, session->engine.max_unavailable, .may_be_booting = true };
+    AUTO_JSON json_object *turn = NULL;
+    return gate_next_turn(session, &next, &turn, error) || traffic_rest(session, turn, error) ? NULL : STEAL(turn);
 }
 
 static int approve(const struct plan *plan, void *user_data, memories_error **error)
@@ -154,7 +158,7 @@ int session_run_engine_except(struct session *session, json_object *desired, boo
     session_fill_engine(session);
     session->engine.except = *exceptions;
     session->engine.gate = gate;
-    session->engine.before_turn = balancer_of(session->record) || traffic_can_hand_over(session) ? before_turn : NULL;
+    session->engine.choose_turn = choose_turn;
     session->engine.approve = approve;
     session->engine.is_seen = session_has_seen(session);
     session->seen_ms = 0;

@@ -6,5 +6,7 @@ operations_sources += \
 	%D%/node_data.c %D%/node_data.h \
 	%D%/receiver.c %D%/receiver.h \
 	%D%/unit_logs.c %D%/unit_logs.h \
-	%D%/units.c %D%/units.h
+	%D%/units.c %D%/units.h \
+	%D%/watchdog.c %D%/watchdog.h \
+	%D%/way_back.c %D%/way_back.h
 operations_strings += node/updater.py.c

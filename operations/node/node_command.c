@@ -18,11 +18,10 @@ static int keep_output(const char *bytes, size_t count, void *user_data)
     return 0;
 }
 
-/* Tells a failure of the login from one of the command on the node. */
-static int explain(struct session *session, const struct node_command *command, const struct login *login,
-                   struct child_result *result, memories_error **error)
+int node_command_explain(struct session *session, const struct node_command *command, const struct login *login,
+                         struct child_result *result, memories_error **error)
 {
-    const char *name = command->node;
+    const char *name = command->node ? command->node : "the node";
     bool is_silent = result->end == CHILD_LATE && command->output && !command->output->length;
     bool has_come = !login_has_failed(login, result) && !is_silent;
     int code = has_come ? MEMORIES_FAILED : MEMORIES_TRANSIENT;
@@ -59,5 +58,5 @@ int node_command_run(struct session *session, const struct node_command *command
     struct child_result result;
     failed = child_run(&child, &result);
     return failed ? error_set_errno(error, failed, "can't run %s", child.arguments[0])
-                  : explain(session, command, &login, &result, error);
+                  : node_command_explain(session, command, &login, &result, error);
 }

@@ -37,7 +37,7 @@ static const struct {
 } steps[] = {
     { "look", "be used: it is not a node that memories has set up" },
     { "await", "finish its setup" },
-    { "hold", "stop its services" },
+    { "pause", "stop its services" },
     { "start", "start its services" },
     { "watch", "keep its services running" },
     { "receive", "take the data" },
@@ -84,18 +84,20 @@ static int add_start_period(struct session *session, json_object *words, json_ob
 static json_object *make_command(struct session *session, json_object *node, const char *step)
 {
     AUTO_JSON json_object *words = json_object_new_array();
+    AUTO_FREE char *script = text_format("%s%s", strcmp(step, "pause") ? "" : script_way_back, script_node_data);
     const char *units = units_prefix(session);
-    int failed = json_add_string(words, "sh") || json_add_string(words, "-c") ||
-                 json_add_string(words, script_node_data) || json_add_string(words, "sh") ||
-                 json_add_string(words, step) || json_add_string(words, units) ||
+    int failed = !script || json_add_string(words, "sh") || json_add_string(words, "-c") ||
+                 json_add_string(words, script) || json_add_string(words, "sh") || json_add_string(words, step) ||
+                 json_add_string(words, units) ||
                  (strcmp(step, "watch") != 0 ? add_places(words, node) : add_start_period(session, words, node));
     return failed ? NULL : STEAL(words);
 }
 
 struct step {
     const char *name;
-    int file;           /* a file that the script reads, or 0 */
-    int64_t timeout_ms; /* 0: no limit */
+    int file;              /* a file that the script reads, or 0 */
+    int64_t timeout_ms;    /* 0: no limit */
+    struct way_back **way; /* not NULL: the step goes on, as this way back */
 };
 
 static int take_step(struct session *session, json_object *node, const struct step *step, memories_error **error)
@@ -112,12 +114,25 @@ static int take_step(struct session *session, json_object *node, const struct st
                                           .doing = describe(step->name),
                                           .file = step->file,
                                           .timeout_ms = step->timeout_ms };
-    return node_command_run(session, &command, error);
+    return step->way ? way_back_open(session, &command, step->way, error) : node_command_run(session, &command, error);
 }
 
 int node_data_receive(struct session *session, json_object *node, int file, memories_error **error)
 {
     return take_step(session, node, &(struct step){ .name = "receive", .file = file }, error);
+}
+
+int node_data_pause(struct session *session, struct way_back **way, memories_error **error)
+{
+    json_object *holder = NULL, *nodes = record_nodes(session->record);
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        if (!json_count(json_get_array(json_at(nodes, i), "data")))
+            continue;
+        if (holder)
+            return error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are on more than one node", session->id);
+        holder = json_at(nodes, i);
+    }
+    return holder ? take_step(session, holder, &(struct step){ .name = "pause", .way = way }, error) : 0;
 }
 
 /* ---- Again and again ---- */

@@ -7,7 +7,7 @@
 #ifndef OPERATIONS_NODE_NODE_DATA_H
 #define OPERATIONS_NODE_NODE_DATA_H
 
-#include "operations/session/session.h"
+#include "operations/node/way_back.h"
 
 /* Whether this works with the nodes of the provider. */
 bool node_data_can(const struct plugin *provider);
@@ -20,5 +20,7 @@ int node_data_insist(struct session *session, const char *step, memories_error *
 int node_data_await(struct session *session, memories_error **error);
 /* Runs the step "receive" on one node, which reads the archive from `file`. */
 int node_data_receive(struct session *session, json_object *node, int file, memories_error **error);
+/* Stops the services of the one node that holds data, until the way back is taken. */
+int node_data_pause(struct session *session, struct way_back **way, memories_error **error);
 
 #endif

@@ -44,11 +44,12 @@ static bool choose_elsewhere(struct session *session)
     return chosen;
 }
 
-/* Runs the engine, and again as long as nodes that found no room can go elsewhere. nodes: as in create_all_except. */
+/* Runs the engine, and again as long as nodes that found no room can go elsewhere. Healing also restarts a member that
+ * hangs, if the others wait for it with their turns. nodes: as in create_all_except. */
 static int make_where_room_is(struct session *session, json_object *nodes, memories_error **error)
 {
     const struct engine_exceptions exceptions = { .nodes = nodes, .are_not_lost = true };
-    for (;;) {
+    for (bool may_revive = session->reason == FOR_HEAL;;) {
         AUTO_ERROR memories_error *problem = NULL;
         int failed =
             session_run_engine_except(session, record_resources(session->record), false, &exceptions, &problem);
@@ -56,7 +57,11 @@ static int make_where_room_is(struct session *session, json_object *nodes, memor
             session_say(session, MEMORIES_EVENT_PHASE, "place", "what found no capacity is created elsewhere");
             continue;
         }
-        return failed ? error_move(error, STEAL(problem)) : 0;
+        if (!failed || !problem->is_from_gate || !may_revive)
+            return failed ? error_move(error, STEAL(problem)) : 0;
+        may_revive = false;
+        if ((failed = session_revive(session, error)))
+            return failed;
     }
 }
 

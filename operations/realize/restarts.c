@@ -94,6 +94,7 @@ int restarts_take_turns(struct session *session, memories_error **error)
     if (!left)
         return error_no_memory(error);
     turn_fn *take = json_get_string(restart, "service") ? restart_service : restart_nodes;
-    int failed = turns_take(session, left, !json_get_bool(restart, "begun", false), take, error);
+    int failed =
+        turns_take(session, left, json_get_bool(restart, "begun", false) ? TURNS_GO_ON : TURNS_BEGIN, take, error);
     return failed ? forget(session, failed) : session_set_pending(session, PENDING_RESTART, NULL, error);
 }

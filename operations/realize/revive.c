@@ -9,7 +9,9 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/converge/run.h"
+#include "operations/node/watchdog.h"
 #include "operations/realize/power.h"
+#include "operations/realize/turns.h"
 #include "operations/status/inspect.h"
 #include "operations/status/members.h"
 #include "operations/status/programs.h"
@@ -97,16 +99,36 @@ static void tell(struct session *session, json_object *chosen, const char *doing
     session_audit(session, "restart", json_ref(chosen));
 }
 
-int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error)
+/* Nodes that were switched off are switched on again also after a request to stop. */
+static int switch_off_and_on(struct session *session, json_object *others, memories_error **error)
 {
     json_object *resources = record_resources(session->record);
+    const struct engine_exceptions exceptions = { .nodes = others, .stops_only_nodes = true };
+    int failed = session_run_engine_except(session, resources, true, &exceptions, error);
+    if (!failed)
+        failed = session_run_engine_except(session, resources, false, &exceptions, error);
+    if (failed != MEMORIES_CANCELLED)
+        return failed;
+    memories_error *problem = NULL;
+    context_hold_cancel(session->context);
+    if (session_run_engine_except(session, resources, false, &exceptions, &problem))
+        error_chain(error, problem);
+    context_release_cancel(session->context);
+    return failed;
+}
+
+int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error)
+{
     tell(session, chosen, doing);
     AUTO_JSON json_object *others = others_than(session, chosen);
     if (!others)
         return error_no_memory(error);
-    const struct engine_exceptions exceptions = { .nodes = others, .stops_only_nodes = true };
-    int failed = session_run_engine_except(session, resources, true, &exceptions, error);
-    return failed ? failed : session_run_engine_except(session, resources, false, &exceptions, error);
+    struct way_back *way = NULL;
+    int failed = watchdog_open(session, chosen, &way, error);
+    if (!failed)
+        failed = switch_off_and_on(session, others, error);
+    watchdog_close(session, way, !failed);
+    return failed;
 }
 
 int session_restart_at_once(struct session *session, json_object *names, memories_error **error)
@@ -123,6 +145,11 @@ int session_restart_at_once(struct session *session, json_object *names, memorie
     tell(session, chosen, "restarting");
     failed = power_switch_only(session, chosen, true, error);
     return failed ? failed : power_switch_only(session, chosen, false, error);
+}
+
+static int restart_hung(struct session *session, json_object *chosen, memories_error **error)
+{
+    return session_restart_nodes(session, chosen, "restarting what hangs", error);
 }
 
 int session_revive(struct session *session, memories_error **error)
@@ -143,10 +170,10 @@ int session_revive(struct session *session, memories_error **error)
     }
     if (atomic_load(&session->context->cancel))
         return session_cancelled(session, error);
-    if (!chosen)
+    AUTO_JSON json_object *names = chosen ? json_keys(chosen) : NULL;
+    if (!names)
         return error_no_memory(error); /* error_no_memory changes nothing if there is another error already */
-    return json_object_object_length(chosen) ? session_restart_nodes(session, chosen, "restarting what hangs", error)
-                                             : 0;
+    return turns_take(session, names, TURNS_FOR_SICK, restart_hung, error);
 }
 
 /* ---- What belongs to no node ---- */

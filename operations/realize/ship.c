@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "operations/bootstrap/gateway.h"
 #include "operations/bootstrap/shipment.h"
+#include "operations/converge/gate.h"
 #include "operations/converge/port_watch.h"
 #include "operations/converge/repeat.h"
 #include "operations/converge/run.h"
@@ -273,6 +274,26 @@ static int await_turn(struct session *session, json_object *nodes, size_t index,
     return session_converge_except(session, unchanged, error);
 }
 
+/* Moves the node whose turn it is to `index`, out of those from there on. */
+static int pass_gate(struct session *session, json_object *nodes, size_t index, memories_error **error)
+{
+    AUTO_JSON json_object *names = json_object_new_array();
+    for (size_t i = index; i < json_count(nodes); i++)
+        if (json_add_string(names, json_get_string(json_at(nodes, i), "name")))
+            return error_no_memory(error);
+    AUTO_JSON json_object *turn = NULL;
+    int failed = gate_next_turn(session, &(struct gate){ names, 1, .may_be_booting = true }, &turn, error);
+    if (failed)
+        return failed;
+    size_t chosen = index;
+    while (!json_get(turn, json_get_string(json_at(nodes, chosen), "name")))
+        chosen++;
+    json_object *first = json_ref(json_at(nodes, index));
+    json_object_array_put_idx(nodes, index, json_ref(json_at(nodes, chosen)));
+    json_object_array_put_idx(nodes, chosen, first);
+    return 0;
+}
+
 /* Such a shipment restarts none of the topology's programs. */
 static bool is_only_gateway(json_object *shipment)
 {
@@ -330,6 +351,8 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
     if (!failed && shipping->side_by_side)
         begin_early(&delivery, nodes, wanted);
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        if ((shipping->hands_over || shipping->takes_turns) && (failed = pass_gate(session, nodes, i, error)))
+            break;
         json_object *node = json_object_array_get_idx(nodes, i);
         const char *name = json_get_string(node, "name");
         json_object *shipment = shipment_of(json_get(wanted, name));

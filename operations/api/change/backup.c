@@ -17,6 +17,7 @@
 #include "operations/change/last_good.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/run.h"
+#include "operations/node/watchdog.h"
 #include "operations/realize/realize.h"
 
 static int refuse_stopped(const struct session *session, memories_error **error)
@@ -59,8 +60,38 @@ static int start_again(struct session *session, const char *status, memories_err
     return failed ? failed : session_settle(session, status, error);
 }
 
+/* Adds to the error that the way back does what this command could not. */
+static int explain_way_back(struct session *session, bool has_started, memories_error *problem, memories_error **error)
+{
+    int code = memories_error_code(problem);
+    memories_error *started = NULL;
+    error_set(&started, code, "what was stopped for the backup of %s %s, but was not seen to work", session->id,
+              has_started ? "was started again" : "is being started again in the background");
+    error_hint(&started, "look with: memories status %s; finish with: memories resume %s", session->id, session->id);
+    error_chain(error, started);
+    error_chain(error, problem);
+    return code;
+}
+
+/* A way back on the node goes first, since it needs no state. The watchdog stays until all has started. */
+static int go_on(struct session *session, struct way_back *way, const char *status, memories_error **error)
+{
+    session_step *went_on = restore_method_of(session)->went_on;
+    memories_error *problem = NULL;
+    struct child_result result;
+    bool has_started = went_on && way_back_take(STEAL(way), 0, &result) && result.end == CHILD_WELL;
+    int failed = has_started ? went_on(session, &problem) : 0;
+    if (!failed)
+        failed = start_again(session, status, &problem);
+    bool will_start = watchdog_close(session, way, !failed);
+    if (!failed)
+        return 0;
+    return has_started || will_start ? explain_way_back(session, has_started, problem, error)
+                                     : explain_off(session, problem, error);
+}
+
 /* Programs may change their data at any time, so they are stopped while the data are read. The file is complete before
- * they start again, which may fail or take long. If this process ends meanwhile, memories_resume starts them. */
+ * they start again, which may fail or take long. If this process ends meanwhile, the way back starts them. */
 static int write_at_rest(struct session *session, struct backup_output *output, memories_error **error)
 {
     bool is_live = restore_is_live(session->topology);
@@ -70,7 +101,9 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
     bool runs = !failed && record_has_goal(session->record, "running");
     bool is_here = !is_live && restore_is_here(session->provider);
     if (failed || !runs)
-        return failed ? failed : is_here ? backup_data_read(session, output, error) : refuse_stopped(session, error);
+        return failed    ? failed
+               : is_here ? backup_data_read(session, NULL, output, error)
+                         : refuse_stopped(session, error);
     if (!is_live && hooks_are_given(session))
         return backup_data_read_held(session, output, error);
     const struct restore_method *method = restore_method_of(session);
@@ -81,18 +114,16 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
         failed = session_set_goal(session, NULL, "stopping", error);
     if (failed)
         return failed;
-    failed = method->halt(session, error);
+    struct way_back *way = NULL;
+    failed = method->halt(session, &way, error);
     if (!failed)
-        failed = backup_data_read(session, output, error);
+        failed = backup_data_read(session, way, output, error);
     /* the deployment must start again, even if the caller has cancelled the backup */
     if (!atomic_load(&session->lease_lost))
         context_hold_cancel(session->context);
-    AUTO_ERROR memories_error *problem = NULL;
-    int stays_off = start_again(session, status, &problem);
+    int unfinished = go_on(session, way, status, error);
     context_release_cancel(session->context);
-    if (stays_off)
-        stays_off = explain_off(session, STEAL(problem), error);
-    return failed ? failed : stays_off;
+    return failed ? failed : unfinished;
 }
 
 /* ---- memories_backup ---- */
@@ -117,7 +148,8 @@ static char *back_up(struct session *session, const char *file, const struct mem
     bool at_rest = restore_has_files(session->topology) || restore_is_live(session->topology);
     if (!at_rest && session->context->purpose.remark) /* it takes no lease, which would tell the reason */
         session_audit(session, "remark", json_ref(session->context->purpose.remark));
-    int failed = at_rest ? write_at_rest(session, &output, &problem) : backup_data_read(session, &output, &problem);
+    int failed =
+        at_rest ? write_at_rest(session, &output, &problem) : backup_data_read(session, NULL, &output, &problem);
     AUTO_FREE char *text = output.is_complete ? backup_output_deliver(&output, error) : NULL;
     if (!failed)
         return STEAL(text);

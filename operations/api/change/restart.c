@@ -12,6 +12,7 @@
 #include "operations/realize/realize.h"
 #include "operations/realize/restarts.h"
 #include "operations/realize/revive.h"
+#include "operations/realize/turns.h"
 #include "operations/record/names.h"
 
 /* The given names, or the names of all nodes in the order of the spec. New reference. */
@@ -54,9 +55,10 @@ static int record_turns(struct session *session, const char *const *nodes, memor
     if (!names)
         return MEMORIES_FAILED;
     AUTO_JSON json_object *restart = json_object_new_object();
-    if (add_pending(session, names) || json_set(restart, "nodes", STEAL(names)))
+    if (add_pending(session, names) || json_set(restart, "nodes", json_ref(names)))
         return error_no_memory(error);
-    return session_set_pending(session, PENDING_RESTART, STEAL(restart), error);
+    int failed = turns_check(session, names, error);
+    return failed ? failed : session_set_pending(session, PENDING_RESTART, STEAL(restart), error);
 }
 
 /* On all nodes that have it. */

@@ -26,7 +26,7 @@ case $1 in
     if [ -e "$FAR.closes" ]; then mv "$FAR.closes" "$FAR.closed"; exit 255; fi
     ;;
 esac
-PATH=$FAR.bin:$PATH exec sh -c "$(printf '%s' "$1" | sed "s,/var/lib/memories,$FAR,; s,/etc/systemd/system,$FAR.units,")"
+PATH=$FAR.bin:$PATH exec sh -c "$(printf '%s' "$1" | sed "s,/var/lib/memories,$FAR,; s,/etc/systemd/system,$FAR.units,; s,=/run/,=$FAR.run.,")"
 END
 printf '#!/bin/sh\n[ "$1 $2" = "-n --" ] && shift 2 && exec "$@"\n' >"$test_dir/bin/sudo"
 # The workload writes down what it finds, unless its unit is held. With data that it can't work with it ends again and again, which
@@ -163,20 +163,21 @@ for command in backup restore; do
     cp "$backup" "$test_dir/restore.backup"
 done
 
-echo "killed while the services are off, they start again with the next change"
+echo "killed while the services are off, they start again by themselves"
 touch "$FAR.kills"
 ("$cloud_program" backup far "$test_dir/killed" >"$test_dir/out" 2>&1; exit $?) 2>/dev/null || code=$?
 equal "$code" 137
-[ -e "$FAR.units/memories-.service.d/held.conf" ] || fail "the services are not off"
-rm -f "$FAR.log"
+wait_until 20 finds started "$FAR.log"
+log stopped "started with $(cat "$FAR/colour")"
 expect 0 "$cloud_program" update far "$test_dir/far.yaml"
 log "started with $(cat "$FAR/colour")"
 
-echo "where the connection is lost, the services start as soon as it is back"
+echo "where no further login gets through, the services start all the same"
 printf '1\n2\n' >"$FAR.closes"
 expect 1 "$cloud_program" backup far "$test_dir/lost"
 contains "$err" "the connection to the node broke while its data were read"
 log stopped "started with $(cat "$FAR/colour")"
+rm -f "$FAR.closed"
 echo 1 >"$FAR.closes"
 touch "$FAR.stuck"
 expect 1 "$cloud_program" backup far "$test_dir/lost"

@@ -159,14 +159,12 @@ equal "$(cat "$test_dir/unpacked/colour")" green
 [ -e "$test_dir/unpacked/held" ] || fail "the data were not held"
 [ ! -e "$FAR/held" ] || fail "the data are still held"
 
-echo "a workload that can't be reached any more goes on with the next command"
+echo "a workload that takes no further login goes on all the same"
 sed "s|before: .touch, held.|before: [touch, held, $FAR.closed]|" "$test_dir/far.yaml" >"$test_dir/closing.yaml"
 expect 0 "$cloud_program" update far "$test_dir/closing.yaml"
 expect 1 "$cloud_program" backup far "$test_dir/far.backup"
-contains "$err" "can't log in to"
-[ -e "$FAR/held" ] || fail "the data are not held"
-expect 0 "$cloud_program" resume far
-[ -e "$FAR/held" ] || fail "the data are not held any more"
+contains "$err" "the connection to the node broke"
+[ ! -e "$FAR/held" ] || fail "the data are still held"
 rm "$FAR.closed"
 expect 0 "$cloud_program" resume far
 [ ! -e "$FAR/held" ] || fail "the data are still held"

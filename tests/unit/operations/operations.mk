@@ -84,6 +84,9 @@ check_PROGRAMS += %D%/status/test_addresses %D%/status/test_site_status
 %C%_status_test_site_status_LDADD = $(unit_libs)
 %C%_status_test_addresses_LDADD = $(unit_libs)
 
+check_PROGRAMS += %D%/converge/test_gate
+%C%_converge_test_gate_LDADD = $(unit_libs)
+
 check_PROGRAMS += %D%/record/test_lineage
 %C%_record_test_lineage_LDADD = $(unit_libs)
 

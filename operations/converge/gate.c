@@ -1,0 +1,227 @@
+/* gate.c - no node of a cluster is restarted or replaced unless the others can bear it, see gate.h */
+#include "operations/converge/gate.h"
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "common/product/majority.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/converge/repeat.h"
+#include "operations/session/topology_request.h"
+#include "operations/status/members.h"
+#include "operations/status/programs.h"
+
+/* During an election no member votes. A majority that stays away for longer is lost, and then the change may be what
+ * brings it back. */
+#define ELECTION_MS 10000
+/* How long a member is waited for that has been running for a while, and does not work. */
+#define RETURN_MS 15000
+#define LOOK_MS 500
+
+/* ---- What a status allows ---- */
+
+static bool votes(json_object *member)
+{
+    return json_get_bool(member, "voting", false);
+}
+
+/* A topology need not judge its members. */
+static bool works(json_object *member)
+{
+    return json_get_bool(member, "healthy", true);
+}
+
+static bool answers(json_object *member)
+{
+    return works(member) || json_get_bool(member, "bootstrapped", false) || json_get_bool(member, "reached", false);
+}
+
+struct cluster {
+    struct majority votes, work;
+};
+
+static bool counts(const struct cluster *cluster, json_object *member)
+{
+    return member && (!cluster->votes.voters || json_get(member, "voting"));
+}
+
+static struct cluster count_members(json_object *members)
+{
+    struct cluster cluster = { 0 };
+    for (size_t i = 0; i < json_count(members); i++) {
+        cluster.votes.voters += json_get(json_at(members, i), "voting") != NULL;
+        cluster.votes.voting += votes(json_at(members, i));
+    }
+    for (size_t i = 0; i < json_count(members); i++) {
+        cluster.work.voters += counts(&cluster, json_at(members, i));
+        cluster.work.voting += counts(&cluster, json_at(members, i)) && works(json_at(members, i));
+    }
+    return cluster;
+}
+
+/* Whether `taken` of the members that make up this majority can go. Where none is missing, the topology has said how
+ * many can: a cluster of two has no better moment. */
+static bool can_spare(struct majority majority, size_t taken, bool may_be_electing)
+{
+    if (majority_is_lost(majority))
+        return !may_be_electing;
+    return majority.voting == majority.voters || taken <= majority_spare(majority);
+}
+
+/* The less a member does for the others, the sooner it has its turn. */
+enum { RANKS = 4 };
+static int rank_of(json_object *member)
+{
+    return answers(member) + votes(member) + works(member);
+}
+
+json_object *gate_choose(const struct gate *gate, json_object *members, bool is_settled)
+{
+    const struct cluster cluster = count_members(members);
+    AUTO_JSON json_object *by_name = json_index(members, "name"), *turn = json_object_new_object();
+    size_t room = gate->at_once ? gate->at_once : SIZE_MAX, voting = 0, working = 0;
+    for (int rank = 0; by_name && rank < RANKS; rank++) {
+        for (size_t i = 0; room && i < json_count(gate->waiting); i++) {
+            const char *name = json_string_at(gate->waiting, i);
+            json_object *member = json_get(by_name, name);
+            bool is_working = counts(&cluster, member) && works(member);
+            bool may_be_electing = !is_settled && counts(&cluster, member) && answers(member);
+            if (rank_of(member) != rank || !can_spare(cluster.votes, voting + votes(member), may_be_electing) ||
+                !can_spare(cluster.work, working + is_working, may_be_electing))
+                continue;
+            if (json_set_bool(turn, name, true))
+                return NULL;
+            voting += votes(member);
+            working += is_working;
+            room--;
+        }
+    }
+    return by_name ? STEAL(turn) : NULL;
+}
+
+/* ---- Waiting for a member ---- */
+
+struct passage {
+    struct session *session;
+    const struct gate *gate;
+    int64_t began_ms;
+    json_object *turn; /* owned */
+};
+
+/* For how long it makes sense to wait for a member that does not work. */
+static int64_t hope_ms(const struct gate *gate, json_object *member)
+{
+    bool runs = json_says(member, "state", "ready") || json_says(member, "state", "unknown");
+    if (json_says(member, "state", "pending") || json_get_bool(member, "starting", false))
+        return INT64_MAX;
+    if (!runs || json_says(member, "program", "ended"))
+        return 0;
+    return gate->may_be_booting && !json_get_bool(member, "reached", false) ? INT64_MAX : RETURN_MS;
+}
+
+/* Of the members that are missed, the one that is most likely to come back. */
+static json_object *find_missed(const struct gate *gate, json_object *members, const struct cluster *cluster)
+{
+    json_object *missed = NULL;
+    for (size_t i = 0; i < json_count(members); i++) {
+        json_object *member = json_at(members, i);
+        bool is_missed = counts(cluster, member) && (!works(member) || (cluster->votes.voters && !votes(member)));
+        if (is_missed && (!missed || hope_ms(gate, member) > hope_ms(gate, missed)))
+            missed = member;
+    }
+    return missed;
+}
+
+static int refuse(const struct passage *passage, json_object *missed, memories_error **error)
+{
+    const char *id = passage->session->id, *name = json_get_string(missed, "name");
+    const char *why = json_get_string(missed, "message");
+    error_set(error, MEMORIES_CONFLICT, "%s of %s is left running, because too few members would work without it",
+              json_string_at(passage->gate->waiting, 0), id);
+    error_cause(error, "%s does not work%s%s", name, why ? ": " : "", why ? why : "");
+    if (json_says(missed, "state", "stopped"))
+        error_deployment_hint(error, "first start it with: memories start %s", id);
+    else if (json_says(missed, "state", "lost") || json_says(missed, "state", "broken"))
+        error_deployment_hint(error, "first replace it with: memories heal %s", id);
+    else
+        error_deployment_hint(error,
+                              "first bring it back with: memories restart %s --node %s; if that does not help, "
+                              "replace it with: memories heal %s --node %s",
+                              id, name, id, name);
+    error_from_gate(error);
+    return MEMORIES_CONFLICT;
+}
+
+/* The answer "not yet", or the refusal. */
+static int await_missed(const struct passage *passage, json_object *missed, bool is_electing, json_object *answer,
+                        memories_error **error)
+{
+    if (!is_electing && clock_monotonic_ms() - passage->began_ms >= hope_ms(passage->gate, missed))
+        return refuse(passage, missed, error);
+    const char *name = json_get_string(missed, "name"), *why = json_get_string(missed, "message");
+    AUTO_FREE char *text = text_format("%s has to work before another node is restarted%s%s (if it hangs: memories "
+                                       "restart %s --node %s)",
+                                       name, why ? ": " : "", why ? why : "", passage->session->id, name);
+    return !text || json_set_string(answer, "message", is_electing ? "waiting for a majority" : text) ||
+                   json_set_int(answer, "poll_after_ms", LOOK_MS)
+               ? error_no_memory(error)
+               : 0;
+}
+
+/* Sets passage->turn, and the answer for session_repeat. Only the topology's word decides: what the core adds, such as
+ * a program that still waits for its files, says nothing of the majority. */
+static int look(json_object **answer, void *user_data, memories_error **error)
+{
+    struct passage *passage = user_data;
+    struct session *session = passage->session;
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, NULL) : NULL;
+    AUTO_JSON json_object *status = programs ? session_topology_status(session, resources, programs, error) : NULL;
+    if (!status)
+        return resources && !programs ? error_no_memory(error) : MEMORIES_FAILED;
+    json_object *members = json_get_array(status, "members");
+    bool is_settled = clock_monotonic_ms() - passage->began_ms >= ELECTION_MS;
+    json_object_put(passage->turn);
+    passage->turn = gate_choose(passage->gate, members, is_settled);
+    *answer = json_object_new_object();
+    if (!passage->turn || json_set_bool(*answer, "done", json_first_entry(passage->turn)))
+        return error_no_memory(error);
+    if (json_first_entry(passage->turn))
+        return 0;
+    if (members_add_programs(status, programs) || members_add_states(session, resources, status))
+        return error_no_memory(error);
+    const struct cluster cluster = count_members(members);
+    bool is_electing = !is_settled && (majority_is_lost(cluster.votes) || majority_is_lost(cluster.work));
+    return await_missed(passage, find_missed(passage->gate, members, &cluster), is_electing, *answer, error);
+}
+
+static bool is_cluster(const struct session *session)
+{
+    json_object *rollout = json_get_object(record_spec(session->record), "rollout");
+    return session->topology->ops.topology.status && json_count(record_nodes(session->record)) > 1 &&
+           json_get_int(rollout, "max_unavailable", 0);
+}
+
+int gate_next_turn(struct session *session, const struct gate *gate, json_object **turn, memories_error **error)
+{
+    if (!is_cluster(session) || !json_count(gate->waiting)) {
+        *turn = gate_choose(gate, NULL, true);
+        return *turn ? 0 : error_no_memory(error);
+    }
+    struct passage passage = { session, gate, .began_ms = clock_monotonic_ms() };
+    AUTO_JSON json_object *request = json_object_new_object(), *answer = NULL, *last = NULL;
+    const struct session_steps steps = { .slot_name = "gate",
+                                         .ask = look,
+                                         .request = request,
+                                         .doing = "waiting until a node can be spared",
+                                         .too_late = "could not spare a node",
+                                         .user_data = &passage };
+    /* Most often the gate is open, and nobody need hear of it. */
+    bool is_open = !look(&answer, &passage, NULL) && json_get_bool(answer, "done", false);
+    int failed = is_open ? 0 : session_repeat(session, &steps, &last, error);
+    if (failed)
+        json_object_put(STEAL(passage.turn));
+    *turn = passage.turn;
+    return failed;
+}

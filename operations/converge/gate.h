@@ -1,0 +1,28 @@
+/*
+ * gate.h - no node of a cluster is restarted or replaced unless the others can bear it
+ *
+ * The gate looks at the deployment as it is, not at what the present command has done. So it also holds for the first
+ * node of a command, and for one that goes on where another was interrupted. It guards two majorities: of the members
+ * that vote, and of those among them that work. If the topology tells of no votes, all members count.
+ */
+#ifndef OPERATIONS_CONVERGE_GATE_H
+#define OPERATIONS_CONVERGE_GATE_H
+
+#include "operations/session/session.h"
+
+struct gate {
+    json_object *waiting; /* the names of the nodes that are still to be taken, in the order that is preferred */
+    size_t at_once;       /* at most so many in one turn; 0: no limit */
+    bool may_be_booting;  /* a member of whose programs nothing is known is waited for as long as a new one */
+};
+
+/* *turn: {node: true} of those whose turn it is, the ones that do not work first. Waits while a member that is needed
+ * may come back, and else fails with MEMORIES_CONFLICT and `is_from_gate`. Changes nothing, and may be called while the
+ * engine runs. New reference. */
+int gate_next_turn(struct session *session, const struct gate *gate, json_object **turn, memories_error **error);
+
+/* The decision itself, by the members of a status: {node: true}, empty if none can be spared. is_settled: a majority
+ * that is not seen has had the time for an election. New reference; NULL without memory. */
+json_object *gate_choose(const struct gate *gate, json_object *members, bool is_settled);
+
+#endif

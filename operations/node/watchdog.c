@@ -1,0 +1,43 @@
+/* watchdog.c - a way back on this machine, see watchdog.h */
+#include "operations/node/watchdog.h"
+
+#include <inttypes.h>
+#include <unistd.h>
+
+#include "common/base/text.h"
+#include "common/product/installation.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+
+/* In the background, because the program waits for this session to end. */
+#define WHEN_DUE "await_operator || { \"$@\" </dev/null & }\n"
+
+int watchdog_open(struct session *session, json_object *nodes, struct way_back **way, memories_error **error)
+{
+    const memories_context *context = session->context;
+    AUTO_FREE char *program = text_format("%s/memories-watchdog", installed_helpers().path);
+    if (!program || access(program, X_OK))
+        return program ? 0 : error_no_memory(error);
+    AUTO_FREE char *script = text_format("%s" WHEN_DUE, script_way_back);
+    AUTO_FREE char *revision = text_format("%" PRId64, lease_revision(session->lease->fence));
+    const char *plugin_path = context->plugin_path ? context->plugin_path : "";
+    const char *const first[] = { "sh",        "-c", script, "sh", program, session->id, revision, context->state_dir,
+                                  plugin_path, NULL };
+    AUTO_JSON json_object *words = json_object_new_array();
+    int failed = !script || !revision || login_add_words(words, false, first);
+    json_each_member(nodes, name, unused) {
+        failed = failed || json_add_string(words, name);
+    }
+    return failed ? error_no_memory(error) : way_back_open_here(session, words, way, error);
+}
+
+bool watchdog_close(struct session *session, struct way_back *way, bool has_started)
+{
+    struct child_result result;
+    bool is_due = way && !has_started && (atomic_load(&session->lease_lost) || session_has_lost_lease(session));
+    if (is_due)
+        way_back_leave(way);
+    way_back_take(way, 0, &result);
+    return is_due;
+}

@@ -1,0 +1,15 @@
+/* watchdog.h - the way back of nodes that can't start by themselves what is stopped, such as those that are switched
+ * off */
+#ifndef OPERATIONS_NODE_WATCHDOG_H
+#define OPERATIONS_NODE_WATCHDOG_H
+
+#include "operations/node/way_back.h"
+
+/* Opens a way back on this machine. If this process is killed or halted, memories-watchdog switches these nodes
+ * ({node: true}) on; with NULL it resumes the work. An installation without that program has none: *way stays NULL. */
+int watchdog_open(struct session *session, json_object *nodes, struct way_back **way, memories_error **error);
+/* Calls it off, unless this session has lost its lease before all was started again. Returns whether it goes to work.
+ */
+bool watchdog_close(struct session *session, struct way_back *way, bool has_started);
+
+#endif
