@@ -1,18 +1,25 @@
 #!/bin/sh
-# sequences.sh [--jobs N] [--logs DIRECTORY] [--list] [SEED | FIRST-LAST | SUBJECT:STEP,STEP...]...
+# sequences.sh [--jobs N] [--logs DIRECTORY] [--list] [[p]SEED | [p]FIRST-LAST | SUBJECT:STEP,STEP...]...
 #
 # Whatever faults come, the agent destroys no write that has outlived them, and tells each outage (sequences/oracle.py).
+# With p: whatever else is wrong, a person's command makes no outage (sequences/person.py).
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 
 PATH=$PATH:/usr/sbin:/sbin
-for program in etcd etcdctl haproxy mkfs.ext4 fsfreeze; do
-    command -v $program >/dev/null || skip "$program is not installed (apt-get install etcd-server etcd-client haproxy e2fsprogs)"
+for program in etcd etcdctl haproxy mkfs.ext4 fsfreeze patroni psql; do
+    command -v $program >/dev/null || skip "$program is not installed (apt-get install etcd-server etcd-client haproxy e2fsprogs patroni postgresql)"
 done
 need_swarm
 losetup --find >/dev/null 2>&1 || skip "there is no loop device"
 
-[ $# -gt 0 ] || set -- 54 15 3-14 16-19 21 24 25 27-38 116 165
+mkdir "$test_dir/plugins"
+$CC -shared -fPIC -I"$srcdir/include" -I"$builddir/include" -o "$test_dir/plugins/provider-nearby.so" \
+    "$srcdir/tests/end_to_end/agent/sequences/provider-nearby.c"
+export MEMORIES_PLUGIN_PATH="$MEMORIES_PLUGIN_PATH:$test_dir/plugins" \
+    MEMORIES_TEST_LOCAL_PLUGIN="$builddir/plugins/providers/local/.libs/provider-local.so"
+
+[ $# -gt 0 ] || set -- 54 15 3-14 16-19 21 24 25 27-38 116 165 p1-30
 export test_dir
 PYTHONPATH=$srcdir/tests/end_to_end/agent/day python3 -B "$srcdir/tests/end_to_end/agent/sequences/search.py" "$@"

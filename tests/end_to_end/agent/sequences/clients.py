@@ -5,11 +5,12 @@ import json
 import pathlib
 import re
 import ssl
+import subprocess
 import urllib.parse
 from typing import Any
 
 import subjects
-from basics import TROUBLE, encode, exchange, memories, trust
+from basics import PATIENCE_S, TROUBLE, encode, exchange, memories, trust
 
 # Marks are values, never keys or paths, which may get into logs. No file has such a text by chance.
 MARK = re.compile(rb"ochre-(\d+)-barn")
@@ -116,4 +117,25 @@ class Volume(ServerClient):
         self.hosts = [host_of(status["services"][0]["addresses"][0])]
 
 
-KINDS: dict[str, type[Client]] = {"keys": Keys, "files": Files, "notes": Notes, "volume": Volume}
+class Rows(Client):
+    def __init__(self, status: Any, secrets: pathlib.Path) -> None:
+        super().__init__(status, secrets)
+        self.url = memories("env", secrets.name)["variables"]["DATABASE_URL"]
+        self.query(PATIENCE_S, "CREATE TABLE marks (mark text)")
+
+    def query(self, timeout_s: float, statement: str) -> bytes:
+        """Each host may take the time to connect."""
+        try:
+            return subprocess.run(["psql", "-XAtqc", statement, self.url], capture_output=True, check=True,
+                                  timeout=timeout_s + 3 * len(self.hosts)).stdout
+        except subprocess.SubprocessError as error:
+            raise OSError(type(error).__name__) from None
+
+    def write(self, key: str, value: str, timeout_s: float) -> None:
+        self.query(timeout_s, f"INSERT INTO marks VALUES ('{value}')")
+
+    def read(self, timeout_s: float) -> set[int]:
+        return marks_in(self.query(timeout_s, "TABLE marks"))
+
+
+KINDS: dict[str, type[Client]] = {"keys": Keys, "files": Files, "notes": Notes, "volume": Volume, "rows": Rows}

@@ -1,9 +1,11 @@
 """Turns a seed into a sequence, such as cluster3:lose/engine/node1+node3/crash,wait/8,write,restore/newest
 
-Each step is a method of life.Life, with its arguments behind slashes.
+Each step is a method of life.Life, with its arguments behind slashes. A person's sequence, such as
+person@cluster3:down/stuck/node2,do/update/kill/5,do/resume, has those of person.Person.
 """
 import random
 
+import bucket
 import subjects
 from subjects import Subject
 
@@ -57,3 +59,43 @@ def generate(seed: int) -> str:
         steps += fault(chance, subjects.ALL[name]) + chance.choice(BETWEEN)
     writes = [index for index, step in enumerate(steps) if step == "write"]
     return f"{name}:" + ",".join(step for index, step in enumerate(steps) if index not in writes[WRITES_MAX:])
+
+
+# ---- A person's ----
+
+FOR_ANY = ["update", "update", "rollback", "restart", "heal", "start", "backup", "backup"]
+FOR_CLUSTER = ["update", "restart1", "heal1", "rotate", "grow"]
+# After so many lines of progress a command has about ended: on one node, and in a cluster.
+STEPS_MAX = {"heal": (1, 6), "start": (1, 4), "backup": (8, 2), "restart1": (8, 8)}
+USUAL_STEPS_MAX = (7, 20)
+
+
+def commands_for(subject: Subject) -> list[str]:
+    if len(subject.nodes) == 1:
+        return FOR_ANY
+    return FOR_ANY + [name for name in FOR_CLUSTER if name != "grow" or subject.topology == "consensus"]
+
+
+def trouble(chance: random.Random, subject: Subject, node: str) -> list[str]:
+    """Only one member of a sequence is down: two are an outage by themselves."""
+    of_member = [f"down/{chance.choice(['hang', 'hang', 'stuck', 'stuck', 'off', 'lost'])}/{node}"]
+    of_bucket = [f"trouble/{chance.choice(bucket.TROUBLES)}"]
+    return chance.choice([[]] + [of_member] * 3 * (len(subject.nodes) > 1) + [of_bucket] * subject.is_shared)
+
+
+def interrupted(chance: random.Random, subject: Subject) -> str:
+    how = chance.choice(["kill", "kill", "term", *(bucket.TROUBLES if subject.is_shared else ())])
+    name = chance.choice(commands_for(subject))
+    return f"do/{name}/{how}/{chance.randint(1, STEPS_MAX.get(name, USUAL_STEPS_MAX)[len(subject.nodes) > 1])}"
+
+
+def generate_for_person(seed: int) -> str:
+    chance = random.Random(f"person {seed}")
+    name, = chance.choices(list(subjects.OF_PERSON), [subject.share for subject in subjects.OF_PERSON.values()])
+    subject = subjects.OF_PERSON[name]
+    following = chance.choice(["resume", "resume", "again", chance.choice(commands_for(subject))])
+    steps = [interrupted(chance, subject), f"do/{following}"]
+    before, after = ["do/update"] * ("rollback" in steps[0]), ["do/shrink"] * ("grow" in "".join(steps))
+    at = chance.randint(0, 1)
+    steps[at:at] = trouble(chance, subject, chance.choice(subject.nodes))
+    return f"person@{name}:" + ",".join(before + steps + after)

@@ -15,16 +15,23 @@ import plan
 # The shell is the first process of the namespaces: it collects what has lost its parent, and the rest ends with it.
 ALONE = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "sh", "-ec",
          'ip link set lo up; mount -t tmpfs memories /run; mount -t tmpfs memories "$0"; "$@"; exit']
-LIFE = [sys.executable, "-B", "-S", str(pathlib.Path(__file__).with_name("life.py"))]
+
+
+def program_for(sequence: str) -> list[str]:
+    name = "person.py" if sequence.startswith("person@") else "life.py"
+    return [sys.executable, "-B", "-S", str(pathlib.Path(__file__).with_name(name))]
 
 
 def expand(word: str) -> list[str]:
-    first, _, last = word.partition("-")
-    return [word] if ":" in word else [str(seed) for seed in range(int(first), int(last or first) + 1)]
+    kind = "p" if word.startswith("p") else ""
+    first, _, last = word.removeprefix(kind).partition("-")
+    return [word] if ":" in word else [f"{kind}{seed}" for seed in range(int(first), int(last or first) + 1)]
 
 
 def describe(name: str) -> str:
-    return name if ":" in name else f"{name} {plan.generate(int(name))}"
+    if ":" in name:
+        return name
+    return f"{name} {plan.generate_for_person(int(name[1:])) if name[0] == 'p' else plan.generate(int(name))}"
 
 
 def live(name: str, logs: pathlib.Path | None) -> tuple[bool, float]:
@@ -32,8 +39,9 @@ def live(name: str, logs: pathlib.Path | None) -> tuple[bool, float]:
     title, began = describe(name), time.monotonic()
     with tempfile.TemporaryDirectory(dir=os.environ["test_dir"], prefix="") as directory, \
             open(logs / f"{name.replace('/', '-')[:200]}.log", "w+b") if logs else tempfile.TemporaryFile() as log:
-        process = subprocess.Popen([*ALONE, directory, *LIFE, directory, title.split()[-1]], stdin=subprocess.DEVNULL,
-                                   stdout=log, stderr=log)
+        sequence = title.split()[-1]
+        process = subprocess.Popen([*ALONE, directory, *program_for(sequence), directory, sequence],
+                                   stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         _, process.returncode, usage = os.wait4(process.pid, 0)
         log.seek(0)
         text = log.read().decode(errors="replace")
@@ -51,7 +59,7 @@ def live(name: str, logs: pathlib.Path | None) -> tuple[bool, float]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="sequences.sh")
-    parser.add_argument("which", nargs="+", help="SEED, FIRST-LAST, or SUBJECT:STEP,STEP,...")
+    parser.add_argument("which", nargs="+", help="SEED or FIRST-LAST, after p for a person's; or SUBJECT:STEP,STEP,...")
     parser.add_argument("--jobs", type=int, default=6, help="so many at a time")
     parser.add_argument("--logs", type=pathlib.Path, help="a directory for what has happened in each")
     parser.add_argument("--list", action="store_true", help="only print the sequences")

@@ -22,6 +22,8 @@ class Subject:
     engine: str | None
     is_restored: bool = False  # it is deployed from a backup
     speed: int = 240           # of the agent's clock
+    setting: str = ""          # for a person's update, which restarts each node; {} is a new number
+    is_shared: bool = False    # its state is in a bucket
 
 
 def cluster(share: int, size: int, is_restored: bool = False, **more: Any) -> Subject:
@@ -61,4 +63,18 @@ ALL = {
     "swarm_server": swarm(6, "notes", ("gateway", "balancer"), "docker/volumes/memories-db/_data",
                           server={"replicas": 2}, network=BALANCER),
     "swarm_volume": swarm(4, "volume", (), None, services=[KEEPER]),
+}
+
+POSTGRES = Subject(0, "postgres", {"isolation": "process"}, "rows", ("node1", "node2", "node3"),
+                   ("program", "supervisor"), None, speed=60)
+ALL["postgres"] = POSTGRES  # no seed of the agent's has it, so that each of them stays what it is
+
+CLUSTER = dataclasses.replace(ALL["cluster3"], setting="consensus.snapshot_count={}")
+FILES = dataclasses.replace(ALL["files"], setting="workload.environment.ROUND=r{}")
+OF_PERSON = {
+    "cluster3": dataclasses.replace(CLUSTER, share=45),
+    "shared3": dataclasses.replace(CLUSTER, share=15, is_shared=True),
+    "files": dataclasses.replace(FILES, share=15),
+    "shared_files": dataclasses.replace(FILES, share=20, is_shared=True),
+    "postgres": dataclasses.replace(POSTGRES, share=5, setting="postgres.parameters.max_files_per_process={}"),
 }
