@@ -6,37 +6,32 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include <memories/care.h>
 #include <memories/state.h>
 
-enum { ID = 1, REVISION, STATE_DIR, PLUGIN_PATH, NODES };
+#define PROGRAM "watchdog"
+enum { ID = 1, REVISION, HOW_FAR, STATE_DIR, PLUGIN_PATH, ARGUMENTS };
 
-/* The command may hold its lease for some more seconds. */
-#define TRIES 20
+/* A caller that lives on keeps its lease until that ends, which may take ten minutes in a shared state. */
+#define TRIES 330
+#define PAUSE_S 2
 
-/* Switches these nodes on; without any, it resumes the work. The state's place may be what has cut the command off. */
-static void start(memories_context *context, const char *id, const char *const *nodes, memories_error **error)
-{
-    struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
-    options.flags = MEMORIES_RESTART_AT_ONCE;
-    options.nodes = nodes;
-    memories_deployment_free(*nodes ? memories_restart(context, id, &options, MEMORIES_FROM_CACHE, error)
-                                    : memories_resume(context, id, MEMORIES_FROM_CACHE, error));
-}
-
-static void insist(memories_context *context, char **arguments, memories_error **error)
+/* The state's place may be what has cut the command off, so the cache will do. */
+static void resume(memories_context *context, char **arguments, memories_error **error)
 {
     struct memories_purpose purpose = MEMORIES_PURPOSE_INIT;
-    purpose.program = "watchdog";
+    purpose.program = PROGRAM;
     purpose.reason = "starting what an interrupted command has stopped";
     purpose.revision = strtoull(arguments[REVISION], NULL, 10);
     if (memories_context_set_purpose(context, &purpose, error))
         return;
-    for (int left = TRIES;; sleep(1)) {
-        start(context, arguments[ID], (const char *const *)arguments + NODES, error);
-        if (!*error || memories_error_code(*error) != MEMORIES_BUSY || !--left)
+    uint32_t flags = MEMORIES_FROM_CACHE | (strcmp(arguments[HOW_FAR], "finish") ? MEMORIES_NO_WAIT : 0);
+    for (int left = TRIES;; sleep(PAUSE_S)) {
+        memories_deployment_free(memories_resume(context, arguments[ID], flags, error));
+        if (!*error || !memories_error_holder(*error, NULL) || !--left)
             return;
         memories_error_free(*error);
         *error = NULL;
@@ -45,8 +40,9 @@ static void insist(memories_context *context, char **arguments, memories_error *
 
 int main(int count, char **arguments)
 {
-    if (count < NODES) {
-        fputs("memories-watchdog is started by memories, with: ID REVISION STATE_DIR PLUGIN_PATH [NODE]...\n", stderr);
+    if (count != ARGUMENTS) {
+        fputs("memories-watchdog is started by memories, with: ID REVISION finish|start STATE_DIR PLUGIN_PATH\n",
+              stderr);
         return 2;
     }
     struct memories_context_options options = MEMORIES_CONTEXT_OPTIONS_INIT;
@@ -55,8 +51,13 @@ int main(int count, char **arguments)
     memories_error *error = NULL;
     memories_context *context = memories_context_new(&options, &error);
     if (context)
-        insist(context, arguments, &error);
+        resume(context, arguments, &error);
     int code = error ? EXIT_FAILURE : EXIT_SUCCESS;
+    /* Nobody reads this program's output. */
+    if (context && error && memories_error_code(error) != MEMORIES_BUSY &&
+        memories_error_code(error) != MEMORIES_NOT_FOUND)
+        memories_remark(context, arguments[ID], PROGRAM, "could not start what an interrupted command has stopped",
+                        NULL);
     if (error)
         fprintf(stderr, "memories-watchdog: %s\n", memories_error_message(error));
     memories_error_free(error);

@@ -44,6 +44,12 @@ flock -w "$patience_s" 9 || end_former
 
 # ---- Services ----
 
+# A boot has ended a pause. systemd passes over the link that is left, but `systemctl cat` fails at it.
+if [ -L "$held" ] && [ ! -e "$held" ]; then
+    rm "$held"
+    systemctl daemon-reload
+fi
+
 # hold [FILE] - off, also if the machine boots in between: a program must not find half of its data. With FILE, only as long as
 # that exists.
 hold() {

@@ -125,7 +125,8 @@ static int run(struct session *session, const char *which, bool *has_ended, memo
         return words ? MEMORIES_FAILED : error_no_memory(error);
     const struct child child = { .arguments = login.arguments,
                                  .cancel = &session->context->cancel,
-                                 .timeout_ms = (timeout_s + (is_before ? 0 : ALONE_S)) * 1000 };
+                                 .timeout_ms = (timeout_s + (is_before ? 0 : ALONE_S)) * 1000,
+                                 .is_unattended = is_before /* or it could begin after the way back has ended */ };
     struct child_result result;
     session_say(session, MEMORIES_EVENT_PHASE, "backup",
                 is_before ? "the workload prepares its data for the backup" : "the workload goes on");

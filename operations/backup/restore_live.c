@@ -185,7 +185,7 @@ static int undo(struct session *session, memories_error **error)
 
 static int halt(struct session *session, struct way_back **way, memories_error **error)
 {
-    int failed = watchdog_open(session, NULL, way, error);
+    int failed = watchdog_open(session, WATCHDOG_FINISH, way, error);
     if (failed)
         return failed;
     session_say(session, MEMORIES_EVENT_PHASE, "stop", "stopping what uses the data, so that they stay as they are");

@@ -282,7 +282,7 @@ static int undo(struct session *session, memories_error **error)
 
 static int halt(struct session *session, struct way_back **way, memories_error **error)
 {
-    int failed = watchdog_open(session, NULL, way, error);
+    int failed = watchdog_open(session, WATCHDOG_FINISH, way, error);
     if (failed)
         return failed;
     session_say(session, MEMORIES_EVENT_PHASE, "stop", "switching the nodes off, so that their data stay as they are");

@@ -60,13 +60,17 @@ static struct cluster count_members(json_object *members)
     return cluster;
 }
 
-/* Whether `taken` of the members that make up this majority can go. Where none is missing, the topology has said how
- * many can: a cluster of two has no better moment. */
-static bool can_spare(struct majority majority, size_t taken, bool may_be_electing)
+static bool lacks_majority(const struct cluster *cluster)
 {
-    if (majority_is_lost(majority))
-        return !may_be_electing;
-    return majority.voting == majority.voters || taken <= majority_spare(majority);
+    return majority_is_lost(cluster->votes) || majority_is_lost(cluster->work);
+}
+
+/* Whether `taken` of the members that make up this majority can go. Where none is missing, as many can as the caller
+ * takes at a time: a cluster of two has no better moment. */
+static bool can_spare(const struct gate *gate, struct majority majority, size_t taken)
+{
+    bool is_whole = majority.voting == majority.voters;
+    return taken <= majority_spare(majority) || (is_whole && taken <= (gate->at_once ? gate->at_once : 1));
 }
 
 /* The less a member does for the others, the sooner it has its turn. */
@@ -80,15 +84,18 @@ json_object *gate_choose(const struct gate *gate, json_object *members, bool is_
 {
     const struct cluster cluster = count_members(members);
     AUTO_JSON json_object *by_name = json_index(members, "name"), *turn = json_object_new_object();
+    bool is_electing = !is_settled && lacks_majority(&cluster);
     size_t room = gate->at_once ? gate->at_once : SIZE_MAX, voting = 0, working = 0;
     for (int rank = 0; by_name && rank < RANKS; rank++) {
         for (size_t i = 0; room && i < json_count(gate->waiting); i++) {
             const char *name = json_string_at(gate->waiting, i);
             json_object *member = json_get(by_name, name);
             bool is_working = counts(&cluster, member) && works(member);
-            bool may_be_electing = !is_settled && counts(&cluster, member) && answers(member);
-            if (rank_of(member) != rank || !can_spare(cluster.votes, voting + votes(member), may_be_electing) ||
-                !can_spare(cluster.work, working + is_working, may_be_electing))
+            bool may_be_elected = is_electing && counts(&cluster, member) && answers(member);
+            bool keeps_votes =
+                majority_is_lost(cluster.votes) || can_spare(gate, cluster.votes, voting + votes(member));
+            if (rank_of(member) != rank || may_be_elected || !keeps_votes ||
+                !can_spare(gate, cluster.work, working + is_working))
                 continue;
             if (json_set_bool(turn, name, true))
                 return NULL;
@@ -106,7 +113,8 @@ struct passage {
     struct session *session;
     const struct gate *gate;
     int64_t began_ms;
-    json_object *turn; /* owned */
+    int64_t starting_ms; /* when the member that is waited for was last seen to start, or else began_ms */
+    json_object *turn;   /* owned */
 };
 
 /* For how long it makes sense to wait for a member that does not work. */
@@ -117,7 +125,8 @@ static int64_t hope_ms(const struct gate *gate, json_object *member)
         return INT64_MAX;
     if (!runs || json_says(member, "program", "ended"))
         return 0;
-    return gate->may_be_booting && !json_get_bool(member, "reached", false) ? INT64_MAX : RETURN_MS;
+    bool may_boot = gate->patience == GATE_FOR_BOOTING && !json_get_bool(member, "reached", false);
+    return may_boot || gate->patience == GATE_FOR_RUNNING ? INT64_MAX : RETURN_MS;
 }
 
 /* Of the members that are missed, the one that is most likely to come back. */
@@ -154,10 +163,13 @@ static int refuse(const struct passage *passage, json_object *missed, memories_e
 }
 
 /* The answer "not yet", or the refusal. */
-static int await_missed(const struct passage *passage, json_object *missed, bool is_electing, json_object *answer,
+static int await_missed(struct passage *passage, json_object *missed, bool is_electing, json_object *answer,
                         memories_error **error)
 {
-    if (!is_electing && clock_monotonic_ms() - passage->began_ms >= hope_ms(passage->gate, missed))
+    int64_t now_ms = clock_monotonic_ms(), hoped_ms = hope_ms(passage->gate, missed);
+    if (hoped_ms == INT64_MAX)
+        passage->starting_ms = now_ms;
+    if (!is_electing && now_ms - passage->starting_ms >= hoped_ms)
         return refuse(passage, missed, error);
     const char *name = json_get_string(missed, "name"), *why = json_get_string(missed, "message");
     AUTO_FREE char *text = text_format("%s has to work before another node is restarted%s%s (if it hangs: memories "
@@ -192,7 +204,7 @@ static int look(json_object **answer, void *user_data, memories_error **error)
     if (members_add_programs(status, programs) || members_add_states(session, resources, status))
         return error_no_memory(error);
     const struct cluster cluster = count_members(members);
-    bool is_electing = !is_settled && (majority_is_lost(cluster.votes) || majority_is_lost(cluster.work));
+    bool is_electing = !is_settled && lacks_majority(&cluster);
     return await_missed(passage, find_missed(passage->gate, members, &cluster), is_electing, *answer, error);
 }
 
@@ -209,7 +221,8 @@ int gate_next_turn(struct session *session, const struct gate *gate, json_object
         *turn = gate_choose(gate, NULL, true);
         return *turn ? 0 : error_no_memory(error);
     }
-    struct passage passage = { session, gate, .began_ms = clock_monotonic_ms() };
+    int64_t now_ms = clock_monotonic_ms();
+    struct passage passage = { session, gate, .began_ms = now_ms, .starting_ms = now_ms };
     AUTO_JSON json_object *request = json_object_new_object(), *answer = NULL, *last = NULL;
     const struct session_steps steps = { .slot_name = "gate",
                                          .ask = look,

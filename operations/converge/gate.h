@@ -10,10 +10,17 @@
 
 #include "operations/session/session.h"
 
+/* Which of the members that do not work are waited for as long as new ones. */
+enum gate_patience {
+    GATE_FOR_STARTING,
+    GATE_FOR_BOOTING, /* also those of whose programs nothing is known */
+    GATE_FOR_RUNNING, /* all that run: the caller may just have restarted them */
+};
+
 struct gate {
     json_object *waiting; /* the names of the nodes that are still to be taken, in the order that is preferred */
-    size_t at_once;       /* at most so many in one turn; 0: no limit */
-    bool may_be_booting;  /* a member of whose programs nothing is known is waited for as long as a new one */
+    size_t at_once;       /* at most so many in one turn; 0: as many as can be spared */
+    enum gate_patience patience;
 };
 
 /* *turn: {node: true} of those whose turn it is, the ones that do not work first. Waits while a member that is needed

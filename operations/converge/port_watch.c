@@ -20,6 +20,9 @@
 /* A program that uses more of a CPU is taken to be still starting. */
 #define IDLE_PERCENT 5
 
+/* A rule that a cloud has just accepted may take so long to apply. */
+#define CLOUD_FIREWALL_MS 90000
+
 /* How long a finding has to last. A program may set itself up on loopback first, or open a port for metrics. */
 static const int64_t patience_ms[] = {
     [PORT_BLOCKED] = 10000,
@@ -211,7 +214,8 @@ int port_watch_look(struct port_watch *watch, struct session *session, json_obje
     bool is_port = finding.fault == PORT_WRONG_PORT || finding.fault == PORT_WRONG_LOCAL_PORT;
     const char *service = json_get_string(finding.socket, "service");
     int64_t cpu_ms = finding.fault == PORT_BLOCKED ? 0 : json_get_int(json_get(listeners, "cpu_ms"), service, 0);
-    bool has_lasted = note(watch, session, text, cpu_ms) >= patience_ms[finding.fault];
+    bool may_lag = finding.fault == PORT_BLOCKED && json_get(session->provider->description, "consistent_after_s");
+    bool has_lasted = note(watch, session, text, cpu_ms) >= (may_lag ? CLOUD_FIREWALL_MS : patience_ms[finding.fault]);
     bool may_come = finding.fault != PORT_BLOCKED && (has_start_period || (is_port && !is_untried));
     return has_lasted && !may_come ? give_up(watch, session, &finding, error) : 0;
 }

@@ -136,7 +136,7 @@ static int gate(void *user_data, memories_error **error)
 static json_object *choose_turn(json_object *waiting, void *user_data, memories_error **error)
 {
     struct session *session = user_data;
-    const struct gate next = { waiting, session->engine.max_unavailable, .may_be_booting = true };
+    const struct gate next = { waiting, session->engine.max_unavailable, GATE_FOR_BOOTING };
     AUTO_JSON json_object *turn = NULL;
     return gate_next_turn(session, &next, &turn, error) || traffic_rest(session, turn, error) ? NULL : STEAL(turn);
 }

@@ -13,7 +13,7 @@
 /* In the background, because the program waits for this session to end. */
 #define WHEN_DUE "await_operator || { \"$@\" </dev/null & }\n"
 
-int watchdog_open(struct session *session, json_object *nodes, struct way_back **way, memories_error **error)
+int watchdog_open(struct session *session, enum watchdog_task task, struct way_back **way, memories_error **error)
 {
     const memories_context *context = session->context;
     AUTO_FREE char *program = text_format("%s/memories-watchdog", installed_helpers().path);
@@ -21,14 +21,13 @@ int watchdog_open(struct session *session, json_object *nodes, struct way_back *
         return program ? 0 : error_no_memory(error);
     AUTO_FREE char *script = text_format("%s" WHEN_DUE, script_way_back);
     AUTO_FREE char *revision = text_format("%" PRId64, lease_revision(session->lease->fence));
+    const char *how_far = task == WATCHDOG_FINISH ? "finish" : "start";
     const char *plugin_path = context->plugin_path ? context->plugin_path : "";
-    const char *const first[] = { "sh",        "-c", script, "sh", program, session->id, revision, context->state_dir,
-                                  plugin_path, NULL };
+    const char *const command[] = {
+        "sh", "-c", script, "sh", program, session->id, revision, how_far, context->state_dir, plugin_path, NULL
+    };
     AUTO_JSON json_object *words = json_object_new_array();
-    int failed = !script || !revision || login_add_words(words, false, first);
-    json_each_member(nodes, name, unused) {
-        failed = failed || json_add_string(words, name);
-    }
+    int failed = !script || !revision || login_add_words(words, false, command);
     return failed ? error_no_memory(error) : way_back_open_here(session, words, way, error);
 }
 

@@ -5,9 +5,14 @@
 
 #include "operations/node/way_back.h"
 
-/* Opens a way back on this machine. If this process is killed or halted, memories-watchdog switches these nodes
- * ({node: true}) on; with NULL it resumes the work. An installation without that program has none: *way stays NULL. */
-int watchdog_open(struct session *session, json_object *nodes, struct way_back **way, memories_error **error);
+enum watchdog_task {
+    WATCHDOG_START,  /* switches the machines on, and leaves the rest of the work to memories_resume */
+    WATCHDOG_FINISH, /* resumes all of it */
+};
+
+/* Opens a way back on this machine, which runs memories-watchdog if this process is killed or halted. An installation
+ * without that program has none: *way stays NULL. */
+int watchdog_open(struct session *session, enum watchdog_task task, struct way_back **way, memories_error **error);
 /* Calls it off, unless this session has lost its lease before all was started again. Returns whether it goes to work.
  */
 bool watchdog_close(struct session *session, struct way_back *way, bool has_started);

@@ -124,7 +124,7 @@ int session_restart_nodes(struct session *session, json_object *chosen, const ch
     if (!others)
         return error_no_memory(error);
     struct way_back *way = NULL;
-    int failed = watchdog_open(session, chosen, &way, error);
+    int failed = watchdog_open(session, WATCHDOG_START, &way, error);
     if (!failed)
         failed = switch_off_and_on(session, others, error);
     watchdog_close(session, way, !failed);

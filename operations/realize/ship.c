@@ -282,7 +282,7 @@ static int pass_gate(struct session *session, json_object *nodes, size_t index, 
         if (json_add_string(names, json_get_string(json_at(nodes, i), "name")))
             return error_no_memory(error);
     AUTO_JSON json_object *turn = NULL;
-    int failed = gate_next_turn(session, &(struct gate){ names, 1, .may_be_booting = true }, &turn, error);
+    int failed = gate_next_turn(session, &(struct gate){ names, 1, GATE_FOR_RUNNING }, &turn, error);
     if (failed)
         return failed;
     size_t chosen = index;
@@ -351,7 +351,9 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
     if (!failed && shipping->side_by_side)
         begin_early(&delivery, nodes, wanted);
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        if ((shipping->hands_over || shipping->takes_turns) && (failed = pass_gate(session, nodes, i, error)))
+        json_object *next = shipment_of(json_get(wanted, json_get_string(json_at(nodes, i), "name")));
+        bool may_restart = next && (shipping->takes_turns || (shipping->hands_over && !is_only_gateway(next)));
+        if (may_restart && (failed = pass_gate(session, nodes, i, error)))
             break;
         json_object *node = json_object_array_get_idx(nodes, i);
         const char *name = json_get_string(node, "name");

@@ -209,7 +209,7 @@ static int merge(struct replica *replica, const struct draft *draft, memories_er
         return MEMORIES_FAILED;
     if (record_is_leased(ours.record))
         return refuse_busy(replica, "a command of this machine", error);
-    if (summary_follows(&theirs, &ours)) /* it was sent before; or it has no event, and so no work */
+    if (summary_includes(&theirs, &ours)) /* it was sent before; or it has no event, and so no work */
         return 0;
     if (record_is_leased(theirs.record))
         return refuse_busy(replica, "somebody else", error);

@@ -70,16 +70,22 @@ static json_object *last_event(const struct summary *summary)
     return count ? json_at(summary->trail, count - 1) : NULL;
 }
 
-bool summary_follows(const struct summary *later, const struct summary *earlier)
+bool summary_includes(const struct summary *later, const struct summary *earlier)
 {
     json_object *event = last_event(earlier);
     size_t count = json_count(later->trail);
     for (size_t i = count; event && i-- > 0;)
         if (json_equal(json_at(later->trail, i), event))
             return true;
-    /* A long trail has lost what came after its first event. */
-    return !event || (count >= STORE_AUDIT_KEPT &&
-                      strcmp(json_get_string(event, "at"), json_get_string(json_at(later->trail, 1), "at")) <= 0);
+    return !event;
+}
+
+/* A long trail has lost what came after its first event. */
+bool summary_follows(const struct summary *later, const struct summary *earlier)
+{
+    return summary_includes(later, earlier) ||
+           (json_count(later->trail) >= STORE_AUDIT_KEPT &&
+            strcmp(json_get_string(last_event(earlier), "at"), json_get_string(json_at(later->trail, 1), "at")) <= 0);
 }
 
 bool summary_desires_same(const struct summary *one, const struct summary *other)

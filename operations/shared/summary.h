@@ -21,7 +21,9 @@ int summary_of_payloads(struct replica *replica, const struct log_payload *paylo
 /* With rows_lock and nothing pending. */
 int summary_of_replica(struct replica *replica, struct summary *summary, memories_error **error);
 
-/* Whether `later` has come from `earlier`: its trail has the last event of the other one. */
+/* Whether the trail of `later` has the last event of `earlier`. */
+bool summary_includes(const struct summary *later, const struct summary *earlier);
+/* Whether `later` has come from `earlier`: the same, or that event is too old to be kept. */
 bool summary_follows(const struct summary *later, const struct summary *earlier);
 bool summary_desires_same(const struct summary *one, const struct summary *other);
 int64_t summary_fence(const struct summary *summary);

@@ -74,6 +74,8 @@ int32_t postgres_answer(const struct postgres *cluster, const char *waiting, jso
                   json_set_int(answer, "poll_after_ms", logs_in ? POLL_SLOWLY_MS : POLL_MS);
     else if (result)
         failed |= json_set(answer, "result", json_ref(result));
+    if (waiting && json_get(cluster->request, "progress"))
+        failed |= json_set(answer, "progress", json_ref(json_get(cluster->request, "progress")));
     if (waiting && cluster->etcd && postgres_is_stalled(cluster))
         failed |= add_awaited(cluster, answer);
     return plugin_result(cluster->call, failed ? NULL : json_ref(answer));

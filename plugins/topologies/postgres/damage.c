@@ -178,19 +178,24 @@ static int32_t clone_again(const struct postgres *cluster, const struct node *no
     return MEMORIES_OK;
 }
 
-/* A clone that meets a damaged page begins again for ever. The pause between two tries gives it away. */
+/* A clone that meets a damaged page begins again for ever. The pause between two tries gives it away. The
+ * primary is read once in a wait, which then begins again: the scan may have taken most of its time. */
 static int32_t refuse_vain_clones(const struct postgres *cluster, const char *hint)
 {
     const struct node *node = cluster->nodes, *end = node + cluster->count;
     while (node < end && !is_cloning(node))
         node++;
-    if (node == end || json_find(json_get_array(cluster->primary->patroni, "replication"), "state", "backup"))
+    if (node == end || json_get(json_get(cluster->request, "progress"), "primary_is_sound") ||
+        json_find(json_get_array(cluster->primary->patroni, "replication"), "state", "backup"))
         return MEMORIES_OK;
     const struct memories_command_result *result;
     int32_t code = run_step(cluster, node, "log_end", &result);
     if (code || result->exit_code || text_equals(result->output, "copying\n"))
         return code;
-    return require_sound(cluster, cluster->primary, hint);
+    code = require_sound(cluster, cluster->primary, hint);
+    if (!code && json_set_bool(json_ensure_object(cluster->request, "progress"), "primary_is_sound", true))
+        return plugin_no_memory(cluster->call);
+    return code;
 }
 
 int32_t postgres_mend_standbys(const struct postgres *cluster, const char **waiting)

@@ -37,6 +37,13 @@ touch silent
 echo on | pause >answers
 [ ! -s answers ] || fail "it has answered after its time was over"
 has_started
+# As after a boot in the middle.
+mkdir units/memories-.service.d
+ln -s "$test_dir/run/memories-held.conf" units/memories-.service.d/held.conf
+(cd node && PATH=$test_dir/bin:$PATH exec sh -c "$script" sh look memories- .)
+equal "$(cat told)" "daemon-reload
+cat memories-bootstrap.service"
+equal "$(find units -type l)" ""
 
 # In the place of tar: ends the backup, or its way back, in the middle of reading.
 rm bin/*
@@ -56,6 +63,7 @@ deploy() {
     expect 0 memories deploy one.yaml --name one
     data=$(echo "$MEMORIES_STATE_DIR"/local/*/nodes/node1/data)
 }
+has_come() { [ "$(memories events one | matching -c "watchdog: starting")" = "$1" ]; }
 has_starts() { [ "$(wc -l <"$data/starts")" = "$1" ]; }
 
 echo "on this machine"
@@ -63,8 +71,7 @@ deploy 'environment: {}'
 expect 137 disturbed_backup
 wait_until 20 has_starts 2
 expect 0 memories wait one --for status=running
-expect 0 memories events one
-contains "$out" "starting what an interrupted command has stopped"
+has_come 1 || fail "the events do not tell of the watchdog"
 
 echo "data that may have changed are no backup"
 touch ends_way
@@ -84,6 +91,8 @@ for signal in KILL TERM; do
     memories restart one >/dev/null 2>&1 &
     wait_until 20 rm "$data/ending"
     kill -$signal $!
+    # The watchdog meets a node that is still stopping.
+    [ $signal != KILL ] || wait_until 20 has_come 2
     touch "$data/go"
     if wait $!; then fail "it was not cut off"; fi
     starts=$((starts + 1))

@@ -51,7 +51,9 @@ static const struct {
     { "sVV", "bc", 1, true, "" },
     { "VVs", "abc", 1, false, "c" },
     { "xsV", "bc", 1, true, "" },
-    { "Vss", "bc", 0, true, "bc" },
+    { "Vss", "bc", 0, true, "b" },
+    { "VVsss", "b", 1, true, "" },   /* a primary and one standby still take commits */
+    { "VVV", "abc", 0, false, "a" }, /* healing, for faults that the topology does not see */
     /* Workers neither need a majority nor make one. */
     { "xVVWW", "bd", 1, false, "d" },
     { "VwwW", "ad", 1, false, "d" },
