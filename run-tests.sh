@@ -137,9 +137,10 @@ configure_builds() {
 }
 
 # build_for TIER LIST TEST - sanitizers double the cost of a script that starts many short commands. So --ci keeps them for the
-# unit tests, the quick tier, each subject's life, and the programs that read requests; not for the two longest unit tests.
+# unit tests, the quick tier, each subject's life, and the programs that read requests; not for the longest unit tests.
 build_for() {
     case $tier:$1:$2:$3 in
+    ci:ci:*/test_by_text | ci:ci:*/test_by_vector | ci:ci:*/test_recovery) echo "$plain" ;;
     *:sanitized:*/life.sh | *:sanitized:*/server/* | *:sanitized:*/worker/* | *:sanitized:*/balancer/*) echo "$sanitized" ;;
     ci:ci:*.sh | ci:ci:*/test_crash | ci:ci:*/test_engine | *:plain:* | *:system:*) echo "$plain" ;;
     *) echo "$sanitized" ;;
@@ -173,10 +174,13 @@ programs_in() {
 # with_make_options COMMAND… - with them, make shows warnings and errors only
 with_make_options() { "$@" -s -j "$jobs" V=1 LIBTOOLFLAGS=--silent; }
 
+# Hundreds of test programs are linked, and gold does that in a third of the time.
+quick_linker=$(! command -v ld.gold >/dev/null || echo LDFLAGS=-fuse-ld=gold)
+
 # Even in the build of quickstart.sh, the tests themselves need no optimizing.
 build_plain() {
     with_make_options make -C "$plain"
-    with_make_options make -C "$plain" CFLAGS=-O0 for-tests programs="$(programs_in "$plain")"
+    with_make_options make -C "$plain" CFLAGS=-O0 ${quick_linker:+"$quick_linker"} for-tests programs="$(programs_in "$plain")"
 }
 
 # The README's first command installs the plain build, which `make installcheck` needs.
@@ -195,7 +199,7 @@ build_all() {
     if [ $tier = quick ]; then
         build_plain
     else
-        with_make_options beside asan make -C "$sanitized" for-tests programs="$(programs_in "$sanitized")"
+        with_make_options beside asan make -C "$sanitized" ${quick_linker:+"$quick_linker"} for-tests programs="$(programs_in "$sanitized")"
         sanitizing=$!
         build_plain
         wait "$sanitizing" || { tail -n 40 "$build/asan.log"; fail "the build with sanitizers failed; all of it: $build/asan.log"; }
@@ -231,12 +235,13 @@ try_again() {
     done
 }
 
-# The unit tests of the quick tier once more, which counts as one test.
+# The unit tests of the quick tier once more, which counts as one test; not those of the index, the search and the
+# server's store, which take long and only link json-c.
 run_with_debian13_json_c() {
     code=0
     # shellcheck disable=SC2046 # a list of words on purpose
     ASAN_OPTIONS="malloc_context_size=2${ASAN_OPTIONS:+:$ASAN_OPTIONS}" "$root/scripts/debian13-json-c.sh" "$build/json-c" \
-        "$sanitized" $(awk '$1 == "quick" && $3 ~ /^tests\/unit\// { print $3 }' "$build/chosen.txt") || code=$?
+        "$sanitized" $(awk '$1 == "quick" && $3 ~ /^tests\/unit\// && $3 !~ /server\/(index|search|store)/ { print $3 }' "$build/chosen.txt") || code=$?
     case $code in 0) passed=$((passed + 1)) ;; 77) skipped=$((skipped + 1)) ;; *) failed=$((failed + 1)) ;; esac
 }
 

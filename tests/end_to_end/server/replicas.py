@@ -232,12 +232,15 @@ class WithPrimary(Replication):
 
 
 class ScriptedPrimary(http.server.BaseHTTPRequestHandler):
-    """Answers each request with the next bytes that the test has put into the queue for its method, and hangs up."""
+    """Answers each request with the next bytes that the test has put into the queue for its method, and hangs up.
+
+    An edit's question for the latest revision has a queue of its own, or the polls beside it could take its answer."""
 
     def answer(self):
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
         self.server.requests.append(f"{self.command} {self.path}")
-        self.wfile.write(self.server.replies[self.command].get(timeout=PATIENCE_S))
+        kind = "question" if "limit=1&" in self.path and "question" in self.server.replies else self.command
+        self.wfile.write(self.server.replies[kind].get(timeout=PATIENCE_S))
 
     do_GET = do_POST = answer
 
@@ -294,13 +297,14 @@ class WithScriptedPrimary(Replication):
 
     def test_an_edit_does_not_trust_a_replica_that_is_behind(self):
         self.give_page(1)
+        self.primary.replies["question"] = queue.Queue()
         with concurrent.futures.ThreadPoolExecutor() as pool:
             patch = pool.submit(self.server.ask, "PATCH", "/v1/memories/2", {"text": "x"})
             wait_until(lambda: any("limit=1&" in each for each in self.primary.requests), "the question")
             change = {"revision": 2, "position": 0, "space": "default", "id": "2", "memory": {"text": "x"}}
             page = {"changes": [change], "history": "h", "revision": 2, "latest": 2, "has_more": False}
-            for _ in "the poll", "the question":
-                self.primary.replies["GET"].put(reply(200, page))
+            for kind in "GET", "question":
+                self.primary.replies[kind].put(reply(200, page))
             self.assertEqual(self.expect(patch.result(), 200)["revision"], 2)
 
     def test_a_damaged_page_is_not_applied(self):
