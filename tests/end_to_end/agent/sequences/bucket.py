@@ -21,7 +21,8 @@ class Bucket:
         self.objects, self.older, self.aside = directory / "objects", directory / "older", directory / "aside"
         self.process = subprocess.Popen([sys.executable, "-S", SIMULATOR, directory, str(os.getpid())])
         port = directory / "port"
-        self.url = "http://127.0.0.1:" + wait_until("the bucket listens", lambda: port.exists() and port.read_text() or None)
+        wait_until("the bucket listens", lambda: port.exists() and port.read_text())
+        self.url = f"http://127.0.0.1:{port.read_text()}"
         for name in [name for name in os.environ if name.startswith("AWS_")]:
             del os.environ[name]
         os.environ.update(AWS_ENDPOINT_URL_S3=self.url, AWS_ACCESS_KEY_ID="AKIASIMULATOR",
