@@ -180,9 +180,9 @@ char *memories_backup(memories_context *context, const char *id, const char *fil
     if (argument_given(file, "file", error) ||
         argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_backup_options, flags), options,
                          "memories_backup_options", error) ||
-        context_begin_urgent_change(context, known.flags & MEMORIES_FROM_CACHE, error) ||
         argument_flags(known.flags, MEMORIES_ALLOW_DATA_LOSS | MEMORIES_BACKUP_NAME_BY_CONTENT | MEMORIES_FROM_CACHE,
-                       error))
+                       error) ||
+        context_begin_urgent_change(context, known.flags & MEMORIES_FROM_CACHE, error))
         return NULL;
     if (known.passphrase && !*known.passphrase) {
         error_set(error, MEMORIES_INVALID, "the passphrase is empty");
