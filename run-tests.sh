@@ -174,13 +174,10 @@ programs_in() {
 # with_make_options COMMAND… - with them, make shows warnings and errors only
 with_make_options() { "$@" -s -j "$jobs" V=1 LIBTOOLFLAGS=--silent; }
 
-# Hundreds of test programs are linked, and gold does that in a third of the time.
-quick_linker=$(! command -v ld.gold >/dev/null || echo LDFLAGS=-fuse-ld=gold)
-
 # Even in the build of quickstart.sh, the tests themselves need no optimizing.
 build_plain() {
     with_make_options make -C "$plain"
-    with_make_options make -C "$plain" CFLAGS=-O0 ${quick_linker:+"$quick_linker"} for-tests programs="$(programs_in "$plain")"
+    with_make_options make -C "$plain" CFLAGS=-O0 for-tests programs="$(programs_in "$plain")"
 }
 
 # The README's first command installs the plain build, which `make installcheck` needs.
@@ -199,6 +196,8 @@ build_all() {
     if [ $tier = quick ]; then
         build_plain
     else
+        # gold links the hundreds of test programs in a third of the time. Its plugins show more symbols than they should.
+        quick_linker=$(! command -v ld.gold >/dev/null || echo LDFLAGS=-fuse-ld=gold)
         with_make_options beside asan make -C "$sanitized" ${quick_linker:+"$quick_linker"} for-tests programs="$(programs_in "$sanitized")"
         sanitizing=$!
         build_plain
