@@ -136,13 +136,13 @@ configure_builds() {
     fi
 }
 
-# build_for TIER LIST TEST - sanitizers double the cost of a script that starts many short commands. So --ci keeps them for the
-# unit tests, the quick tier, each subject's life, and the programs that read requests; not for the longest unit tests.
+# build_for TIER LIST TEST - sanitizers double the cost of a script that starts many short commands, and do worse to a long unit
+# test. So --ci keeps them for the quick tier, each subject's life, and the programs that read requests.
 build_for() {
     case $tier:$1:$2:$3 in
-    ci:ci:*/test_by_text | ci:ci:*/test_by_vector | ci:ci:*/test_recovery) echo "$plain" ;;
+    ci:ci:*:tests/unit/*) echo "$plain" ;;
     *:sanitized:*/life.sh | *:sanitized:*/server/* | *:sanitized:*/worker/* | *:sanitized:*/balancer/*) echo "$sanitized" ;;
-    ci:ci:*.sh | ci:ci:*/test_crash | ci:ci:*/test_engine | *:plain:* | *:system:*) echo "$plain" ;;
+    ci:ci:*.sh | *:plain:* | *:system:*) echo "$plain" ;;
     *) echo "$sanitized" ;;
     esac
 }
