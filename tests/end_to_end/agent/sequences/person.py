@@ -202,7 +202,10 @@ class Person:
 
     def mend(self) -> None:
         """The commands that messages advise, until one succeeds and all is well."""
+        has_lost_objects = self.bucket and self.bucket.aside.exists()
         self.relieve()
+        if has_lost_objects:
+            run("memories", "state", "push", "--from-cache")
         for name in "heal", "resume", "heal":
             if self.command([name, self.id], PATIENCE_S) and memories("status", self.id)["status"] == "running":
                 break
