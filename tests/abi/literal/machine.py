@@ -91,6 +91,8 @@ def remove_cgroups() -> None:
     with suppress(FileNotFoundError):
         for group in Path("cgroups").read_text().splitlines():
             for directory, _, _ in os.walk(group, topdown=False):
+                while Path(directory, "cgroup.procs").read_text():  # killed processes take a moment to end
+                    time.sleep(0.05)
                 os.rmdir(directory)
         os.unlink("cgroups")
 
