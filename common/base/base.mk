@@ -2,6 +2,7 @@
 base_sources =
 base_sources += %D%/arena.c
 base_sources += %D%/arena.h
+base_sources += %D%/array.h
 base_sources += %D%/base64.c
 base_sources += %D%/base64.h
 base_sources += %D%/buffer.c
@@ -26,6 +27,7 @@ base_sources += %D%/io.c
 base_sources += %D%/io.h
 base_sources += %D%/json.c
 base_sources += %D%/json.h
+base_sources += %D%/json_list.c
 base_sources += %D%/json_strict.c
 base_sources += %D%/json_strict.h
 base_sources += %D%/mask.c

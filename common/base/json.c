@@ -173,6 +173,15 @@ int json_add_all(json_object *array, json_object *elements)
     return failed;
 }
 
+int json_set_all(json_object *target, json_object *source)
+{
+    json_each_member(source, key, value) {
+        if (json_set(target, key, json_ref(value)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
+}
+
 json_object *json_set_new_object(json_object *object, const char *key)
 {
     json_object *value = json_object_new_object();

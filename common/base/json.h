@@ -10,6 +10,13 @@ bool json_same_members(json_object *a, json_object *b);
 bool json_has(json_object *array, json_object *value);
 /* Whether an array of strings has all of another array. */
 bool json_has_strings(json_object *array, json_object *strings);
+bool json_has_int(json_object *array, int64_t number);
+/* The first element that has this member, or in which it is true; NULL if there is none. Borrowed. */
+json_object *json_find_having(json_object *array, const char *key);
+json_object *json_find_true(json_object *array, const char *key);
+
+/* Gives `target` a reference to each member of `source`, which may be NULL. 0 or MEMORIES_NO_MEMORY. */
+int json_set_all(json_object *target, json_object *source);
 
 /* Like json_object_object_foreach, but `object` may be NULL, and neither variable has to be used. */
 #define json_each_member(object, key, value)                   \
@@ -26,6 +33,18 @@ struct lh_entry *json_first_entry(json_object *object);
 json_object *json_new_double(double number);
 /* An array of the keys of an object. */
 json_object *json_keys(json_object *object);
+
+/* ---- By the names of an array's elements. An element's name is the text of its member `key`, if it has one; without
+ * a key it is the element itself. A set has names as its keys. The caller owns the result; NULL without memory. ---- */
+
+/* The names as an array, and as the set {name: true}. */
+json_object *json_names(json_object *array, const char *key);
+json_object *json_name_set(json_object *array, const char *key);
+/* The elements whose names are in the set, and all the others. */
+json_object *json_only(json_object *array, const char *key, json_object *set);
+json_object *json_except(json_object *array, const char *key, json_object *set);
+/* "a, b and 3 more", with `most` of the names, or all of them for SIZE_MAX. */
+char *json_join(json_object *array, const char *key, const char *separator, size_t most);
 
 /* ---- Writing. The text is UTF-8 whatever the strings hold. The caller frees it; NULL without memory. ---- */
 

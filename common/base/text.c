@@ -56,6 +56,15 @@ bool text_is_listed(const char *text, const char *const *list)
     return list && *list;
 }
 
+const char *text_find_header(const char *const *lines, const char *name)
+{
+    size_t length = strlen(name);
+    for (; lines && *lines; lines++)
+        if (!strncasecmp(*lines, name, length) && (*lines)[length] == ':')
+            return *lines + length + 1 + strspn(*lines + length + 1, " ");
+    return NULL;
+}
+
 int text_compare_elements(const void *one, const void *other)
 {
     return strcmp(*(const char *const *)one, *(const char *const *)other);

@@ -17,6 +17,8 @@ char *text_vformat(const char *format, va_list arguments) PRINTF_LIKE(1, 0);
 /* Whether it is one of so many, or one of a list that ends with NULL and may be NULL. */
 bool text_is_among(const char *text, const char *const *texts, size_t count);
 bool text_is_listed(const char *text, const char *const *list);
+/* The value in such a list of HTTP's lines "Name: value", whatever the case of the name; NULL if it has none. */
+const char *text_find_header(const char *const *lines, const char *name);
 /* For qsort and bsearch on an array of strings. */
 int text_compare_elements(const void *one, const void *other);
 

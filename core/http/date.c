@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "common/base/http_date.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 
 static bool is_proved(const char *url)
@@ -21,16 +22,8 @@ static bool is_proved(const char *url)
     return false;
 }
 
-static const char *find_header(const struct memories_http_response *response, const char *name)
-{
-    for (const char *const *header = response->headers; header && *header; header++)
-        if (!strncmp(*header, name, strlen(name)))
-            return *header + strlen(name) + strspn(*header + strlen(name), " ");
-    return NULL;
-}
-
 int64_t http_date_ms(const struct memories_http_request *request, const struct memories_http_response *response)
 {
-    const char *date = response->error_code ? NULL : find_header(response, "date:");
-    return date && !find_header(response, "age:") && is_proved(request->url) ? http_date_parse(date) : 0;
+    const char *date = response->error_code ? NULL : text_find_header(response->headers, "date");
+    return date && !text_find_header(response->headers, "age") && is_proved(request->url) ? http_date_parse(date) : 0;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/http/sockets.h"
@@ -308,13 +309,12 @@ static const char *const *header_array(struct transfer *transfer)
 
 static const char *find_request_id(const char *const *headers)
 {
-    static const char *const names[] = { "x-amzn-requestid:", "x-amz-request-id:", "x-ms-request-id:",
-                                         "x-ms-correlation-request-id:", "x-goog-request-id:" };
-    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
-        for (const char *const *header = headers; header && *header; header++)
-            if (!strncmp(*header, names[i], strlen(names[i])))
-                return *header + strlen(names[i]) + strspn(*header + strlen(names[i]), " ");
-    return NULL;
+    static const char *const names[] = { "x-amzn-requestid", "x-amz-request-id", "x-ms-request-id",
+                                         "x-ms-correlation-request-id", "x-goog-request-id" };
+    const char *id = NULL;
+    for (size_t i = 0; !id && i < ARRAY_COUNT(names); i++)
+        id = text_find_header(headers, names[i]);
+    return id;
 }
 
 /* curl's message contains the time that has passed, or complains about a name that it had no time to look up. */

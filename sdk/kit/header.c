@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/http_date.h"
+#include "common/base/text.h"
 #include "sdk/kit/plugin.h"
 
 /* Services accept what is dated some minutes off. */
@@ -14,11 +15,7 @@
 
 const char *header_find(const struct memories_http_response *response, const char *name)
 {
-    size_t length = strlen(name);
-    for (const char *const *header = response->headers; header && *header; header++)
-        if (!strncmp(*header, name, length) && (*header)[length] == ':')
-            return *header + length + 1 + strspn(*header + length + 1, " ");
-    return NULL;
+    return text_find_header(response->headers, name);
 }
 
 int64_t header_date_ms(const struct memories_http_response *response)

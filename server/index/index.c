@@ -1,9 +1,9 @@
 /* index.c - opens and closes the index, notes the store's changes, and lets searches in; see index.h */
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "server/index/manifest.h"
 #include "server/index/private.h"
-#include "server/index/segment/array.h"
 #include "server/index/segment/folder.h"
 #include "server/store/manifests.h"
 #include "server/store/rows.h"

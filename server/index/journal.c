@@ -1,9 +1,9 @@
 /* journal.c - the notes of a space that have changed, see journal.h */
 #include "server/index/journal.h"
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/index/segment/array.h"
 
 #define TOUCHES_MAX ((size_t)1 << 18) /* beside indexing so many, a comparison costs little */
 

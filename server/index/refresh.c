@@ -3,11 +3,11 @@
 
 #include <stdio.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/builder.h"
 #include "server/index/merge.h"
 #include "server/index/policy.h"
-#include "server/index/segment/array.h"
 #include "server/store/embeddings.h"
 #include "server/store/rows.h"
 

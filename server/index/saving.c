@@ -6,12 +6,12 @@
  */
 #include <errno.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "server/index/manifest.h"
 #include "server/index/merge.h"
 #include "server/index/private.h"
-#include "server/index/segment/array.h"
 #include "server/index/segment/folder.h"
 #include "server/store/manifests.h"
 

@@ -1,8 +1,8 @@
 /* snapshot.c - the index of one space at one moment, see snapshot.h */
 #include "server/index/snapshot.h"
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/index/segment/array.h"
 #include "server/index/segment/columns.h"
 #include "server/index/segment/stamps.h"
 

@@ -1,9 +1,9 @@
 /* search.c - chooses how a query is answered, and reads the notes that are found, see search.h */
 #include "server/search/search.h"
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/index.h"
-#include "server/index/segment/array.h"
 #include "server/notes/duplicate.h"
 #include "server/search/by_both.h"
 #include "server/search/context.h"

@@ -1,7 +1,7 @@
 /* shortlist.c - the best notes by a score that rises with the cosine, see shortlist.h */
 #include "server/search/shortlist.h"
 
-#include "server/index/segment/array.h"
+#include "common/base/array.h"
 #include "server/store/rows.h"
 
 /* An approximate search reads no more notes, however many have vectors that codes can't tell apart. */

@@ -3,8 +3,8 @@
 
 #include <math.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/index/segment/array.h"
 #include "server/index/text/inverted.h"
 #include "server/search/context.h"
 #include "server/search/text_kernels.h"

@@ -36,15 +36,6 @@ static const char *const reply_headers[] = { "location",          "azure-asyncop
                                              "x-amz-retry-after", "x-amzn-query-error",
                                              "x-amzn-errortype" };
 
-static const char *find_header(const char *const *headers, const char *name)
-{
-    size_t length = strlen(name);
-    for (; headers && *headers; headers++)
-        if (!strncasecmp(*headers, name, length) && (*headers)[length] == ':')
-            return *headers + length + 1 + strspn(*headers + length + 1, " ");
-    return NULL;
-}
-
 static int set_text(json_object *entry, const char *name, struct anonymous *anonymous, const char *text,
                     enum anonymous_kind kind)
 {
@@ -63,7 +54,7 @@ static int set_document(json_object *entry, const char *name, struct anonymous *
 /* The name that AWS has for it, or else method and path. The host is left out: it may be the user's own. New string. */
 static char *action_of(const struct memories_http_request *request, json_object *parameters)
 {
-    const char *target = find_header(request->headers, "x-amz-target");
+    const char *target = text_find_header(request->headers, "x-amz-target");
     const char *name = target ? target : json_get_string(parameters, "Action"), *host = strstr(request->url, "://");
     if (name)
         return strdup(name);
@@ -85,15 +76,15 @@ static int set_action(json_object *entry, struct anonymous *anonymous, const cha
 /* The others log in, ask for this machine's address, or have their credentials in the URL. */
 static bool is_authorized(const struct memories_http_request *request)
 {
-    const char *authorization = find_header(request->headers, "authorization");
+    const char *authorization = text_find_header(request->headers, "authorization");
     return text_begins_with(authorization, "Bearer ") || text_begins_with(authorization, "AWS4-HMAC");
 }
 
 /* Headers are not recorded, but a message may quote them. */
 static int learn_headers(struct anonymous *anonymous, const struct memories_http_request *request)
 {
-    const char *project = find_header(request->headers, "x-goog-user-project");
-    const char *authorization = find_header(request->headers, "authorization"),
+    const char *project = text_find_header(request->headers, "x-goog-user-project");
+    const char *authorization = text_find_header(request->headers, "authorization"),
                *key = strstr(authorization, "Credential=");
     const char *start = key ? key + strlen("Credential=") : text_after(authorization, "Bearer ");
     AUTO_FREE char *credential = start ? strndup(start, strcspn(start, "/")) : strdup("");
@@ -107,7 +98,7 @@ static int learn_headers(struct anonymous *anonymous, const struct memories_http
 static int set_headers(json_object *entry, struct anonymous *anonymous, const struct memories_http_response *response)
 {
     for (size_t i = 0; i < ARRAY_COUNT(reply_headers); i++) {
-        const char *value = find_header(response->headers, reply_headers[i]);
+        const char *value = text_find_header(response->headers, reply_headers[i]);
         enum anonymous_kind kind = text_begins_with(reply_headers[i], "x-amzn-") ? ANONYMOUS_TERM : ANONYMOUS_RECEIVED;
         if (value && set_text(json_ensure_object(entry, "headers"), reply_headers[i], anonymous, value, kind))
             return MEMORIES_NO_MEMORY;
@@ -150,7 +141,8 @@ int exchange_describe(json_object *entry, struct anonymous *anonymous, const str
                       const struct memories_http_response *response)
 {
     const char *query = strchr(request->url, '?'), *format;
-    bool is_form = text_begins_with(find_header(request->headers, "content-type"), "application/x-www-form-urlencoded");
+    bool is_form =
+        text_begins_with(text_find_header(request->headers, "content-type"), "application/x-www-form-urlencoded");
     AUTO_FREE char *text = strndup(request->body ? request->body : "", request->body_bytes);
     AUTO_JSON json_object *parameters = text ? payload_form(is_form ? text : query ? query + 1 : "") : NULL;
     AUTO_FREE char *action = parameters ? action_of(request, parameters) : NULL;

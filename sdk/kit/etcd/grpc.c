@@ -7,6 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "sdk/kit/header.h"
 
 /* ---- The messages, with the fields that are in use ---- */
 
@@ -137,15 +138,6 @@ bool grpc_snapshot_piece(struct protobuf_bytes message, struct protobuf_bytes *p
     return protobuf_find(message, SNAPSHOT_BLOB, piece);
 }
 
-/* start: "name: " */
-static const char *find_header(const struct memories_http_response *response, const char *start)
-{
-    for (const char *const *line = response->headers; line && *line; line++)
-        if (!strncmp(*line, start, strlen(start)))
-            return *line + strlen(start);
-    return NULL;
-}
-
 /* etcd has several codes for a user that it does not know or admit, so its words count. */
 static int32_t http_status_of(long code, const char *words)
 {
@@ -179,7 +171,7 @@ int32_t grpc_translate_response(struct memories_call *call, const char *path,
     struct memories_http_response *translated = plugin_allocate(call, sizeof *translated);
     if (!translated)
         return plugin_no_memory(call);
-    const char *code = find_header(*response, "grpc-status: "), *words = find_header(*response, "grpc-message: ");
+    const char *code = header_find(*response, "grpc-status"), *words = header_find(*response, "grpc-message");
     AUTO_JSON json_object *body = code && !strcmp(code, "0") ? read_body(find_method(path), *response) : NULL;
     *translated = (struct memories_http_response){ .size = sizeof *translated, .status = 200 };
     if (!body) {

@@ -9,8 +9,8 @@
 #include <errno.h>
 #include <sys/param.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/index/segment/array.h"
 #include "server/index/segment/bits.h"
 #include "server/index/segment/facets.h"
 

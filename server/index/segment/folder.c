@@ -12,8 +12,8 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/index/segment/array.h"
 
 #define SUFFIX ".segment"
 /* More than the store's reserve and log (store/room.h): what it gives up for deletions must not go to the index. */

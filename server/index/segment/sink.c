@@ -5,9 +5,9 @@
 #include <errno.h>
 #include <sys/param.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
-#include "server/index/segment/array.h"
 #include "server/index/segment/checksum.h"
 #include "server/index/segment/folder.h"
 #include "server/index/segment/processor.h"

@@ -3,8 +3,8 @@
 
 #include <errno.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/index/segment/array.h"
 
 int64_t stamps_find(const struct segment *segment, uint32_t slot)
 {

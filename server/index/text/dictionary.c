@@ -10,8 +10,8 @@
 #include <pthread.h>
 #include <sys/random.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
-#include "server/index/segment/array.h"
 
 #define BUCKETS_MIN 16
 #define KEYS_MAX ((size_t)1 << 30)

@@ -14,8 +14,8 @@
 
 #include <errno.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/index/segment/array.h"
 #include "server/index/segment/bits.h"
 
 #define UNIT_BYTES sizeof(uint32_t)

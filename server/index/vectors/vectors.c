@@ -10,9 +10,9 @@
 
 #include <errno.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
-#include "server/index/segment/array.h"
 #include "server/index/segment/bits.h"
 #include "server/notes/note.h"
 

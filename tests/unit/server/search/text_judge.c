@@ -3,8 +3,8 @@
 
 #include <math.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/index/segment/array.h"
 #include "server/search/context.h"
 
 /* Check's assertions are too slow for each word. */

@@ -1,6 +1,6 @@
 /* array.h - arrays that grow at their end */
-#ifndef SERVER_INDEX_ARRAY_H
-#define SERVER_INDEX_ARRAY_H
+#ifndef COMMON_BASE_ARRAY_H
+#define COMMON_BASE_ARRAY_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,0 +1,73 @@
+/* test_json_list.c - searching, selecting from and joining arrays */
+#include <check.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/json.h"
+#include "tests/unit/common/service/fixture.h"
+
+#define RESOURCES "[{\"node\":\"a\",\"up\":false},{\"key\":\"net\"},{\"node\":\"b\",\"up\":true},{\"node\":\"a\"}]"
+
+/* Takes the value over. */
+static void assert_json(json_object *value, const char *expected)
+{
+    AUTO_FREE char *text = json_text(value);
+    json_object_put(value);
+    ck_assert_str_eq(text, expected);
+}
+
+static void assert_text(char *text, const char *expected)
+{
+    ck_assert_str_eq(text, expected);
+    free(text);
+}
+
+START_TEST(elements_are_found)
+{
+    AUTO_JSON json_object *resources = json_tokener_parse(RESOURCES), *ports = json_tokener_parse("[80,443]");
+    ck_assert_ptr_eq(json_find_true(resources, "up"), json_at(resources, 2));
+    ck_assert_ptr_eq(json_find_having(resources, "up"), json_at(resources, 0));
+    ck_assert_ptr_null(json_find_true(resources, "key"));
+    ck_assert_ptr_null(json_find_having(NULL, "up"));
+    ck_assert(json_has_int(ports, 443));
+    ck_assert(!json_has_int(ports, 44));
+}
+END_TEST
+
+START_TEST(elements_without_a_name_are_passed_over)
+{
+    AUTO_JSON json_object *resources = json_tokener_parse(RESOURCES), *strings = json_tokener_parse("[\"x\",null]");
+    assert_json(json_names(resources, "node"), "[\"a\",\"b\",\"a\"]");
+    assert_json(json_name_set(resources, "node"), "{\"a\":true,\"b\":true}");
+    assert_json(json_name_set(strings, NULL), "{\"x\":true}");
+    assert_json(json_name_set(NULL, NULL), "{}");
+}
+END_TEST
+
+START_TEST(a_set_divides_an_array_whatever_its_values)
+{
+    AUTO_JSON json_object *resources = json_tokener_parse(RESOURCES), *set = json_tokener_parse("{\"a\":null}");
+    assert_json(json_only(resources, "node", set), "[{\"node\":\"a\",\"up\":false},{\"node\":\"a\"}]");
+    assert_json(json_except(resources, "node", set), "[{\"key\":\"net\"},{\"node\":\"b\",\"up\":true}]");
+    assert_json(json_only(resources, "node", NULL), "[]");
+    assert_json(json_except(resources, "node", NULL), RESOURCES);
+}
+END_TEST
+
+START_TEST(a_long_list_is_cut)
+{
+    AUTO_JSON json_object *resources = json_tokener_parse(RESOURCES);
+    assert_text(json_join(resources, "node", ", ", 3), "a, b, a");
+    assert_text(json_join(resources, "node", "; ", 2), "a; b and 1 more");
+    assert_text(json_join(NULL, NULL, ", ", SIZE_MAX), "");
+}
+END_TEST
+
+int main(void)
+{
+    TCase *tests = tcase_create("json_list");
+    tcase_add_test(tests, elements_are_found);
+    tcase_add_test(tests, elements_without_a_name_are_passed_over);
+    tcase_add_test(tests, a_set_divides_an_array_whatever_its_values);
+    tcase_add_test(tests, a_long_list_is_cut);
+    return run_tests(tests);
+}
