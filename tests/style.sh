@@ -66,6 +66,8 @@ upward_includes() {
     rule "plugins use neither the core nor a program" "$(foreign_includes plugins "plugins|sdk/kit|$base" | grep -vE '^plugins/(providers/ssh|topologies/postgres)/')"
     rule "the provider ssh uses only installed headers and its own" "$(foreign_includes plugins/providers/ssh '[a-z_]*\.h')"
     rule "the topology postgres uses only installed headers and its own" "$(foreign_includes plugins/topologies/postgres '[a-z_]*\.h')"
+    rule "consensus and postgres know the same signs of damage to etcd" \
+        "$(sed -sn '/^  "etcd": /,/]/ { s/],$/]/; p; }' plugins/topologies/*/*.json | sort | uniq -u)"
     rule "the kit uses no plugin" "$(foreign_includes sdk/kit "sdk/kit|$base")"
     rule "installed headers use only installed ones" "$(includes include)"
     rule "the command and the agent know the core by <memories/…> only" \

@@ -12,6 +12,7 @@
 #include "agent/base/clock.h"
 #include "agent/base/document.h"
 #include "agent/base/text.h"
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/path.h"
@@ -84,13 +85,8 @@ static bool add_file(struct reading *reading, const char *name, int64_t bytes)
     struct series_file file = { .bytes = bytes };
     if (!parse_name(name, reading->prefix, &file))
         return true;
-    if (series->count == reading->room) {
-        reading->room = 2 * reading->room + 1;
-        struct series_file *files = reallocarray(series->files, reading->room, sizeof *files);
-        if (!files)
-            return false;
-        series->files = files;
-    }
+    if (!ARRAY_RESERVE(series->files, reading->room, series->count + 1))
+        return false;
     if (!(file.path = path_below(reading->directory, name)))
         return false;
     series->files[series->count++] = file;

@@ -19,21 +19,12 @@
 /* Nodes that go off again sooner are started with growing pauses. */
 #define STEADY_MS (15 * MINUTE_MS)
 
-static bool has_healthy_member(json_object *status)
-{
-    json_object *members = json_get_array(status, "members");
-    for (size_t i = 0; i < json_count(members); i++)
-        if (json_get_bool(json_object_array_get_idx(members, i), "healthy", false))
-            return true;
-    return false;
-}
-
 /* A node may have been lost in the reboot, or before it; the others are to run all the same. A person's change that has
  * failed and left the nodes off is tried again only by the rules of resume.c. */
 static bool is_off(const struct visit *visit)
 {
     if (visit_follows_reboot(visit))
-        return !has_healthy_member(visit->status);
+        return !json_find_true(json_get(visit->status, "members"), "healthy");
     return json_says(visit->status, "status", "stopped") &&
            (!json_says(visit->record, "status", "failed") || visit_follows_own_work(visit));
 }

@@ -30,18 +30,9 @@ void uses_run(struct visit *visit)
                       runs ? "it is not used any more" : "the deployment is no longer meant to run");
 }
 
-static const char *find_closed(json_object *status)
-{
-    json_object *others = json_get_array(status, "uses");
-    for (size_t i = 0; i < json_count(others); i++)
-        if (json_get_bool(json_at(others, i), "shut_out", false))
-            return json_get_string(json_at(others, i), "name");
-    return NULL;
-}
-
 void admission_run(struct visit *visit)
 {
-    const char *name = find_closed(visit->status);
+    const char *name = json_get_string(json_find_true(json_get(visit->status, "uses"), "shut_out"), "name");
     if (!name && (visit->status || !visit_has_goal(visit, "running")))
         act_forget(visit);
     if (!name || !visit_is_settled(visit) || !act_begin(visit, "opening the firewall of %s to the nodes", name))

@@ -65,10 +65,7 @@ static int complete(json_object *entry, json_object *visit)
     int failed = !duties;
     for (size_t lane = 0; lane < LANE_COUNT; lane++) {
         AUTO_JSON json_object *states = parse_member(visit, lane_name((enum lane)lane));
-        if (!states)
-            continue;
-        json_object_object_foreach(states, duty, state)
-            failed |= json_set(duties, duty, json_ref(state));
+        failed |= json_set_all(duties, states);
     }
     if (json_get(visit, "seen"))
         failed |= json_set_new(entry, "seen", parse_member(visit, "seen"));

@@ -85,13 +85,7 @@ static struct deployment *deployment_new(json_object *record)
 static json_object *index_records(const char *text)
 {
     AUTO_JSON json_object *records = json_tokener_parse(text);
-    AUTO_JSON json_object *by_id = records ? json_object_new_object() : NULL;
-    for (size_t i = 0; i < json_count(records); i++) {
-        json_object *record = json_object_array_get_idx(records, i);
-        if (json_set(by_id, json_get_string(record, "id"), json_ref(record)))
-            return NULL;
-    }
-    return STEAL(by_id);
+    return records ? json_index(records, "id") : NULL;
 }
 
 /* `stop` and `delete` interrupt only what holds the lease, which copies and proofs don't. record: the new one. */

@@ -84,9 +84,7 @@ static json_object *command_of(const struct settings *settings, json_object *opt
     AUTO_FREE char *state_dir = program ? text_format("--state-dir=%s", settings->state_dir) : NULL;
     AUTO_JSON json_object *command = json_object_new_array();
     int failed = !state_dir || json_add_string(command, program) || json_add_string(command, state_dir);
-    for (size_t i = 0; !failed && i < json_count(options); i++)
-        failed = json_add(command, json_ref(json_object_array_get_idx(options, i)));
-    return failed ? NULL : STEAL(command);
+    return failed || json_add_all(command, options) ? NULL : STEAL(command);
 }
 
 static bool compose(struct installation *installation, const struct settings *settings, json_object *options)

@@ -9,6 +9,7 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/array.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
@@ -97,14 +98,8 @@ static void print_line(struct printer *printer, const struct source *source, con
 
 static bool hold(struct source *source, const char *bytes, size_t count)
 {
-    if (source->count + count > source->capacity) {
-        size_t capacity = (source->count + count) * 2;
-        char *more = realloc(source->bytes, capacity);
-        if (!more)
-            return false;
-        source->bytes = more;
-        source->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(source->bytes, source->capacity, source->count + count + 1))
+        return false;
     memcpy(source->bytes + source->count, bytes, count);
     source->count += count;
     return true;

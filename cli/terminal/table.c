@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/array.h"
 
 struct table {
     const char *headings[TABLE_COLUMNS_MAX];
@@ -32,23 +33,12 @@ struct table *table_new(const char *const *headings)
     return table;
 }
 
-static bool grow(struct table *table)
-{
-    size_t capacity = table->capacity ? table->capacity * 2 : 64;
-    char **cells = reallocarray(table->cells, capacity, sizeof *cells);
-    if (!cells)
-        return false;
-    table->cells = cells;
-    table->capacity = capacity;
-    return true;
-}
-
 void table_add(struct table *table, const char *text)
 {
     if (!table || table->failed)
         return;
     char *copy = text ? strdup(text) : NULL;
-    if ((text && !copy) || (table->count == table->capacity && !grow(table))) {
+    if ((text && !copy) || !ARRAY_RESERVE(table->cells, table->capacity, table->count + 1)) {
         free(copy);
         table->failed = true;
         return;

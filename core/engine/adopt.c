@@ -261,11 +261,7 @@ static int take_due(struct adoption *adoption, size_t *taken)
 /* Adopts the discovered resources that are not desired. They come last, so that a deletion begins with them. */
 static int adopt_others(struct adoption *adoption)
 {
-    AUTO_JSON json_object *keys = json_object_new_array();
-    for (size_t i = 0; i < json_count(adoption->adopted); i++)
-        if (json_add_string(keys, json_get_string(json_object_array_get_idx(adoption->adopted, i), "key")))
-            return error_no_memory(adoption->error);
-    AUTO_JSON json_object *nothing = json_object_new_object();
+    AUTO_JSON json_object *keys = json_names(adoption->adopted, "key"), *nothing = json_object_new_object();
     int failed = keys && nothing ? 0 : error_no_memory(adoption->error);
     json_each_member(adoption->found, key, known) {
         struct plan_operation other = { .key = key,

@@ -284,19 +284,6 @@ static json_object *touchable(const struct engine *engine, json_object *resource
     return left;
 }
 
-/* The recorded resources that this run may delete. New reference; NULL without memory. */
-static json_object *without_kept(const struct engine *engine, json_object *resources)
-{
-    AUTO_JSON json_object *others = engine->except.keys ? json_object_new_array() : json_ref(resources);
-    for (size_t i = 0; engine->except.keys && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
-        if (!json_object_object_get_ex(engine->except.keys, json_get_string(resource, "key"), NULL) &&
-            json_add(others, json_ref(resource)))
-            return NULL;
-    }
-    return STEAL(others);
-}
-
 /* {key: true} of what the recorded resources in `keys` depend on. New reference. */
 static json_object *needed_by(json_object *recorded, json_object *keys)
 {
@@ -334,7 +321,7 @@ static struct plan *make_plan(struct engine *engine, json_object *desired, json_
     AUTO_JSON json_object *generations = store_generation_map(engine->store, engine->deployment, error);
     AUTO_JSON json_object *keys = json_object_new_object();
     AUTO_JSON json_object *wanted = engine->except.nodes ? touchable(engine, desired, keys) : json_ref(desired);
-    AUTO_JSON json_object *judged = without_kept(engine, recorded);
+    AUTO_JSON json_object *judged = json_except(recorded, "key", engine->except.keys);
     AUTO_JSON json_object *there =
         engine->except.nodes ? touchable_recorded(engine, judged, desired, keys) : json_ref(judged);
     if (!generations)

@@ -72,15 +72,8 @@ static int add_once(const char *key, void *set)
 static json_object *dependency_keys(struct planner *planner, json_object *resource)
 {
     AUTO_JSON json_object *set = json_object_new_object();
-    json_object *keys = json_object_new_array();
-    if (!set || json_add(planner->plan->kept, keys) || graph_each_dependency(resource, add_once, set))
-        return NULL;
-    json_object_object_foreach(set, key, unused) {
-        (void)unused;
-        if (json_add_string(keys, key))
-            return NULL;
-    }
-    return keys;
+    json_object *keys = set && !graph_each_dependency(resource, add_once, set) ? json_keys(set) : NULL;
+    return !keys || json_add(planner->plan->kept, keys) ? NULL : keys;
 }
 
 static const char *keep_text(struct planner *planner, char *text)

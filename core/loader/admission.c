@@ -16,23 +16,11 @@
 static char *blocks_of(json_object *record)
 {
     json_object *blocks = json_get_array(record_choices(record), "operators");
-    struct buffer text = { 0 };
     if (!json_count(blocks) || json_has_string(blocks, EVERYBODY))
         return NULL;
     if (record_recovered(record) && record_generation(record) == 1)
         return strdup("its former operators");
-    for (size_t i = 0; i < json_count(blocks); i++)
-        buffer_printf(&text, "%s%s", i ? ", " : "", json_string_at(blocks, i));
-    return buffer_take(&text);
-}
-
-static bool has_public_nodes(json_object *spec)
-{
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (json_get_bool(json_object_array_get_idx(nodes, i), "public_ip", false))
-            return true;
-    return false;
+    return json_join(blocks, NULL, ", ", SIZE_MAX);
 }
 
 /* Whether nobody is to be asked for this machine's public address (plugins/common/cloud/prepare/operators.c). */
@@ -48,7 +36,7 @@ static char *advice_of(json_object *record, bool is_new)
 {
     json_object *spec = record_spec(record);
     bool is_asked = json_get_array(json_get_object(spec, "operators"), "source_ranges");
-    if (!is_asked && !has_public_nodes(spec))
+    if (!is_asked && !json_find_true(json_get(spec, "nodes"), "public_ip"))
         return NULL;
     return is_asked || is_new || is_unasked()
                ? strdup("add this machine to network.operators")

@@ -188,10 +188,7 @@ static json_object *rows(struct store *store, sqlite3_stmt *statement, bool brie
 
 static void ambiguous(const char *id, json_object *candidates, memories_error **error)
 {
-    struct buffer text = { 0 };
-    for (size_t i = 0; i < json_count(candidates); i++)
-        buffer_printf(&text, "%s%s", i ? ", " : "", json_get_string(json_object_array_get_idx(candidates, i), "id"));
-    AUTO_FREE char *listed = buffer_take(&text);
+    AUTO_FREE char *listed = json_join(candidates, "id", ", ", SIZE_MAX);
     error_set(error, MEMORIES_INVALID, "\"%s\" is the beginning of several deployments", id);
     error_hint(error, "say more of it: %s", listed ? listed : "");
 }

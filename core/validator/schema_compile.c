@@ -9,6 +9,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -29,19 +30,6 @@ int compiler_fail(struct compiler *compiler, const char *format, ...)
     return MEMORIES_INTERNAL;
 }
 
-int compiler_grow(struct compiler *compiler, struct node ***items, size_t count, size_t *capacity)
-{
-    if (count < *capacity)
-        return 0;
-    size_t wanted = *capacity ? *capacity * 2 : 64;
-    struct node **grown = realloc(*items, wanted * sizeof **items);
-    if (!grown)
-        return error_no_memory(compiler->error);
-    *items = grown;
-    *capacity = wanted;
-    return 0;
-}
-
 int compiler_compile_at(struct compiler *compiler, const char *key, json_object *document, struct node **node)
 {
     size_t length = compiler->path.length;
@@ -56,9 +44,8 @@ int compiler_compile_at(struct compiler *compiler, const char *key, json_object 
 static struct node *node_new(struct compiler *compiler, json_object *document)
 {
     struct schema *schema = compiler->schema;
-    if (compiler_grow(compiler, &schema->nodes.items, schema->nodes.count, &compiler->capacity))
-        return NULL;
-    struct node *node = calloc(1, sizeof *node);
+    bool has_room = ARRAY_RESERVE(schema->nodes.items, compiler->capacity, schema->nodes.count + 1);
+    struct node *node = has_room ? calloc(1, sizeof *node) : NULL;
     if (!node || lh_table_insert(compiler->by_text, document, node)) {
         free(node);
         error_no_memory(compiler->error);

@@ -23,8 +23,6 @@ struct compiler {
 
 /* Sets the error for a schema that is wrong at the present place. Returns MEMORIES_INTERNAL. */
 int compiler_fail(struct compiler *compiler, const char *format, ...) PRINTF_LIKE(2, 3);
-/* Makes room for one more item. Returns 0 or MEMORIES_NO_MEMORY. */
-int compiler_grow(struct compiler *compiler, struct node ***items, size_t count, size_t *capacity);
 
 /* Compiles a schema, if that is not done yet. */
 int compiler_compile(struct compiler *compiler, json_object *document, struct node **result);

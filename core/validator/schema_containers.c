@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/fnv.h"
 #include "common/base/suggest.h"
@@ -24,13 +25,8 @@ static int add_known_names(struct node *node, void *user_data)
     json_each_member(properties, name, schema) {
         if (json_object_is_type(schema, json_type_boolean) && !json_object_get_boolean(schema))
             continue;
-        if (set->count == set->capacity) {
-            set->capacity = set->capacity ? set->capacity * 2 : 32;
-            const char **grown = realloc(set->names, set->capacity * sizeof *grown);
-            if (!grown)
-                return MEMORIES_NO_MEMORY;
-            set->names = grown;
-        }
+        if (!ARRAY_RESERVE(set->names, set->capacity, set->count + 1))
+            return MEMORIES_NO_MEMORY;
         set->names[set->count++] = name;
     }
     return node_each_in_place(node, add_known_names, set);

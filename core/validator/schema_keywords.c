@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/suggest.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -263,8 +264,8 @@ static int compile_reference(struct compiler *compiler, struct node *node, json_
     if (!failed && target[0] != '#')
         return compiler_fail(compiler, "\"%s\" refers to another document; only references within one (#/…) work",
                              target);
-    if (!failed)
-        failed = compiler_grow(compiler, &compiler->waiting, compiler->waiting_count, &compiler->waiting_capacity);
+    if (!failed && !ARRAY_RESERVE(compiler->waiting, compiler->waiting_capacity, compiler->waiting_count + 1))
+        return error_no_memory(compiler->error);
     if (!failed)
         compiler->waiting[compiler->waiting_count++] = node;
     return failed;

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/utf8.h"
 #include "core/base/cleanup.h"
@@ -105,25 +106,13 @@ static int check_limits(const struct manifest *manifest, const struct entry *ent
     return 0;
 }
 
-static bool make_room(struct manifest *manifest)
-{
-    if (manifest->count < manifest->capacity)
-        return true;
-    size_t capacity = manifest->capacity ? 2 * manifest->capacity : 64;
-    struct entry *entries = reallocarray(manifest->entries, capacity, sizeof *entries);
-    if (entries) {
-        manifest->entries = entries;
-        manifest->capacity = capacity;
-    }
-    return entries;
-}
-
 int manifest_add(struct manifest *manifest, const struct entry *entry, memories_error **error)
 {
     AUTO_FREE char *line = line_of(entry);
     AUTO_FREE char *path = strdup(entry->path);
     AUTO_FREE char *target = entry->target ? strdup(entry->target) : NULL;
-    if (!line || !path || (entry->target && !target) || !make_room(manifest))
+    if (!line || !path || (entry->target && !target) ||
+        !ARRAY_RESERVE(manifest->entries, manifest->capacity, manifest->count + 1))
         return error_no_memory(error);
     int failed = check_limits(manifest, entry, strlen(line), error);
     if (failed)

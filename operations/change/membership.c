@@ -20,10 +20,8 @@ static json_object *joined_after(struct session *session, json_object *wanted, j
     json_object *earlier = json_get_object(record_membership(session->record), "joined");
     AUTO_JSON json_object *joined = json_object_new_object();
     AUTO_JSON json_object *present = json_object_new_object();
-    AUTO_JSON json_object *again = json_object_new_object();
+    AUTO_JSON json_object *again = json_name_set(replaced, NULL);
     int failed = joined && present && again ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(replaced); i++)
-        failed = json_set_bool(again, json_string_at(replaced, i), true);
     if (failed || !wanted)
         return failed ? NULL : STEAL(joined);
     json_each_member(wanted, name, unused) {

@@ -126,17 +126,15 @@ static int design(struct redesign *redesign, json_object *choices, json_object *
 static json_object *expect_membership(struct redesign *redesign, json_object *choices, memories_error **error)
 {
     struct blueprint blueprint = { 0 };
-    AUTO_JSON json_object *names = json_object_new_object();
     int failed = plan(redesign, record_membership(redesign->session->record), &blueprint, error);
-    json_object *nodes = json_get_array(blueprint.spec, "nodes"), *membership = NULL;
+    AUTO_JSON json_object *names = json_name_set(json_get(blueprint.spec, "nodes"), "name");
+    json_object *membership = NULL;
     json_object_put(STEAL(redesign->listed));
     if (!failed)
         failed = member_list_ask(redesign->session, &redesign->update, blueprint.spec, &redesign->listed, error);
-    for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        if (json_set_bool(names, json_get_string(json_object_array_get_idx(nodes, i), "name"), true))
-            failed = error_no_memory(error);
     if (!failed) {
-        membership = membership_after(redesign->session, &redesign->update, choices, names, redesign->listed);
+        membership =
+            names ? membership_after(redesign->session, &redesign->update, choices, names, redesign->listed) : NULL;
         if (!membership)
             error_no_memory(error);
     }
@@ -205,7 +203,7 @@ static int settle_losses(struct redesign *redesign, bool is_allowed, memories_er
     int failed = session_require_running(session, error);
     if (failed)
         return failed;
-    redesign->lost = replacement_nodes(losses);
+    redesign->lost = json_names(losses, "node");
     if (!redesign->lost)
         return error_no_memory(error);
     redesign->update.replaced = redesign->lost;

@@ -4,6 +4,7 @@ operations_sources += \
 	%D%/entrances.c %D%/entrances.h \
 	%D%/gate.c %D%/gate.h \
 	%D%/new_keys.c %D%/new_keys.h \
+	%D%/peer_watch.c %D%/peer_watch.h \
 	%D%/port_watch.c %D%/port_watch.h \
 	%D%/repeat.c %D%/repeat.h \
 	%D%/replacement.c %D%/replacement.h \

@@ -215,21 +215,9 @@ static int look(json_object **answer, void *user_data, memories_error **error)
     return await_missed(passage, members, is_settled, *answer, error);
 }
 
-bool gate_has_turns(const struct session *session)
-{
-    json_object *rollout = json_get_object(record_spec(session->record), "rollout");
-    return session->topology->ops.topology.status && json_count(record_nodes(session->record)) > 1 &&
-           json_get_int(rollout, "max_unavailable", 0);
-}
-
-bool gate_is_all_untried(const struct session *session)
-{
-    return pending_get(session->record, PENDING_UNTRIED) && !gate_has_turns(session);
-}
-
 int gate_next_turn(struct session *session, const struct gate *gate, json_object **turn, memories_error **error)
 {
-    if (!gate_has_turns(session) || !json_count(gate->waiting)) {
+    if (!session_has_turns(session) || !json_count(gate->waiting)) {
         *turn = gate_choose(gate, NULL, true);
         return *turn ? 0 : error_no_memory(error);
     }

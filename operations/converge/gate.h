@@ -3,7 +3,8 @@
  *
  * The gate looks at the deployment as it is, not at what the present command has done. So it also holds for the first
  * node of a command, and for one that goes on where another was interrupted. It guards two majorities: of the members
- * that vote, and of those among them that work. If the topology tells of no votes, all members count.
+ * that vote, and of those among them that work. If the topology tells of no votes, all members count. Without
+ * session_has_turns the gate is open.
  */
 #ifndef OPERATIONS_CONVERGE_GATE_H
 #define OPERATIONS_CONVERGE_GATE_H
@@ -22,11 +23,6 @@ struct gate {
     size_t at_once;       /* at most so many in one turn; 0: as many as can be spared */
     enum gate_patience patience;
 };
-
-/* Whether the deployment is a cluster whose nodes take turns. Any other has its gate open. */
-bool gate_has_turns(const struct session *session);
-/* Whether an update is under way that takes all nodes at once, so that none may serve until it has ended. */
-bool gate_is_all_untried(const struct session *session);
 
 /* *turn: {node: true} of those whose turn it is, the ones that do not work first. Waits while a member that is needed
  * may come back, and else fails with MEMORIES_CONFLICT and `is_from_gate`. Changes nothing, and may be called while the

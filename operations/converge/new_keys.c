@@ -28,14 +28,8 @@ static json_object *find_successors(const struct plan *plan)
 static json_object *spec_of(json_object *spec, json_object *names)
 {
     AUTO_JSON json_object *part = json_object_new_object();
-    json_object *nodes = json_get_array(spec, "nodes"), *chosen = json_object_new_array();
-    int failed =
-        json_set(part, "nodes", chosen) || json_set_string(part, "topology", json_get_string(spec, "topology"));
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
-        if (json_get(names, json_get_string(node, "name")))
-            failed = json_add(chosen, json_ref(node));
-    }
+    int failed = json_set_new(part, "nodes", json_only(json_get(spec, "nodes"), "name", names)) ||
+                 json_set_string(part, "topology", json_get_string(spec, "topology"));
     return failed ? NULL : STEAL(part);
 }
 

@@ -10,10 +10,8 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/listeners.h"
-#include "operations/node/reach.h"
 #include "operations/session/balancer.h"
 
-#define LOOK_EVERY_MS 3000
 /* Enough for a lost packet to be sent again. */
 #define CONNECT_MS 2500
 /* From here on the kernel chooses ports, for programs that don't care which one they get. */
@@ -24,30 +22,15 @@
 /* A rule that a cloud has just accepted may take so long to apply. */
 #define CLOUD_FIREWALL_MS 90000
 
-/* Most clusters have formed by then, and need no login. */
-#define PEERS_AFTER_MS 8000
-/* The pause grows by this with each probe. */
-#define PEERS_PAUSE_MS 500
-/* So many nodes probe in one look, and so many of those that one does not reach are asked whether they listen. */
-#define PEERS_ASKED_MAX 4
-
 /* How long a finding has to last. A program may set itself up on loopback first, or open a port for metrics. */
-static const int64_t patience_ms[] = {
-    [PORT_BLOCKED] = 10000,
+static const int64_t timeouts_ms[] = {
+    [PORT_BLOCKED] = PORT_BLOCKED_MS,
     [PORT_WRONG_ADDRESS] = 15000,
     [PORT_WRONG_PORT] = 18000,
     [PORT_WRONG_LOCAL_PORT] = 60000,
 };
 
 /* ---- What the sockets mean ---- */
-
-static bool has_port(json_object *ports, json_object *socket)
-{
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_equal(json_at(ports, i), json_get(socket, "port")))
-            return true;
-    return false;
-}
 
 static bool is_loopback(json_object *socket)
 {
@@ -71,7 +54,7 @@ static bool is_stray(json_object *awaited, json_object *socket)
     bool is_own =
         service && (json_says(socket, "service", service) ||
                     (json_get_bool(awaited, "alone", false) && json_says(socket, "service", LISTENERS_UNNAMED)));
-    return is_own && !has_port(json_get_array(awaited, "other_ports"), socket) &&
+    return is_own && !json_has(json_get_array(awaited, "other_ports"), json_get(socket, "port")) &&
            json_get_int(socket, "port", 0) < EPHEMERAL_PORT_FIRST;
 }
 
@@ -80,7 +63,7 @@ struct port_finding port_find_fault(json_object *awaited, const char *address, j
     json_object *sockets = json_get(listeners, "sockets"), *misplaced = NULL, *stray = NULL;
     for (size_t i = 0; i < json_count(sockets); i++) {
         json_object *socket = json_at(sockets, i);
-        if (!has_port(json_get_array(awaited, "ports"), socket)) {
+        if (!json_has(json_get_array(awaited, "ports"), json_get(socket, "port"))) {
             if (is_stray(awaited, socket) && (!stray || (is_loopback(stray) && !is_loopback(socket))))
                 stray = socket;
         } else if (!json_get_string(socket, "service")) {
@@ -153,8 +136,7 @@ static const char *address_of(json_object *resources, const char *node)
     return address;
 }
 
-/* Whether none of the ports takes a connection. *is_silent: one does not refuse it either. */
-static bool are_closed(struct session *session, const char *address, json_object *ports, bool *is_silent)
+bool ports_are_closed(struct session *session, const char *address, json_object *ports, bool *is_silent)
 {
     AUTO_JSON json_object *endpoints = json_object_new_array();
     __attribute__((cleanup(http_responses_free))) struct http_responses responses = { 0 };
@@ -172,8 +154,7 @@ static bool are_closed(struct session *session, const char *address, json_object
     return is_closed;
 }
 
-/* Notes the finding, and returns for how long it has been the same. */
-static int64_t note(struct port_watch *watch, struct session *session, const char *text, int64_t cpu_ms)
+int64_t port_watch_note(struct port_watch *watch, struct session *session, const char *text, int64_t cpu_ms)
 {
     int64_t now_ms = clock_monotonic_ms();
     bool is_new = strncmp(watch->finding, text, sizeof watch->finding - 1);
@@ -193,10 +174,10 @@ static int64_t note(struct port_watch *watch, struct session *session, const cha
     return lasted_ms;
 }
 
-static int64_t patience_for(const struct session *session, enum port_fault fault)
+int64_t port_timeout_ms(const struct session *session, enum port_fault fault)
 {
     bool may_lag = fault == PORT_BLOCKED && json_get(session->provider->description, "consistent_after_s");
-    return may_lag ? CLOUD_FIREWALL_MS : patience_ms[fault];
+    return may_lag ? CLOUD_FIREWALL_MS : timeouts_ms[fault];
 }
 
 int port_watch_look(struct port_watch *watch, struct session *session, json_object *resources, json_object *awaited,
@@ -205,18 +186,18 @@ int port_watch_look(struct port_watch *watch, struct session *session, json_obje
     int64_t began_ms = clock_monotonic_ms();
     const char *node = json_get_string(awaited, "node"), *address = node ? address_of(resources, node) : NULL;
     if (!address || !watch->look_ms) {
-        *watch = (struct port_watch){ .look_ms = began_ms + LOOK_EVERY_MS };
+        *watch = (struct port_watch){ .look_ms = began_ms + PORT_LOOK_EVERY_MS };
         return 0;
     }
     if (began_ms < watch->look_ms)
         return 0;
     /* A new node refuses connections until it is set up. Only a user's program can be at fault for that. */
     bool is_silent = false;
-    bool asks = are_closed(session, address, json_get_array(awaited, "ports"), &is_silent) &&
+    bool asks = ports_are_closed(session, address, json_get_array(awaited, "ports"), &is_silent) &&
                 (is_silent || json_get(awaited, "other_ports") || record_has_worked(session->record));
     AUTO_JSON json_object *listeners = asks ? listeners_ask(session, resources, node) : NULL;
     int64_t now_ms = clock_monotonic_ms();
-    watch->look_ms = listeners ? began_ms + LOOK_EVERY_MS : now_ms + LOOK_EVERY_MS + 2 * (now_ms - began_ms);
+    watch->look_ms = listeners ? began_ms + PORT_LOOK_EVERY_MS : now_ms + PORT_LOOK_EVERY_MS + 2 * (now_ms - began_ms);
     if (asks && !listeners) /* a busy node may miss one question */
         return 0;
     const struct port_finding finding = port_find_fault(awaited, address, listeners, is_silent);
@@ -228,7 +209,7 @@ int port_watch_look(struct port_watch *watch, struct session *session, json_obje
     bool is_port = finding.fault == PORT_WRONG_PORT || finding.fault == PORT_WRONG_LOCAL_PORT;
     const char *service = json_get_string(finding.socket, "service");
     int64_t cpu_ms = finding.fault == PORT_BLOCKED ? 0 : json_get_int(json_get(listeners, "cpu_ms"), service, 0);
-    bool has_lasted = note(watch, session, text, cpu_ms) >= patience_for(session, finding.fault);
+    bool has_lasted = port_watch_note(watch, session, text, cpu_ms) >= port_timeout_ms(session, finding.fault);
     bool may_come = finding.fault != PORT_BLOCKED && (has_start_period || (is_port && !is_untried));
     return has_lasted && !may_come ? give_up(watch, session, &finding, error) : 0;
 }
@@ -241,7 +222,7 @@ int port_refuse_taken(struct session *session, json_object *resources, json_obje
     for (size_t i = 0; i < json_count(json_get(listeners, "sockets")); i++) {
         json_object *socket = json_at(json_get(listeners, "sockets"), i);
         int port = (int)json_get_int(socket, "port", 0);
-        if (json_get_string(socket, "service") || !has_port(json_get(awaited, "ports"), socket) ||
+        if (json_get_string(socket, "service") || !json_has(json_get(awaited, "ports"), json_get(socket, "port")) ||
             !is_for_clients(socket, address, true))
             continue;
         error_set(error, MEMORIES_FAILED, "%s on %s keeps ending, and another program of that host has its port %d",
@@ -250,96 +231,4 @@ int port_refuse_taken(struct session *session, json_object *resources, json_obje
         return MEMORIES_FAILED;
     }
     return 0;
-}
-
-/* ---- Between the nodes ---- */
-
-static const char *output_of(json_object *node, const char *name)
-{
-    return json_get_string(json_get(node, "outputs"), name);
-}
-
-/* A node that boots, is off or is being removed tells nothing of a firewall. */
-static bool takes_part(struct session *session, json_object *request, json_object *peers, json_object *node)
-{
-    bool is_silent = false, is_removed = json_has_string(json_get(request, "leaving"), json_get_string(node, "name")) &&
-                                         !json_get_bool(request, "resting", false);
-    return !is_removed && json_says(node, "state", "ready") && output_of(node, "address") &&
-           !are_closed(session, output_of(node, "address"), json_get(peers, "signs_of_life"), &is_silent);
-}
-
-/* A port at which another node listens, and which `from` does not reach; or 0. *to: that node. */
-static int find_blocked(struct session *session, json_object *request, json_object *peers, json_object *from,
-                        json_object **to)
-{
-    json_object *nodes = json_get(request, "nodes");
-    const char *name = json_get_string(from, "name");
-    AUTO_JSON json_object *resources = session_recorded(session, NULL), *addresses = json_object_new_array();
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *address = output_of(json_at(nodes, i), "private_address");
-        if (address && json_at(nodes, i) != from && json_add_string(addresses, address))
-            return 0;
-    }
-    AUTO_JSON json_object *closed = reach_ask(session, resources, name, addresses, json_get(peers, "ports"));
-    for (size_t i = 0, asked = 0; i < json_count(nodes) && asked < PEERS_ASKED_MAX; i++) {
-        *to = json_at(nodes, i);
-        const char *address = output_of(*to, "private_address");
-        json_object *missed = address ? json_get(closed, address) : NULL;
-        if (!missed || !takes_part(session, request, peers, *to))
-            continue;
-        asked++;
-        AUTO_JSON json_object *listeners = listeners_ask(session, resources, json_get_string(*to, "name"));
-        const struct port_finding finding = port_find_fault(missed, address, listeners, true);
-        if (finding.fault == PORT_BLOCKED)
-            return (int)json_get_int(finding.socket, "port", 0);
-    }
-    return 0;
-}
-
-/* Repeats a probe that finds a blocked port, since the topology's next answer may take long. Returns that port if the
- * finding has lasted, or 0. */
-static int probe_from(struct peer_watch *watch, struct session *session, json_object *request, json_object *peers,
-                      json_object *from, json_object **to)
-{
-    int64_t until_ms = clock_monotonic_ms() + 2 * patience_ms[PORT_BLOCKED];
-    for (int port; (port = find_blocked(session, request, peers, from, to)); session_wait(session, PEERS_PAUSE_MS)) {
-        const char *target = json_get_string(*to, "name");
-        AUTO_FREE char *text =
-            text_format("port %d of %s is blocked: %s listens there, but no connection from %s arrives", port, target,
-                        target, json_get_string(from, "name"));
-        int64_t lasted_ms = text ? note(&watch->port, session, text, 0) : 0;
-        if (lasted_ms >= patience_ms[PORT_BLOCKED] || clock_monotonic_ms() >= until_ms ||
-            session_is_out_of_time(session))
-            return lasted_ms >= patience_for(session, PORT_BLOCKED) ? port : 0;
-    }
-    *watch->port.finding = '\0';
-    return 0;
-}
-
-int port_watch_peers(struct peer_watch *watch, struct session *session, json_object *request, json_object *peers,
-                     memories_error **error)
-{
-    json_object *nodes = json_get_array(request, "nodes"), *from = NULL, *to = NULL;
-    if (!peers || clock_monotonic_ms() - watch->began_ms < PEERS_AFTER_MS || clock_monotonic_ms() < watch->port.look_ms)
-        return 0;
-    int port = 0;
-    for (size_t i = 0; i < json_count(nodes) && i < PEERS_ASKED_MAX; i++, watch->turn++) {
-        from = json_at(nodes, watch->turn % json_count(nodes));
-        if (!takes_part(session, request, peers, from))
-            continue;
-        watch->probes++;
-        port = probe_from(watch, session, request, peers, from, &to);
-        if (*watch->port.finding)
-            break;
-    }
-    watch->port.look_ms = clock_monotonic_ms() + LOOK_EVERY_MS + watch->probes * PEERS_PAUSE_MS;
-    if (!port)
-        return 0;
-    const char *source = output_of(from, "private_address");
-    error_set(error, MEMORIES_FAILED, "%s", watch->port.finding);
-    error_hint(error,
-               "let all nodes reach each other there, in their firewalls (such as on %s: ufw allow proto tcp from %s "
-               "to any port %d) and in the hoster's, and run the command again",
-               json_get_string(to, "name"), source ? source : "ADDRESS", port);
-    return MEMORIES_FAILED;
 }

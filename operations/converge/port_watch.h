@@ -9,6 +9,10 @@
 
 #include "operations/session/session.h"
 
+#define PORT_LOOK_EVERY_MS 3000
+/* The least time for which a port has to be blocked until that is an error. */
+#define PORT_BLOCKED_MS 10000
+
 enum port_fault {
     PORT_NO_FAULT, /* none that can be seen */
     PORT_BLOCKED,
@@ -44,17 +48,11 @@ int port_watch_look(struct port_watch *watch, struct session *session, json_obje
 int port_refuse_taken(struct session *session, json_object *resources, json_object *awaited, json_object *program,
                       memories_error **error);
 
-/* Begins with the time at which the wait does, and zeros. */
-struct peer_watch {
-    int64_t began_ms;
-    struct port_watch port;
-    size_t turn;    /* which node tries to connect next */
-    int64_t probes; /* so far */
-};
-
-/* The same for the ports between the nodes, which try them in turn. request: of the topology's slot. peers: of its
- * answer, as in docs/documents.md, "Converge"; may be NULL. */
-int port_watch_peers(struct peer_watch *watch, struct session *session, json_object *request, json_object *peers,
-                     memories_error **error);
+/* Whether none of the ports takes a connection from this machine. *is_silent: one does not refuse it either. */
+bool ports_are_closed(struct session *session, const char *address, json_object *ports, bool *is_silent);
+/* Notes a finding, warns of it, and returns for how long it has been the same. cpu_ms: of its program, or 0. */
+int64_t port_watch_note(struct port_watch *watch, struct session *session, const char *text, int64_t cpu_ms);
+/* How long a finding has to last until it is an error. */
+int64_t port_timeout_ms(const struct session *session, enum port_fault fault);
 
 #endif

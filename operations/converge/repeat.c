@@ -9,7 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/bootstrap.h"
-#include "operations/bootstrap/shipment.h"
+#include "operations/converge/peer_watch.h"
 #include "operations/converge/watch.h"
 #include "operations/logs/consoles.h"
 #include "operations/session/balancer.h"
@@ -115,18 +115,17 @@ static int take_step(struct session *session, const struct session_steps *steps,
     return !failed && steps->on_answer ? steps->on_answer(*answer, steps->user_data, error) : 0;
 }
 
-/* For the topology's waits that have no watch of their own, and for a shipment, which needs only the receiver. `heal`
- * restarts what hangs in a later step. */
+/* For the topology's waits that have no watch of their own, and for those that need one service. `heal` restarts what
+ * hangs in a later step. */
 static int refuse_standstill(struct session *session, const struct session_steps *steps, struct waiting *waiting,
                              memories_error **error)
 {
-    bool ships = !strcmp(steps->slot_name, "ship");
     if (!waiting->message || clock_monotonic_ms() - waiting->since_ms < (waiting->searches + 1) * STANDSTILL_MS ||
-        (!ships && (!steps->slot || steps->amend || session->reason == FOR_HEAL)))
+        (!steps->needed_service && (!steps->slot || steps->amend || session->reason == FOR_HEAL)))
         return 0;
     waiting->searches++;
-    return watch_refuse_given_up(session, waiting->message, json_get(steps->request, "leaving"),
-                                 ships ? RECEIVER_SERVICE : NULL, error);
+    return watch_refuse_given_up(session, waiting->message, json_get(steps->request, "leaving"), steps->needed_service,
+                                 error);
 }
 
 /* Hands the answer's "progress" to the next call. Work that gets on has the usual time for each of its parts. */
@@ -164,7 +163,7 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
             return 0;
         }
         if (refuse_standstill(session, steps, &waiting, error) ||
-            port_watch_peers(&peers, session, steps->request, json_get_object(answer, "peers"), error))
+            peer_watch_look(&peers, session, steps->request, json_get_object(answer, "peers"), error))
             return MEMORIES_FAILED;
         if (take_progress(session, steps, answer, &limit))
             return error_no_memory(error);

@@ -117,26 +117,10 @@ json_object *replacement_losses_now(struct session *session, memories_error **er
     return present ? replacement_losses_of(session, spec, wanted, present, error) : NULL;
 }
 
-json_object *replacement_nodes(json_object *losses)
-{
-    AUTO_JSON json_object *names = json_object_new_array();
-    for (size_t i = 0; i < json_count(losses); i++)
-        if (json_add_string(names, json_get_string(json_object_array_get_idx(losses, i), "node")))
-            return NULL;
-    return STEAL(names);
-}
-
 json_object *replacement_holders(struct session *session, json_object *names)
 {
-    AUTO_JSON json_object *by_node = json_object_new_object(), *holders = json_object_new_array();
-    if (!by_node || add_data(by_node, record_spec(session->record)))
-        return NULL;
-    for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_string_at(names, i);
-        if (json_get(by_node, name) && json_add_string(holders, name))
-            return NULL;
-    }
-    return STEAL(holders);
+    AUTO_JSON json_object *by_node = json_object_new_object();
+    return !by_node || add_data(by_node, record_spec(session->record)) ? NULL : json_only(names, NULL, by_node);
 }
 
 /* ---- Who may allow it ---- */
@@ -214,7 +198,7 @@ int replacement_allow(struct session *session, memories_error **error)
     AUTO_JSON json_object *losses = replacement_losses_now(session, error);
     if (!json_count(losses))
         return losses ? 0 : MEMORIES_FAILED;
-    json_object *names = replacement_nodes(losses);
+    json_object *names = json_names(losses, "node");
     return names ? session_set_pending(session, PENDING_REPLACING, names, error) : error_no_memory(error);
 }
 

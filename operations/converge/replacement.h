@@ -24,8 +24,6 @@ json_object *replacement_losses_now(struct session *session, memories_error **er
 
 /* The same for nodes that are not wanted any more: data that only they have are deleted with them. */
 json_object *replacement_deletions(struct session *session, const struct plan *plan, memories_error **error);
-/* The names of the nodes in `losses`. New reference; NULL without memory. */
-json_object *replacement_nodes(json_object *losses);
 
 /* 0 if nothing is lost, or else an error that says what would be lost, and what to do. */
 int replacement_refuse(struct session *session, json_object *losses, memories_error **error);

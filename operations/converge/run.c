@@ -171,7 +171,7 @@ int session_run_engine_except(struct session *session, json_object *desired, boo
     session->engine.is_seen = session_has_seen(session);
     session->seen_ms = 0;
     int failed = engine_run(&session->engine, desired, stopped, error);
-    watchdog_close(session, STEAL(session->watchdog), !failed || gate_is_all_untried(session)); /* see realize.c */
+    watchdog_close(session, STEAL(session->watchdog), !failed || watchdog_is_for_all(session));
     if (failed == MEMORIES_CANCELLED && atomic_load(&session->lease_lost)) {
         if (error) {
             memories_error_free(*error);

@@ -218,19 +218,6 @@ static int await_drained(json_object **answer, void *user_data, memories_error *
     return answer_with(answer, are_done ? NULL : "waiting until no request comes any more", POLL_MS, error);
 }
 
-/* The members that are not among `nodes`. New reference; NULL without memory. */
-static json_object *other_members(const struct session *session, json_object *nodes)
-{
-    json_object *members = json_get_array(balancer_of(session->record), "nodes");
-    AUTO_JSON json_object *others = json_object_new_array();
-    for (size_t i = 0; others && i < json_count(members); i++) {
-        const char *name = json_string_at(members, i);
-        if (!json_get(nodes, name) && json_add_string(others, name))
-            return NULL;
-    }
-    return STEAL(others);
-}
-
 /* The names of those of `nodes` whose gateways answer. New reference. */
 static json_object *find_gateways(struct session *session, json_object *nodes, memories_error **error)
 {
@@ -256,7 +243,7 @@ int traffic_drain(struct session *session, json_object *nodes, memories_error **
 {
     if (!balancer_of(session->record))
         return 0;
-    AUTO_JSON json_object *others = other_members(session, nodes);
+    AUTO_JSON json_object *others = json_except(json_get(balancer_of(session->record), "nodes"), NULL, nodes);
     if (!json_count(others))
         return others ? 0 : error_no_memory(error);
     AUTO_JSON json_object *names = find_gateways(session, nodes, error);

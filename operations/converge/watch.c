@@ -12,6 +12,7 @@
 #include "operations/data/data_check.h"
 #include "operations/logs/consoles.h"
 #include "operations/node/units.h"
+#include "operations/record/names.h"
 #include "operations/status/programs.h"
 
 /* The pause between two looks while the topology waits. With many nodes it is ten times as long as a look takes. */
@@ -392,7 +393,7 @@ int watch_refuse_given_up(struct session *session, const char *message, json_obj
     for (size_t i = 0; i < json_count(programs); i++) {
         json_object *program = json_at(programs, i);
         const char *node = json_get_string(program, "node");
-        if (program_is_given_up(program) && node && (!message || strstr(message, node)) &&
+        if (program_is_given_up(program) && node && (!message || names_is_in_text(node, message)) &&
             !json_has_string(leaving, node) && (!service || json_says(program, "name", service)))
             return give_up(&(struct watch){ .session = session }, program, error);
     }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "core/base/error.h"
 #include "operations/log/envelope.h"
 
@@ -25,15 +26,9 @@ static const char *keep(struct object_batch *batch, const void *bytes, size_t co
 
 void objects_add_request(struct object_batch *batch, struct place_request request)
 {
-    if (batch->count == batch->capacity) {
-        size_t capacity = 2 * batch->capacity + 4;
-        struct place_request *requests = reallocarray(batch->requests, capacity, sizeof *requests);
-        if (!requests) {
-            batch->failed = true;
-            return;
-        }
-        batch->requests = requests;
-        batch->capacity = capacity;
+    if (!ARRAY_RESERVE(batch->requests, batch->capacity, batch->count + 1)) {
+        batch->failed = true;
+        return;
     }
     request.name = keep(batch, request.name, strlen(request.name));
     if (request.content)

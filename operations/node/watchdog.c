@@ -12,8 +12,10 @@
 
 /* In the background, because the program waits for this session to end. */
 #define IN_BACKGROUND "{ \"$@\" </dev/null >/dev/null 2>&1 & }\n"
+/* A machine that was suspended for longer has slept. */
+#define SLEEP_MS 1000
 
-bool watchdog_is_caller(const struct session *session)
+static bool is_caller(const struct session *session)
 {
     return json_says(session->context->purpose.remark, "program", "watchdog");
 }
@@ -23,7 +25,7 @@ static int begin(struct session *session, enum watchdog_task task, struct way_ba
 {
     const memories_context *context = session->context;
     AUTO_FREE char *program = text_format("%s/memories-watchdog", installed_helpers().path);
-    if (!program || watchdog_is_caller(session) || access(program, X_OK)) /* one of its own would make it immortal */
+    if (!program || is_caller(session) || access(program, X_OK)) /* one of its own would make it immortal */
         return !program ? error_no_memory(error) : way ? 0 : MEMORIES_NOT_FOUND;
     AUTO_FREE char *script =
         text_format("%s%s" IN_BACKGROUND, way ? script_way_back : "", way ? "await_operator || " : "");
@@ -44,11 +46,6 @@ int watchdog_open(struct session *session, enum watchdog_task task, struct way_b
     return begin(session, task, way, error);
 }
 
-bool watchdog_call(struct session *session)
-{
-    return !begin(session, WATCHDOG_FINISH, NULL, NULL);
-}
-
 bool watchdog_close(struct session *session, struct way_back *way, bool has_started)
 {
     struct child_result result;
@@ -57,4 +54,46 @@ bool watchdog_close(struct session *session, struct way_back *way, bool has_star
         way_back_leave(way);
     way_back_take(way, 0, &result);
     return is_due;
+}
+
+/* ---- Which work it takes over ---- */
+
+bool watchdog_finishes_one_turn(const struct session *session)
+{
+    return is_caller(session) && session_has_turns(session);
+}
+
+bool watchdog_is_for_all(const struct session *session)
+{
+    return pending_get(session->record, PENDING_UNTRIED) && !session_has_turns(session);
+}
+
+static bool restores_over_data(const struct session *session)
+{
+    return pending_get(session->record, PENDING_RESTORING) && !pending_is_restoring(session->record, "read") &&
+           record_has_worked(session->record);
+}
+
+int watchdog_guard_restore(struct session *session, struct way_back **way, memories_error **error)
+{
+    int failed = restores_over_data(session) ? begin(session, WATCHDOG_FINISH, way, error) : 0;
+    if (*way)
+        way_back_end_on_cancel(*way);
+    return failed;
+}
+
+void watchdog_hand_over(struct session *session, int64_t suspended_ms, memories_error **error)
+{
+    if (!record_has_goal(session->record, "running") || !(watchdog_is_for_all(session) || restores_over_data(session)))
+        return;
+    bool is_stopped =
+        atomic_load(atomic_load(&session->lease_lost) ? &session->was_cancelled : &session->context->cancel);
+    bool goes_on = suspended_ms <= SLEEP_MS && !is_stopped && !begin(session, WATCHDOG_FINISH, NULL, NULL);
+    memories_error *outage = NULL;
+    error_set(&outage, MEMORIES_BUSY, "%s may not serve until this work is finished%s", session->id,
+              goes_on ? "; that goes on in the background, unless somebody else has taken over" : "");
+    error_hint(&outage,
+               "look with: memories status %s; without the bucket, finish with: memories resume %s --from-cache",
+               session->id, session->id);
+    error_chain(error, outage);
 }

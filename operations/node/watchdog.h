@@ -16,9 +16,20 @@ int watchdog_open(struct session *session, enum watchdog_task task, struct way_b
 /* Calls it off, unless this session has lost its lease before all was started again. Returns whether it goes to work.
  */
 bool watchdog_close(struct session *session, struct way_back *way, bool has_started);
-/* Has it resume all of the work now, for a session that has lost its lease. Returns whether it has started. */
-bool watchdog_call(struct session *session);
-/* Whether this process is the watchdog. */
-bool watchdog_is_caller(const struct session *session);
+
+/* ---- Which work it takes over ---- */
+
+/* Whether this process is the watchdog of a cluster. It brings back the member whose turn was cut off; whether the
+ * others follow, or the update is rolled back, is for a person to say. */
+bool watchdog_finishes_one_turn(const struct session *session);
+/* Whether an update takes all nodes at once. None may serve until its new version has been judged, so switching them on
+ * is not enough: that is work for watchdog_hand_over. */
+bool watchdog_is_for_all(const struct session *session);
+/* watchdog_open for a pending restore that stops all that serves, unless this process is told to stop. */
+int watchdog_guard_restore(struct session *session, struct way_back **way, memories_error **error);
+/* After the loss of the lease, as when the state's bucket is away: has the watchdog finish such an update or restore,
+ * and adds that to the error. It does not if this machine has slept during the work, since others may have done
+ * anything meanwhile. */
+void watchdog_hand_over(struct session *session, int64_t suspended_ms, memories_error **error);
 
 #endif

@@ -84,21 +84,18 @@ int create_all(struct session *session, memories_error **error)
 
 int create_interrupted(struct session *session, memories_error **error)
 {
-    AUTO_JSON json_object *resources = session_recorded(session, error), *others = json_object_new_object();
-    json_object *nodes = record_nodes(session->record);
-    if (!resources)
-        return MEMORIES_FAILED;
-    int failed = !others;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed = json_set_bool(others, json_get_string(json_at(nodes, i), "name"), true);
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+    AUTO_JSON json_object *resources = session_recorded(session, error),
+                          *others = json_name_set(record_nodes(session->record), "name");
+    if (!resources || !others)
+        return resources ? error_no_memory(error) : MEMORIES_FAILED;
+    for (size_t i = 0; i < json_count(resources); i++) {
         json_object *resource = json_at(resources, i);
         const char *node = json_get_string(resource, "node");
         bool is_off = json_says(resource, "state", "stopped") || json_says(resource, "state", "pending");
         if (node && (is_off || json_get_string(resource, "doubt")))
             json_object_object_del(others, node);
     }
-    return failed ? error_no_memory(error) : create_all_except(session, others, error);
+    return create_all_except(session, others, error);
 }
 
 /* ---- Before the nodes get a revocation list ---- */

@@ -93,15 +93,7 @@ int deletion_remove_record(struct session *session, memories_error **error)
 char *deletion_list_left(struct session *session)
 {
     AUTO_JSON json_object *left = session_recorded(session, NULL);
-    size_t count = json_count(left);
-    struct buffer keys = { 0 };
-    for (size_t i = 0; i < count && i < KEYS_NAMED_MAX; i++)
-        buffer_printf(&keys, "%s%s", i ? ", " : "", json_get_string(json_object_array_get_idx(left, i), "key"));
-    if (count > KEYS_NAMED_MAX)
-        buffer_printf(&keys, " and %zu more", count - KEYS_NAMED_MAX);
-    if (!count)
-        buffer_add(&keys, "the record only");
-    return buffer_take(&keys);
+    return json_count(left) ? json_join(left, "key", ", ", KEYS_NAMED_MAX) : strdup("the record only");
 }
 
 #define FORGET_HINT "give up what is gone for good with: memories delete %s --forget"

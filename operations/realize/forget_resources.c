@@ -50,13 +50,8 @@ struct forgetting {
 static json_object *find_left(const struct forgetting *work, memories_error **error)
 {
     AUTO_JSON json_object *recorded = session_recorded(work->session, error);
-    AUTO_JSON json_object *left = json_object_new_array();
-    for (size_t i = 0; left && i < json_count(recorded); i++) {
-        json_object *resource = json_at(recorded, i);
-        if (!json_get(work->kept, json_get_string(resource, "key")) && json_add(left, json_ref(resource)))
-            return error_null(error);
-    }
-    return !recorded ? NULL : left ? STEAL(left) : error_null(error);
+    json_object *left = recorded ? json_except(recorded, "key", work->kept) : NULL;
+    return left || !recorded ? left : error_null(error);
 }
 
 /* An error's text in the journal begins with where it happened, and has its hint on a further line. */

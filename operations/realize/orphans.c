@@ -98,17 +98,13 @@ static int add_orphan(const struct search *search, json_object *known, json_obje
     AUTO_FREE char *key = key_of_orphan(known, found, &is_known);
     if (!key)
         return is_known ? 0 : MEMORIES_NO_MEMORY;
-    json_object *orphan = json_object_new_object(), *depends_on = json_object_new_array();
-    int failed =
-        json_add(search->orphans, orphan) || json_set(orphan, "depends_on", depends_on) ||
-        json_set_string(orphan, "key", key) || json_set_string(orphan, "type", json_get_string(found, "type")) ||
-        json_set_string(orphan, "node", search->only_doubts ? NULL : json_get_string(found, "node")) ||
-        json_set_string(orphan, "state", json_get_string(found, "state")) ||
-        json_set(orphan, "inputs", json_object_new_object()) ||
-        json_set(orphan, "outputs", json_ref(json_get(found, "outputs"))) || json_set(known, key, json_ref(orphan));
-    for (size_t i = 0; !failed && i < json_count(search->recorded); i++)
-        failed = json_add_string(depends_on, json_get_string(json_object_array_get_idx(search->recorded, i), "key"));
-    return failed;
+    json_object *orphan = json_add_new_object(search->orphans);
+    return json_set_new(orphan, "depends_on", json_names(search->recorded, "key")) ||
+           json_set_string(orphan, "key", key) || json_set_string(orphan, "type", json_get_string(found, "type")) ||
+           json_set_string(orphan, "node", search->only_doubts ? NULL : json_get_string(found, "node")) ||
+           json_set_string(orphan, "state", json_get_string(found, "state")) ||
+           json_set(orphan, "inputs", json_object_new_object()) ||
+           json_set(orphan, "outputs", json_ref(json_get(found, "outputs"))) || json_set(known, key, json_ref(orphan));
 }
 
 static bool is_whole(json_object *found)

@@ -13,14 +13,10 @@
 int session_add_unwanted(struct session *session, json_object *nodes, memories_error **error)
 {
     AUTO_JSON json_object *there = session_recorded(session, error);
-    AUTO_JSON json_object *names = json_index(record_resources(session->record), "node");
-    int failed = !there ? MEMORIES_FAILED : names ? 0 : error_no_memory(error);
-    for (size_t i = 0; !failed && i < json_count(there); i++) {
-        const char *node = json_get_string(json_object_array_get_idx(there, i), "node");
-        bool is_unwanted = node && !json_get(names, node);
-        failed = is_unwanted && json_set_bool(nodes, node, true) ? error_no_memory(error) : 0;
-    }
-    return failed;
+    AUTO_JSON json_object *wanted = json_name_set(record_resources(session->record), "node");
+    AUTO_JSON json_object *others = wanted ? json_except(there, "node", wanted) : NULL;
+    AUTO_JSON json_object *unwanted = others ? json_name_set(others, "node") : NULL;
+    return !there ? MEMORIES_FAILED : !unwanted || json_set_all(nodes, unwanted) ? error_no_memory(error) : 0;
 }
 
 /* ---- Switching ---- */

@@ -12,7 +12,6 @@
 #include "operations/backup/restoration.h"
 #include "operations/context/unwell.h"
 #include "operations/converge/copies.h"
-#include "operations/converge/gate.h"
 #include "operations/converge/run.h"
 #include "operations/converge/traffic.h"
 #include "operations/logs/consoles.h"
@@ -59,10 +58,9 @@ static int leave_to_resume(struct session *session, memories_error **error)
     return failed || !must_wait ? failed : settle_unseen(session, error);
 }
 
-/* The watchdog brings back the member whose turn was cut off. Whether the others follow is for a person to say. */
 static int finish_turn(struct session *session, memories_error **error)
 {
-    if (!watchdog_is_caller(session) || !gate_has_turns(session))
+    if (!watchdog_finishes_one_turn(session))
         return 0;
     int failed = session->has_leaving ? 0 : create_interrupted(session, error); /* it would delete those that leave */
     return failed ? failed : settle_unseen(session, error);
@@ -261,7 +259,12 @@ static int walk(struct session *session, const struct step *path, bool wait, mem
 static int realize_running(struct session *session, json_object *former, bool wait, memories_error **error)
 {
     memories_error *problem = NULL;
-    int failed = pending_get(session->record, PENDING_RESTORING) ? session_prepare_secrets(session, &problem) : 0;
+    struct way_back *way = NULL;
+    int failed = watchdog_guard_restore(session, &way, error);
+    if (failed)
+        return failed;
+    if (pending_get(session->record, PENDING_RESTORING))
+        failed = session_prepare_secrets(session, &problem);
     if (!failed)
         failed = restore_begin(session, &problem);
     if (!failed && former)
@@ -276,54 +279,14 @@ static int realize_running(struct session *session, json_object *former, bool wa
         else
             problem = restore_blame(session, was_tried, problem);
     }
+    watchdog_close(session, way, true);
     return failed ? error_move(error, problem) : 0;
 }
-
-static bool restores_over_data(const struct session *session)
-{
-    return pending_get(session->record, PENDING_RESTORING) && !pending_is_restoring(session->record, "read") &&
-           record_has_worked(session->record);
-}
-
-/* A restore stops all that serves. If this process is killed meanwhile, and was not told to stop, the watchdog finishes
- * it. */
-static int realize_guarded(struct session *session, json_object *former, bool wait, memories_error **error)
-{
-    struct way_back *way = NULL;
-    int failed = restores_over_data(session) ? watchdog_open(session, WATCHDOG_FINISH, &way, error) : 0;
-    if (way)
-        way_back_end_on_cancel(way);
-    if (!failed)
-        failed = realize_running(session, former, wait, error);
-    watchdog_close(session, way, true);
-    return failed;
-}
-
-#define SLEEP_MS 1000
 
 /* For how long this machine has slept since its boot. */
 static int64_t suspended_ms(void)
 {
     return clock_boot_ms() - clock_monotonic_ms();
-}
-
-/* After the loss of the lease, as when the state's bucket is away. Half a restore serves nothing, and half an update
- * of a single node may not: its new version has not been judged. But if this machine has slept, others may have done
- * anything meanwhile. */
-static void finish_elsewhere(struct session *session, bool has_slept, memories_error **error)
-{
-    if (!record_has_goal(session->record, "running") || !(gate_is_all_untried(session) || restores_over_data(session)))
-        return;
-    bool is_stopped =
-        atomic_load(atomic_load(&session->lease_lost) ? &session->was_cancelled : &session->context->cancel);
-    bool goes_on = !has_slept && !is_stopped && watchdog_call(session);
-    memories_error *outage = NULL;
-    error_set(&outage, MEMORIES_BUSY, "%s may not serve until this work is finished%s", session->id,
-              goes_on ? "; that goes on in the background, unless somebody else has taken over" : "");
-    error_hint(&outage,
-               "look with: memories status %s; without the bucket, finish with: memories resume %s --from-cache",
-               session->id, session->id);
-    error_chain(error, outage);
 }
 
 /* The record says what became of a failed run, so that list shows it; the error itself is what the caller gets. */
@@ -356,12 +319,12 @@ int session_realize_beside_nodes(struct session *session, json_object *former, b
     else if (!strcmp(goal, "stopped"))
         failed = walk(session, to_stopped, wait, &problem);
     else
-        failed = realize_guarded(session, former, wait, &problem);
+        failed = realize_running(session, former, wait, &problem);
     if (!failed)
         return record_note_client(session->record, session->secrets, error);
     if (session->lease && store_refresh(session->store, error)) { /* whatever has failed, this is the reason */
         error_deployment(error, session->id);
-        finish_elsewhere(session, suspended_ms() - suspended_before_ms > SLEEP_MS, error);
+        watchdog_hand_over(session, suspended_ms() - suspended_before_ms, error);
         return MEMORIES_BUSY;
     }
     if (!strcmp(goal, "running")) {

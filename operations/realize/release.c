@@ -2,8 +2,8 @@
  * release.c - nodes that leave, see release.h
  *
  * A node leaves when it is recorded but not wanted any more, or when the record names it in membership.replacing
- * (operations/record/pending.h): then it is deleted here and created again by the run that follows. What is left to do is read from the records each time,
- * so after a crash the next command finishes it.
+ * (operations/record/pending.h): then it is deleted here and created again by the run that follows. What is left to do
+ * is read from the records each time, so after a crash the next command finishes it.
  */
 #include "operations/realize/release.h"
 
@@ -27,42 +27,15 @@
 #define REUNION_MS 60000 /* how long members may take to find each other after all were restarted */
 #define REUNION_LOOK_MS 500
 
-static int add_to_set(json_object *set, const char *name)
-{
-    return json_set_bool(set, name, true);
-}
-
-/* {name: true} of an array of names. */
-static json_object *set_of(json_object *names)
-{
-    AUTO_JSON json_object *set = json_object_new_object();
-    for (size_t i = 0; set && i < json_count(names); i++)
-        if (add_to_set(set, json_object_get_string(json_object_array_get_idx(names, i))))
-            return NULL;
-    return STEAL(set);
-}
-
-static json_object *nodes_of(json_object *resources)
-{
-    AUTO_JSON json_object *set = json_object_new_object();
-    for (size_t i = 0; set && i < json_count(resources); i++) {
-        const char *node = json_get_string(json_object_array_get_idx(resources, i), "node");
-        if (node && add_to_set(set, node))
-            return NULL;
-    }
-    return STEAL(set);
-}
-
 /* {name: true} of the recorded nodes that are not in `wanted`, or are in `replaced`. */
 static json_object *find_leaving(json_object *recorded, json_object *wanted, json_object *replaced)
 {
-    AUTO_JSON json_object *leaving = json_object_new_object(), *again = set_of(replaced);
-    AUTO_JSON json_object *names = nodes_of(recorded);
+    AUTO_JSON json_object *leaving = json_object_new_object(), *again = json_name_set(replaced, NULL);
+    AUTO_JSON json_object *names = json_name_set(recorded, "node");
     if (!leaving || !again || !names)
         return NULL;
-    json_object_object_foreach(names, name, unused) {
-        (void)unused;
-        if ((!json_get(wanted, name) || json_get(again, name)) && add_to_set(leaving, name))
+    json_each_member(names, name, unused) {
+        if ((!json_get(wanted, name) || json_get(again, name)) && json_set_bool(leaving, name, true))
             return NULL;
     }
     return STEAL(leaving);
@@ -97,7 +70,7 @@ static json_object *request_of(struct session *session, json_object *recorded, j
     json_object *names = json_object_new_array();
     json_object *forced = pending_get(session->record, PENDING_SURVIVOR);
     int failed = json_set(request, "leaving", names);
-    json_object_object_foreach(leaving, name, waits) {
+    json_each_member(leaving, name, waits) {
         if (json_object_get_boolean(waits))
             failed = failed || json_add_string(names, name);
     }
@@ -135,7 +108,7 @@ static json_object *desired_without(json_object *recorded, json_object *leaving)
     for (size_t i = 0; i < json_count(recorded); i++) {
         json_object *resource = json_object_array_get_idx(recorded, i);
         bool goes = goes_now(resource, leaving) || depends_on_any(resource, gone);
-        if (goes ? add_to_set(gone, json_get_string(resource, "key")) : json_add(kept, json_ref(resource)))
+        if (goes ? json_set_bool(gone, json_get_string(resource, "key"), true) : json_add(kept, json_ref(resource)))
             return NULL;
     }
     return kept ? desired_as_recorded(kept) : NULL;
@@ -162,7 +135,7 @@ static json_object *find_going_now(json_object *recorded, json_object *leaving)
     AUTO_JSON json_object *going = json_object_new_object();
     for (size_t i = 0; i < json_count(recorded); i++) {
         json_object *resource = json_object_array_get_idx(recorded, i);
-        if (goes_now(resource, leaving) && add_to_set(going, json_get_string(resource, "node")))
+        if (goes_now(resource, leaving) && json_set_bool(going, json_get_string(resource, "node"), true))
             return NULL;
     }
     return STEAL(going);
@@ -254,7 +227,7 @@ static json_object *replaced_nodes(struct session *session)
 static json_object *recorded_leaving(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *recorded = session_recorded(session, error);
-    AUTO_JSON json_object *wanted = recorded ? nodes_of(record_resources(session->record)) : NULL;
+    AUTO_JSON json_object *wanted = recorded ? json_name_set(record_resources(session->record), "node") : NULL;
     json_object *leaving = wanted ? find_leaving(recorded, wanted, replaced_nodes(session)) : NULL;
     if (recorded && !leaving)
         error_no_memory(error);
@@ -277,8 +250,7 @@ int session_has_leaving(struct session *session, bool *has, memories_error **err
 
 static int destroy_unasked(struct session *session, json_object *recorded, json_object *leaving, memories_error **error)
 {
-    json_object_object_foreach(leaving, name, unused) {
-        (void)unused;
+    json_each_member(leaving, name, unused) {
         if (json_set_bool(leaving, name, false))
             return error_no_memory(error);
     }
@@ -320,11 +292,12 @@ static int take_losses(json_object *answer, json_object *losses, memories_error 
 
 static bool has_young_program(struct session *session)
 {
-    AUTO_JSON json_object *resources = session_recorded(session, NULL);
-    AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, NULL) : NULL;
-    for (size_t i = 0; i < json_count(programs); i++)
-        if (json_get_int(json_at(programs, i), "up_ms", YOUNG_MS) < YOUNG_MS && !json_get_int(json_at(programs, i), "short_runs", 0))
+    AUTO_JSON json_object *programs = programs_ask_all(session, NULL);
+    for (size_t i = 0; i < json_count(programs); i++) {
+        json_object *program = json_at(programs, i);
+        if (json_get_int(program, "up_ms", YOUNG_MS) < YOUNG_MS && !json_get_int(program, "short_runs", 0))
             return true;
+    }
     return false;
 }
 
@@ -340,7 +313,8 @@ static int ask_whether(struct session *session, json_object *request, json_objec
             return error_no_memory(error);
         int failed = call_document(session->topology, &session->environment, "release",
                                    session->topology->ops.topology.release, request, &answer, &problem);
-        bool may_pass = failed == MEMORIES_TRANSIENT || (failed == MEMORIES_CONFLICT && (waits || has_young_program(session)));
+        bool may_pass =
+            failed == MEMORIES_TRANSIENT || (failed == MEMORIES_CONFLICT && (waits || has_young_program(session)));
         if (!may_pass || now_ms - began_ms >= REUNION_MS || session_is_out_of_time(session))
             return failed ? error_move(error, STEAL(problem)) : take_losses(answer, losses, error);
         session_wait(session, REUNION_LOOK_MS);
@@ -354,15 +328,11 @@ int session_release_check(struct session *session, json_object *spec, json_objec
 {
     if (!session->topology->ops.topology.release)
         return 0;
-    json_object *nodes = json_get_array(spec, "nodes");
-    AUTO_JSON json_object *wanted = json_object_new_object();
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (add_to_set(wanted, json_get_string(json_object_array_get_idx(nodes, i), "name")))
-            return error_no_memory(error);
+    AUTO_JSON json_object *wanted = json_name_set(json_get(spec, "nodes"), "name");
     AUTO_JSON json_object *known = session_recorded(session, error);
     if (!known)
         return MEMORIES_FAILED;
-    AUTO_JSON json_object *leaving = find_leaving(known, wanted, replaced);
+    AUTO_JSON json_object *leaving = wanted ? find_leaving(known, wanted, replaced) : NULL;
     if (!leaving)
         return error_no_memory(error);
     if (!json_object_object_length(leaving))
@@ -382,14 +352,9 @@ void session_advise_on_lost(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *lost = session_find_lost(session, &problem);
-    if (!lost)
+    AUTO_JSON json_object *names = lost ? json_keys(lost) : NULL;
+    if (!names)
         return;
-    AUTO_JSON json_object *names = json_object_new_array();
-    json_object_object_foreach(lost, name, unused) {
-        (void)unused;
-        if (json_add_string(names, name))
-            return;
-    }
     int failed = session_release_check(session, record_spec(session->record), names, NULL, false, NULL, &problem);
     if (failed != MEMORIES_UNSUPPORTED || !memories_error_hint(problem))
         return;

@@ -1,14 +1,13 @@
 /* revive.c - restarts nodes whose programs hang, see revive.h */
 #include "operations/realize/revive.h"
 
-#include <string.h>
-
-#include "common/base/buffer.h"
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/converge/gate.h"
 #include "operations/converge/run.h"
+#include "operations/node/units.h"
 #include "operations/node/watchdog.h"
 #include "operations/realize/power.h"
 #include "operations/realize/turns.h"
@@ -20,21 +19,25 @@
 #define SILENCE_MS 10000
 #define LOOK_EVERY_MS 500
 
-/* {node: true} of halted programs. *is_young: a program was started a moment ago, and the whole needs time to work
- * again. */
-static json_object *find_halted(json_object *programs, bool *is_young)
+/* {node: true} of those with a halted program. New reference; NULL without memory. */
+static json_object *find_halted(json_object *programs)
 {
     AUTO_JSON json_object *halted = json_object_new_object();
-    *is_young = false;
     for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
-        const char *state = json_get_string(program, "state"), *node = json_get_string(program, "node");
-        int64_t up_ms = json_get_int(program, "up_ms", -1);
-        *is_young = *is_young || (up_ms >= 0 && up_ms < SILENCE_MS);
-        if (state && node && !strcmp(state, "halted") && json_set_bool(halted, node, true))
+        const char *node = json_get_string(json_at(programs, i), "node");
+        if (node && json_says(json_at(programs, i), "state", "halted") && json_set_bool(halted, node, true))
             return NULL;
     }
     return STEAL(halted);
+}
+
+/* After the start of a program, the whole needs time to work again. */
+static bool has_young(json_object *programs)
+{
+    for (size_t i = 0; i < json_count(programs); i++)
+        if (json_get_int(json_at(programs, i), "up_ms", SILENCE_MS) < SILENCE_MS)
+            return true;
+    return false;
 }
 
 /* Removes those from `silent` ({node: true}; NULL: all nodes) that are healthy now. A restart would not bring a
@@ -74,77 +77,72 @@ static json_object *await_silence(struct session *session, memories_error **erro
     return silent;
 }
 
-/* {node: true} of all nodes that are not in `chosen`. */
-static json_object *others_than(struct session *session, json_object *chosen)
-{
-    json_object *nodes = record_nodes(session->record);
-    AUTO_JSON json_object *others = json_object_new_object();
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_object_array_get_idx(nodes, i), "name");
-        if (!json_get(chosen, name) && json_set_bool(others, name, true))
-            return NULL;
-    }
-    return STEAL(others);
-}
+typedef int switch_fn(struct session *session, json_object *chosen, bool stopped, memories_error **error);
 
-static void tell(struct session *session, json_object *chosen, const char *doing)
+/* What was switched off is switched on again also after a request to stop, and by the watchdog after a kill. */
+static int restart(struct session *session, json_object *chosen, switch_fn *switch_chosen, const char *doing,
+                   memories_error **error)
 {
-    struct buffer text = { 0 };
-    json_each_member(chosen, name, unused) {
-        buffer_printf(&text, "%s%s%s", text.length ? "" : doing, text.length ? ", " : ": ", name);
-    }
-    AUTO_FREE char *line = buffer_take(&text);
-    if (line)
-        session_say(session, MEMORIES_EVENT_PHASE, "restart", line);
-    session_audit(session, "restart", json_ref(chosen));
-}
-
-/* Nodes that were switched off are switched on again also after a request to stop. */
-static int switch_off_and_on(struct session *session, json_object *others, memories_error **error)
-{
-    json_object *resources = record_resources(session->record);
-    const struct engine_exceptions exceptions = { .nodes = others, .stops_only_nodes = true };
-    int failed = session_run_engine_except(session, resources, true, &exceptions, error);
-    if (!failed)
-        failed = session_run_engine_except(session, resources, false, &exceptions, error);
-    if (failed != MEMORIES_CANCELLED)
-        return failed;
-    memories_error *problem = NULL;
-    context_hold_cancel(session->context);
-    if (session_run_engine_except(session, resources, false, &exceptions, &problem))
-        error_chain(error, problem);
-    context_release_cancel(session->context);
-    return failed;
-}
-
-int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error)
-{
-    tell(session, chosen, doing);
-    AUTO_JSON json_object *others = others_than(session, chosen);
-    if (!others)
+    AUTO_JSON json_object *names = json_keys(chosen);
+    AUTO_FREE char *listed = names ? json_join(names, NULL, ", ", SIZE_MAX) : NULL;
+    if (!listed)
         return error_no_memory(error);
+    session_printf(session, MEMORIES_EVENT_PHASE, "restart", "%s: %s", doing, listed);
+    session_audit(session, "restart", json_ref(chosen));
     struct way_back *way = NULL;
     int failed = watchdog_open(session, WATCHDOG_START, &way, error);
     if (!failed)
-        failed = switch_off_and_on(session, others, error);
+        failed = switch_chosen(session, chosen, true, error);
+    if (!failed)
+        failed = switch_chosen(session, chosen, false, error);
+    if (failed && atomic_load(&session->context->cancel) && !atomic_load(&session->lease_lost)) {
+        memories_error *problem = NULL;
+        context_hold_cancel(session->context);
+        if (switch_chosen(session, chosen, false, &problem))
+            error_chain(error, problem);
+        context_release_cancel(session->context);
+    }
     watchdog_close(session, way, !failed);
     return failed;
 }
 
-int session_restart_at_once(struct session *session, json_object *names, memories_error **error)
+/* Unlike power_switch_only, this also brings the nodes to their desired state. */
+static int switch_as_desired(struct session *session, json_object *chosen, bool stopped, memories_error **error)
 {
-    AUTO_JSON json_object *chosen = json_object_new_object();
-    int failed = !chosen;
-    for (size_t i = 0; i < json_count(names); i++)
-        failed |= json_set_bool(chosen, json_string_at(names, i), true);
-    if (failed)
+    AUTO_JSON json_object *nodes = json_except(record_nodes(session->record), "name", chosen);
+    AUTO_JSON json_object *others = nodes ? json_name_set(nodes, "name") : NULL;
+    const struct engine_exceptions exceptions = { .nodes = others, .stops_only_nodes = true };
+    return others ? session_run_engine_except(session, record_resources(session->record), stopped, &exceptions, error)
+                  : error_no_memory(error);
+}
+
+int session_restart_nodes(struct session *session, json_object *chosen, const char *doing, memories_error **error)
+{
+    return restart(session, chosen, switch_as_desired, doing, error);
+}
+
+int session_restart_at_once(struct session *session, json_object *chosen, memories_error **error)
+{
+    int failed = power_require_switchable(session, chosen, error);
+    return failed ? failed : restart(session, chosen, power_switch_only, "restarting", error);
+}
+
+int session_revive_halted(struct session *session, json_object *replaced, memories_error **error)
+{
+    if (!json_count(replaced) && !units_are_used(session))
+        return 0;
+    AUTO_JSON json_object *programs =
+        units_are_used(session) ? programs_of_unhealthy_units(session, 0) : programs_ask_all(session, NULL);
+    AUTO_JSON json_object *halted = find_halted(programs), *turn = NULL;
+    for (size_t i = 0; halted && i < json_count(replaced); i++)
+        json_object_object_del(halted, json_string_at(replaced, i));
+    AUTO_JSON json_object *names = halted ? json_keys(halted) : NULL;
+    if (!names)
         return error_no_memory(error);
-    failed = power_require_switchable(session, chosen, error);
-    if (failed)
-        return failed;
-    tell(session, chosen, "restarting");
-    failed = power_switch_only(session, chosen, true, error);
-    return failed ? failed : power_switch_only(session, chosen, false, error);
+    if (!json_count(names) || gate_next_turn(session, &(struct gate){ .waiting = names }, &turn, NULL))
+        return 0;
+    session->reunites = true;
+    return session_restart_at_once(session, turn, error);
 }
 
 static int restart_hung(struct session *session, json_object *chosen, memories_error **error)
@@ -157,14 +155,12 @@ int session_revive(struct session *session, memories_error **error)
     const struct memories_provider_ops *provider = &session->provider->ops.provider;
     if (!provider->programs || !provider->power || !session->topology->ops.topology.status)
         return 0;
-    bool is_young;
-    AUTO_JSON json_object *resources = session_recorded(session, error);
     AUTO_JSON json_object *report = NULL;
-    AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, &report) : NULL;
+    AUTO_JSON json_object *programs = programs_ask_all(session, &report);
     bool can_tell = json_count(programs) || json_count(json_get_array(report, "silent"));
-    AUTO_JSON json_object *chosen = programs ? find_halted(programs, &is_young) : NULL;
+    AUTO_JSON json_object *chosen = programs ? find_halted(programs) : NULL;
     /* The programs of a successor may keep ending until the topology has taken it in. */
-    if (chosen && !json_object_object_length(chosen) && !is_young && !session->has_leaving && can_tell) {
+    if (chosen && !json_object_object_length(chosen) && !has_young(programs) && !session->has_leaving && can_tell) {
         json_object_put(chosen);
         chosen = await_silence(session, error);
     }
@@ -216,9 +212,6 @@ int session_revive_others(struct session *session, memories_error **error)
     AUTO_JSON json_object *hung = await_hung(session, error);
     if (!hung)
         return atomic_load(&session->context->cancel) ? MEMORIES_CANCELLED : MEMORIES_FAILED;
-    if (!json_object_object_length(hung))
-        return 0;
-    tell(session, hung, "restarting what hangs");
-    int failed = power_switch_keys(session, hung, true, error);
-    return failed ? failed : power_switch_keys(session, hung, false, error);
+    return json_object_object_length(hung) ? restart(session, hung, power_switch_keys, "restarting what hangs", error)
+                                           : 0;
 }

@@ -203,6 +203,7 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
     delivery->port = (struct port_watch){ 0 };
     const struct session_steps steps = { .slot_name = "ship",
                                          .ask = offer,
+                                         .needed_service = RECEIVER_SERVICE,
                                          .request = request,
                                          .doing = doing,
                                          .too_late = "did not get its files",

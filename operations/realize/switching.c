@@ -27,12 +27,7 @@ static int await_reunion(struct session *session, memories_error **error)
 /* {node: true} of those that are to be replaced. New reference; NULL: no memory. */
 static json_object *find_replaced(const struct session *session)
 {
-    json_object *replacing = pending_get(session->record, PENDING_REPLACING);
-    AUTO_JSON json_object *names = json_object_new_object();
-    int failed = !names;
-    for (size_t i = 0; !failed && i < json_count(replacing); i++)
-        failed = json_set_bool(names, json_string_at(replacing, i), true);
-    return failed ? NULL : STEAL(names);
+    return json_name_set(pending_get(session->record, PENDING_REPLACING), NULL);
 }
 
 /* The same of those whose data must not come back, as a new cluster is formed without them. */

@@ -7,16 +7,6 @@
 #include "operations/converge/gate.h"
 #include "operations/converge/run.h"
 
-/* New reference; NULL without memory. */
-static json_object *without(json_object *names, json_object *turn)
-{
-    AUTO_JSON json_object *left = json_object_new_array();
-    for (size_t i = 0; i < json_count(names); i++)
-        if (!json_get(turn, json_string_at(names, i)) && json_add(left, json_ref(json_at(names, i))))
-            return NULL;
-    return STEAL(left);
-}
-
 static int next_turn(struct session *session, json_object *names, enum turns_pace pace, json_object **turn,
                      memories_error **error)
 {
@@ -47,7 +37,7 @@ int turns_take(struct session *session, json_object *names, enum turns_pace pace
         if (failed)
             return failed;
         AUTO_JSON json_object *before = STEAL(left);
-        if (!(left = without(before, turn)))
+        if (!(left = json_except(before, NULL, turn)))
             return error_no_memory(error);
     }
     return 0;

@@ -1,7 +1,9 @@
 /* names.c - names of services, see names.h */
 #include "operations/record/names.h"
 
-#include "common/base/buffer.h"
+#include <ctype.h>
+#include <string.h>
+
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/record/record.h"
@@ -56,16 +58,21 @@ json_object *names_of_hosts(json_object *record, const char *service)
     return STEAL(names);
 }
 
+static bool is_part_of_name(char c)
+{
+    return isalnum((unsigned char)c) || c == '-' || c == '_';
+}
+
+bool names_is_in_text(const char *name, const char *text)
+{
+    for (const char *at = text; *name && (at = strstr(at, name)); at++)
+        if ((at == text || !is_part_of_name(at[-1])) && !is_part_of_name(at[strlen(name)]))
+            return true;
+    return false;
+}
+
 char *names_list(json_object *names)
 {
-    struct buffer list = { 0 };
-    int shown = 0;
-    json_each_member(names, name, value) {
-        if (shown < SHOWN_MAX)
-            buffer_printf(&list, "%s%s", shown ? ", " : "", name);
-        shown++;
-    }
-    if (shown > SHOWN_MAX)
-        buffer_printf(&list, " and %d more", shown - SHOWN_MAX);
-    return buffer_take(&list);
+    AUTO_JSON json_object *keys = json_keys(names);
+    return keys ? json_join(keys, NULL, ", ", SHOWN_MAX) : NULL;
 }

@@ -17,6 +17,8 @@ json_object *names_of_services(json_object *spec);
 /* The names of the nodes that have a service, or with NULL of all nodes, in the order of the spec. New reference; NULL:
  * no memory. */
 json_object *names_of_hosts(json_object *record, const char *service);
+/* Whether the text has this name as a whole: "node10 is down" does not name node1. */
+bool names_is_in_text(const char *name, const char *text);
 /* "web, db and 3 more". New string; NULL: no memory. */
 char *names_list(json_object *names);
 

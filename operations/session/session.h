@@ -167,6 +167,8 @@ bool session_type_is(const struct session *session, json_object *resource, const
 void session_wait(struct session *session, int64_t ms);
 /* The error of work that was stopped: on request, or because another process has the lease. */
 int session_cancelled(struct session *session, memories_error **error);
+/* Whether the deployment is a cluster whose nodes are updated and restarted some at a time. */
+bool session_has_turns(const struct session *session);
 /* Whether the time limit that the caller has set for the whole call is over. */
 bool session_is_out_of_time(const struct session *session);
 /* Whether other work is worth trying after this error. */

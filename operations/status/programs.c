@@ -36,24 +36,24 @@ json_object *programs_ask(struct session *session, json_object *resources, uint3
     return programs ? json_ref(programs) : json_object_new_array();
 }
 
-static bool is_in_state(json_object *program, const char *state)
+json_object *programs_ask_all(struct session *session, json_object **whole)
 {
-    const char *its = json_get_string(program, "state");
-    return its && !strcmp(its, state);
+    AUTO_JSON json_object *resources = session_recorded(session, NULL);
+    return resources ? programs_ask(session, resources, 0, whole) : NULL;
 }
 
 bool program_is_in_trouble(json_object *program)
 {
-    if (is_in_state(program, "running") || json_get_bool(program, "launcher", false))
+    if (json_says(program, "state", "running") || json_get_bool(program, "launcher", false))
         return json_get_int(program, "short_runs", 0) > 1;
-    if (is_in_state(program, "waiting"))
+    if (json_says(program, "state", "waiting"))
         return json_get_string(program, "exit");
     return program_is_given_up(program);
 }
 
 bool program_is_given_up(json_object *program)
 {
-    return is_in_state(program, "failed") || is_in_state(program, "halted");
+    return json_says(program, "state", "failed") || json_says(program, "state", "halted");
 }
 
 bool programs_all_run(struct session *session, json_object *resources)
@@ -62,7 +62,7 @@ bool programs_all_run(struct session *session, json_object *resources)
     AUTO_JSON json_object *by_node = json_index(programs, "node");
     for (size_t i = 0; i < json_count(programs); i++) {
         json_object *program = json_object_array_get_idx(programs, i);
-        if (program_is_in_trouble(program) || !is_in_state(program, "running"))
+        if (program_is_in_trouble(program) || !json_says(program, "state", "running"))
             return false;
     }
     for (size_t i = 0; i < json_count(resources); i++) {
@@ -75,12 +75,12 @@ bool programs_all_run(struct session *session, json_object *resources)
 
 bool program_is_finished(json_object *program)
 {
-    return is_in_state(program, "exited");
+    return json_says(program, "state", "exited");
 }
 
 bool program_is_waiting(json_object *program)
 {
-    return is_in_state(program, "waiting");
+    return json_says(program, "state", "waiting");
 }
 
 char *program_describe(json_object *program, bool with_count)
@@ -89,7 +89,7 @@ char *program_describe(json_object *program, bool with_count)
     const char *exit = json_get_string(program, "exit");
     struct buffer text = { 0 };
     buffer_printf(&text, "%s on %s ", name ? name : "a program", node ? node : "a node");
-    if (is_in_state(program, "halted")) {
+    if (json_says(program, "state", "halted")) {
         buffer_add(&text, "does nothing: a signal has halted it");
         return buffer_take(&text);
     }
@@ -99,7 +99,7 @@ char *program_describe(json_object *program, bool with_count)
                                                                 : "its node's setup, or for its start delay");
         return buffer_take(&text);
     }
-    buffer_add(&text, is_in_state(program, "failed")               ? "has ended for good"
+    buffer_add(&text, json_says(program, "state", "failed")        ? "has ended for good"
                       : json_get_int(program, "short_runs", 0) > 1 ? "keeps ending"
                       : program_is_in_trouble(program)             ? "has ended"
                                                                    : "runs");
@@ -263,13 +263,17 @@ int programs_judge_units(struct session *session, json_object *resources, json_o
 
 /* ---- In an error ---- */
 
+json_object *programs_of_unhealthy_units(struct session *session, uint32_t lines)
+{
+    AUTO_JSON json_object *resources = exec_check(session, NULL) ? NULL : session_recorded(session, NULL);
+    AUTO_JSON json_object *status = resources ? session_topology_status(session, resources, NULL, NULL) : NULL;
+    return status ? units_ask(session, resources, status, lines, NULL) : NULL;
+}
+
 json_object *programs_of_failed_units(struct session *session, const memories_error *problem, uint32_t lines)
 {
-    if (!problem || !problem->is_from_converge || !units_are_used(session))
-        return NULL;
-    AUTO_JSON json_object *resources = session_recorded(session, NULL);
-    AUTO_JSON json_object *status = session_topology_status(session, resources, NULL, NULL);
-    return status ? units_ask(session, resources, status, lines, NULL) : NULL;
+    return problem && problem->is_from_converge && units_are_used(session) ? programs_of_unhealthy_units(session, lines)
+                                                                           : NULL;
 }
 
 /* message: the error's message, which may have said the same already. */

@@ -17,6 +17,8 @@
  * are wanted. whole (may be NULL): the provider's answer, which also has alerts, or NULL; a new reference, too.
  * New reference; NULL without memory. */
 json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **whole);
+/* The same for all resources on record, without lines. NULL also if the store fails. */
+json_object *programs_ask_all(struct session *session, json_object **whole);
 
 /* Whether the provider tells of programs on every node, and each of them runs and is not in trouble. */
 bool programs_all_run(struct session *session, json_object *resources);
@@ -46,8 +48,10 @@ int programs_judge_status(struct session *session, json_object *resources, json_
 
 /* The same with what the nodes' own systemd knows. */
 int programs_judge_units(struct session *session, json_object *resources, json_object *status, memories_error **error);
-/* After work that has failed with `problem`: the programs of the nodes that are not healthy, as their own systemd knows
- * them. New reference; NULL if they are not the cause, or can't be asked in this way. */
+/* The programs of the nodes that are not healthy, as their own systemd knows them. New reference; NULL if they can't be
+ * asked in this way. */
+json_object *programs_of_unhealthy_units(struct session *session, uint32_t lines);
+/* The same after work that has failed with `problem`; NULL also if they are not the cause. */
 json_object *programs_of_failed_units(struct session *session, const memories_error *problem, uint32_t lines);
 
 /* To be called when work on the deployment has failed: adds the last lines of the programs that may be the reason. */

@@ -5,6 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
+
 /* What one member's pax header may take: names of 4,096 bytes, and attributes. */
 #define EXTENDED_BYTES_MAX (1u << 20)
 #define SMALL_MEMBER_BYTES_MAX (1u << 20)
@@ -166,14 +168,8 @@ static void read_names(struct tar_reader *reader)
 
 static bool keep(struct tar_reader *reader, const char *bytes, size_t count)
 {
-    if (reader->extended_bytes + count > reader->extended_room) {
-        size_t room = 2 * (reader->extended_bytes + count);
-        char *longer = realloc(reader->extended, room);
-        if (!longer)
-            return false;
-        reader->extended = longer;
-        reader->extended_room = room;
-    }
+    if (!ARRAY_RESERVE(reader->extended, reader->extended_room, reader->extended_bytes + count))
+        return false;
     memcpy(reader->extended + reader->extended_bytes, bytes, count);
     reader->extended_bytes += count;
     return true;

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "common/base/array.h"
+
 void batch_clear(struct batch *batch)
 {
     free(batch->changes);
@@ -12,14 +14,8 @@ void batch_clear(struct batch *batch)
 
 int batch_add(struct batch *batch, const struct change *change, struct problem *problem)
 {
-    if (batch->count == batch->capacity) {
-        size_t capacity = 2 * batch->capacity + 1;
-        struct change *changes = reallocarray(batch->changes, capacity, sizeof *changes);
-        if (!changes)
-            return problem_no_memory(problem);
-        batch->changes = changes;
-        batch->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(batch->changes, batch->capacity, batch->count + 1))
+        return problem_no_memory(problem);
     batch->changes[batch->count++] = *change;
     return 0;
 }

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/store/grid.h"
 #include "server/store/rows.h"
@@ -42,15 +43,9 @@ static bool next_row(struct scan *scan, sqlite3_stmt *rows)
 
 static void keep(struct scan *scan, int64_t number)
 {
-    if (scan->count == scan->capacity) {
-        size_t capacity = scan->capacity ? 2 * scan->capacity : 256;
-        int64_t *numbers = reallocarray(scan->numbers, capacity, sizeof *numbers);
-        if (!numbers) {
-            database_fail(scan->database, SQLITE_NOMEM);
-            return;
-        }
-        scan->numbers = numbers;
-        scan->capacity = capacity;
+    if (!ARRAY_RESERVE(scan->numbers, scan->capacity, scan->count + 1)) {
+        database_fail(scan->database, SQLITE_NOMEM);
+        return;
     }
     scan->numbers[scan->count++] = number;
 }

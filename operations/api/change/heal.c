@@ -1,5 +1,4 @@
 /* heal.c - replaces nodes that are lost, broken or named by the caller */
-#include <string.h>
 
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
@@ -11,23 +10,13 @@
 #include "operations/change/update.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/copies.h"
-#include "operations/converge/gate.h"
 #include "operations/converge/replacement.h"
-#include "operations/node/units.h"
 #include "operations/realize/forget_resources.h"
 #include "operations/realize/orphans.h"
 #include "operations/realize/power.h"
 #include "operations/realize/release.h"
 #include "operations/realize/revive.h"
 #include "operations/record/names.h"
-#include "operations/session/topology_request.h"
-#include "operations/status/programs.h"
-
-static bool role_matches(json_object *node, const char *role)
-{
-    const char *own = json_get_string(node, "role");
-    return own && !strcmp(own, role);
-}
 
 static int no_such_node(json_object *record, const char *name, memories_error **error)
 {
@@ -54,7 +43,7 @@ static int add_forced(struct session *session, const char *survivor, json_object
     json_object *nodes = record_nodes(session->record);
     for (size_t i = 0; i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i);
-        if (node != kept && role_matches(node, json_get_string(kept, "role")) &&
+        if (node != kept && json_says(node, "role", json_get_string(kept, "role")) &&
             json_add_string(names, json_get_string(node, "name")))
             return error_no_memory(error);
     }
@@ -166,39 +155,6 @@ static int healing_choose(struct healing *healing, uint32_t flags, memories_erro
     return healing->losses ? 0 : error_no_memory(error);
 }
 
-/* Those that may be at fault. New reference; NULL if nothing is known. */
-static json_object *ask_programs(struct session *session)
-{
-    AUTO_JSON json_object *resources = session_recorded(session, NULL);
-    if (!resources || !units_are_used(session))
-        return resources ? programs_ask(session, resources, 0, NULL) : NULL;
-    AUTO_JSON json_object *status =
-        exec_check(session, NULL) ? NULL : session_topology_status(session, resources, NULL, NULL);
-    return status ? units_ask(session, resources, status, 0, NULL) : NULL;
-}
-
-/* session_revive comes too late if a node has to leave, which may need the votes of the halted ones. And it does not
- * see the programs of a node's own systemd. */
-static int restart_halted(const struct healing *healing, memories_error **error)
-{
-    struct session *session = healing->session;
-    if (healing->options.nodes || healing->options.force_new_cluster ||
-        (!json_count(healing->names) && !units_are_used(session)))
-        return 0;
-    AUTO_JSON json_object *programs = ask_programs(session), *halted = json_object_new_array(), *turn = NULL;
-    for (size_t i = 0; i < json_count(programs); i++) {
-        const char *node = json_get_string(json_at(programs, i), "node");
-        if (json_says(json_at(programs, i), "state", "halted") && !json_has_string(healing->names, node) &&
-            !json_has_string(halted, node) && json_add_string(halted, node))
-            return error_no_memory(error);
-    }
-    if (!json_count(halted) || gate_next_turn(session, &(struct gate){ .waiting = halted }, &turn, NULL))
-        return 0;
-    AUTO_JSON json_object *names = json_keys(turn);
-    session->reunites = true;
-    return names ? session_restart_at_once(session, names, error) : error_no_memory(error);
-}
-
 /* The first node to be replaced that the provider could not read or delete; NULL: none. Borrowed from `recorded`. */
 static const char *find_unreached(const struct healing *healing, json_object *recorded, const memories_error *error)
 {
@@ -246,7 +202,9 @@ memories_deployment *memories_heal(memories_context *context, const char *id, co
         return NULL;
     if (healing.is_for_former)
         return delete_former(healing.session, error);
-    if (healing_choose(&healing, flags, error) || restart_halted(&healing, error))
+    bool is_named = healing.options.nodes || healing.options.force_new_cluster;
+    if (healing_choose(&healing, flags, error) ||
+        (!is_named && session_revive_halted(healing.session, healing.names, error)))
         return NULL;
     AUTO_JSON json_object *config = json_ref(record_config(healing.session->record));
     const struct update update = { .reason = FOR_HEAL,

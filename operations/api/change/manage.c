@@ -9,7 +9,6 @@
 #include "operations/change/rollback.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/copies.h"
-#include "operations/converge/gate.h"
 #include "operations/converge/replacement.h"
 #include "operations/node/watchdog.h"
 #include "operations/realize/action.h"
@@ -101,8 +100,7 @@ static int carry_out(struct session *session, const struct change *change, uint3
     AUTO_ERROR memories_error *problem = NULL;
     failed = session_realize(session, !(flags & MEMORIES_NO_WAIT), &problem);
     goal = record_goal(session->record);
-    bool finishes_one_turn = watchdog_is_caller(session) && gate_has_turns(session);
-    if (!strcmp(goal, "running") && !finishes_one_turn) /* it may finish an update */
+    if (!strcmp(goal, "running") && !watchdog_finishes_one_turn(session)) /* it may finish an update */
         rollback_if_due(session, true, &problem);
     else if (!strcmp(goal, "deleted"))
         deletion_name_left(session, &problem);

@@ -239,20 +239,13 @@ static int find(struct recovery *recovery)
 static int note_others(struct recovery *recovery, json_object *resources, json_object *others, const char *before,
                        const char *after, size_t *count)
 {
-    AUTO_JSON json_object *keys = json_object_new_object();
-    int failed = keys ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(others); i++)
-        failed = json_set_bool(keys, json_get_string(json_object_array_get_idx(others, i), "key"), true);
-    if (failed)
-        return error_no_memory(recovery->error);
-    *count = 0;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        const char *key = json_get_string(json_object_array_get_idx(resources, i), "key");
-        if (json_get(keys, key))
-            continue;
-        *count += 1;
-        failed = note(recovery, key, text_format("%s%s%s", before, recovery->session->id, after));
-    }
+    AUTO_JSON json_object *keys = json_name_set(others, "key");
+    AUTO_JSON json_object *noted = keys ? json_except(resources, "key", keys) : NULL;
+    int failed = noted ? 0 : error_no_memory(recovery->error);
+    *count = json_count(noted);
+    for (size_t i = 0; !failed && i < *count; i++)
+        failed = note(recovery, json_get_string(json_at(noted, i), "key"),
+                      text_format("%s%s%s", before, recovery->session->id, after));
     return failed;
 }
 

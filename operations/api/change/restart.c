@@ -76,8 +76,11 @@ static int record_service(struct session *session, const struct memories_restart
 static int restart_at_once(struct session *session, const char *const *nodes, memories_error **error)
 {
     AUTO_JSON json_object *names = restore_refuse_pending(session, error) ? NULL : choose_nodes(session, nodes, error);
+    if (!names)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *chosen = json_name_set(names, NULL);
     session->reason = FOR_START;
-    return names ? session_restart_at_once(session, names, error) : MEMORIES_FAILED;
+    return chosen ? session_restart_at_once(session, chosen, error) : error_no_memory(error);
 }
 
 static int check_options(const struct memories_restart_options *options, uint32_t flags, memories_error **error)

@@ -28,11 +28,8 @@ static bool can_update_nodes(memories_context *context, json_object *record)
 static int no_such_group(memories_context *context, json_object *record, const char *group, memories_error **error)
 {
     json_object *groups = groups_of(record);
-    struct buffer names = { 0 };
-    json_each_member(groups, name, unused) {
-        buffer_printf(&names, "%s%s", names.length ? ", " : "", name);
-    }
-    AUTO_FREE char *listed = buffer_take(&names);
+    AUTO_JSON json_object *names = json_keys(groups);
+    AUTO_FREE char *listed = json_join(names, NULL, ", ", SIZE_MAX);
     const char *id = record_id(record), *topology = record_topology(record);
     error_set(error, MEMORIES_INVALID, "%s has no group of nodes \"%s\" that can be scaled", id, group);
     if (groups)

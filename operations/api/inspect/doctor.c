@@ -27,16 +27,6 @@ static int add_failure(json_object *checks, const char *provider, const memories
                : 0;
 }
 
-static bool is_well(json_object *checks)
-{
-    for (size_t i = 0; i < json_count(checks); i++) {
-        const char *status = json_get_string(json_object_array_get_idx(checks, i), "status");
-        if (status && !strcmp(status, "failed"))
-            return false;
-    }
-    return true;
-}
-
 /* {"provider", "well", "checks"}; new reference. */
 static json_object *examine(struct provider_questions *questions, memories_error **error)
 {
@@ -53,7 +43,8 @@ static json_object *examine(struct provider_questions *questions, memories_error
     call_instance_report(provider, &questions->environment, "doctor", provider->ops.provider.doctor,
                          questions->instance, request, &report, &problem);
     if (json_add_all(checks, json_get_array(report, "checks")) ||
-        (problem && add_failure(checks, provider->name, problem)) || json_set_bool(result, "well", is_well(checks)))
+        (problem && add_failure(checks, provider->name, problem)) ||
+        json_set_bool(result, "well", !json_find(checks, "status", "failed")))
         return error_null(error);
     return STEAL(result);
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
@@ -118,19 +119,6 @@ static size_t record_bytes(const struct record *record)
     return (bytes + _Alignof(struct record) - 1) / _Alignof(struct record) * _Alignof(struct record);
 }
 
-static int make_room(void **memory, size_t *capacity, size_t wanted, size_t size)
-{
-    if (wanted <= *capacity)
-        return 0;
-    size_t grown = wanted > *capacity * 2 ? wanted : *capacity * 2;
-    void *more = reallocarray(*memory, grown, size);
-    if (!more)
-        return MEMORIES_NO_MEMORY;
-    *memory = more;
-    *capacity = grown;
-    return 0;
-}
-
 /* ---- The file ---- */
 
 static int open_file(struct log_merge *merge, memories_error **error)
@@ -200,7 +188,7 @@ static int fill(struct log_merge *merge, struct piece *piece, size_t wanted, mem
         memmove(piece->bytes, piece->bytes + piece->first, piece->count);
     piece->first = 0;
     size_t room = wanted > READ_BYTES ? wanted : READ_BYTES;
-    if (make_room((void **)&piece->bytes, &piece->capacity, room, 1))
+    if (!ARRAY_RESERVE(piece->bytes, piece->capacity, room))
         return error_no_memory(error);
     while (piece->count < wanted && piece->at < piece->end) {
         size_t free_bytes = piece->capacity - piece->count, left = (size_t)(piece->end - piece->at);
@@ -365,8 +353,8 @@ int log_merge_add(struct log_merge *merge, int64_t time_ms, const char *node, co
     struct record record = { time_ms, (uint32_t)strlen(node) + 1, (uint32_t)strlen(log) + 1, (uint32_t)length + 1, 0 };
     if (merge->count && log_merge_bytes(merge) + record_bytes(&record) > merge->limit && spill(merge, error))
         return MEMORIES_FAILED;
-    if (make_room((void **)&merge->bytes, &merge->capacity, merge->length + record_bytes(&record), 1) ||
-        make_room((void **)&merge->places, &merge->places_capacity, merge->count + 1, sizeof *merge->places))
+    if (!ARRAY_RESERVE(merge->bytes, merge->capacity, merge->length + record_bytes(&record)) ||
+        !ARRAY_RESERVE(merge->places, merge->places_capacity, merge->count + 1))
         return error_no_memory(error);
     char *at = merge->bytes + merge->length;
     merge->places[merge->count++] = (struct place){ time_ms, merge->length };

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -301,14 +302,9 @@ static int32_t read_routes(struct chooser *chooser)
         unsigned destination, mask;
         if (sscanf(line, "%*s %x %*x %*x %*d %*d %*d %x", &destination, &mask) != 2 || !mask)
             continue;
-        if (chooser->route_count == capacity) {
-            capacity = capacity ? capacity * 2 : 16;
-            struct block *grown = realloc(chooser->routes, capacity * sizeof *grown);
-            if (!grown) {
-                fclose(lines);
-                return problem_no_memory(&chooser->preparation->problem);
-            }
-            chooser->routes = grown;
+        if (!ARRAY_RESERVE(chooser->routes, capacity, chooser->route_count + 1)) {
+            fclose(lines);
+            return problem_no_memory(&chooser->preparation->problem);
         }
         chooser->routes[chooser->route_count++] =
             (struct block){ __builtin_bswap32(destination), (unsigned)__builtin_popcount(mask) };

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
@@ -135,14 +136,8 @@ int32_t local_directory_remove(const char *path, struct problem *problem)
 
 static int add_name(struct local_names *names, size_t *capacity, const char *name)
 {
-    if (names->count == *capacity) {
-        size_t larger = *capacity ? *capacity * 2 : 16;
-        char **grown = realloc(names->names, larger * sizeof *grown);
-        if (!grown)
-            return -1;
-        names->names = grown;
-        *capacity = larger;
-    }
+    if (!ARRAY_RESERVE(names->names, *capacity, names->count + 1))
+        return -1;
     char *copy = strdup(name);
     if (!copy)
         return -1;

@@ -8,6 +8,7 @@
 #include <sys/inotify.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/files.h"
@@ -63,14 +64,8 @@ static struct watched *find_node(const struct watching *watching, const char *no
 
 static struct watched *add_node(struct watching *watching, const char *node)
 {
-    if (watching->count == watching->capacity) {
-        size_t capacity = watching->capacity ? watching->capacity * 2 : 16;
-        struct watched *grown = realloc(watching->items, capacity * sizeof *grown);
-        if (!grown)
-            return NULL;
-        watching->items = grown;
-        watching->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(watching->items, watching->capacity, watching->count + 1))
+        return NULL;
     struct watched *one = &watching->items[watching->count];
     *one = (struct watched){ -1, strdup(node), log_directory(watching->reader->local, node) };
     if (!one->node || !one->directory) {

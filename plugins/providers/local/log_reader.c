@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
@@ -231,14 +232,8 @@ static bool is_known(const struct log_reader *reader, const char *node, const ch
 /* The texts are copied. */
 static struct log *add_log(struct log_reader *reader, const char *node, const char *directory, const char *file)
 {
-    if (reader->count == reader->capacity) {
-        size_t capacity = reader->capacity ? reader->capacity * 2 : 16;
-        struct log *grown = realloc(reader->logs, capacity * sizeof *grown);
-        if (!grown)
-            return NULL;
-        reader->logs = grown;
-        reader->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(reader->logs, reader->capacity, reader->count + 1))
+        return NULL;
     struct log *log = &reader->logs[reader->count];
     *log = (struct log){
         .node = strdup(node), .directory = strdup(directory), .file = strdup(file), .fd = -1, .times = { .fd = -1 }

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "server/worker/gdal/allowance.h"
 #include "server/worker/stac/assets.h"
@@ -110,14 +111,8 @@ static bool answers(const struct item *scene, const struct question *question, c
 
 static bool append(struct findings *findings, const struct item *scene)
 {
-    if (findings->count == findings->capacity) {
-        size_t capacity = 2 * findings->capacity + PAGE_ITEMS_MIN;
-        struct item *scenes = reallocarray(findings->scenes, capacity, sizeof *scenes);
-        if (!scenes)
-            return false;
-        findings->scenes = scenes;
-        findings->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(findings->scenes, findings->capacity, findings->count + 1))
+        return false;
     findings->scenes[findings->count++] = *scene;
     return true;
 }

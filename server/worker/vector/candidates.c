@@ -4,12 +4,12 @@
 #include <cpl_string.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 
 #define KEPT_IDS_MIN 32                /* fewer are found again at little cost */
 #define KEPT_IDS_MAX ((size_t)4 << 20) /* in all lists but the newest */
-#define CAPACITY_MIN 64
 
 void candidates_release(struct candidates **candidates)
 {
@@ -37,14 +37,8 @@ size_t candidates_seek(const struct candidates *candidates, int64_t id)
 
 static int add_id(struct candidates *list, int64_t id, struct problem *problem)
 {
-    if (list->count == list->capacity) {
-        size_t capacity = list->capacity ? 2 * list->capacity : CAPACITY_MIN;
-        int64_t *ids = reallocarray(list->ids, capacity, sizeof *ids);
-        if (!ids)
-            return problem_no_memory(problem);
-        list->ids = ids;
-        list->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(list->ids, list->capacity, list->count + 1))
+        return problem_no_memory(problem);
     list->ids[list->count++] = id;
     return 0;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
@@ -16,7 +17,6 @@
 #define COPY_GIB_MAX 2
 #define COPY_FEATURES_MAX 4000000
 #define PIECE_BYTES ((size_t)256 << 10)
-#define CAPACITY_MIN 256
 #define FEATURES_PER_STRAY_MIN 100 /* with more strays than that, the system is wrong, and not a few features */
 
 /* Rounding to floats keeps the order of numbers, so boxes that meet still do. */
@@ -91,15 +91,7 @@ static int make_room(struct copy *copy, struct problem *problem)
                     "a file without a spatial index may have %d features and %d GiB as GeoJSON; convert it: "
                     "ogr2ogr -t_srs EPSG:4326 new.gpkg FILE",
                     COPY_FEATURES_MAX, COPY_GIB_MAX);
-    if (copy->count < copy->capacity)
-        return 0;
-    size_t capacity = copy->capacity ? 2 * copy->capacity : CAPACITY_MIN;
-    struct entry *entries = reallocarray(copy->entries, capacity, sizeof *entries);
-    if (!entries)
-        return problem_no_memory(problem);
-    copy->entries = entries;
-    copy->capacity = capacity;
-    return 0;
+    return ARRAY_RESERVE(copy->entries, copy->capacity, copy->count + 1) ? 0 : problem_no_memory(problem);
 }
 
 static void widen(struct box *box, const struct box *by)

@@ -89,6 +89,8 @@ check_PROGRAMS += %D%/converge/test_gate
 
 check_PROGRAMS += %D%/record/test_lineage
 %C%_record_test_lineage_LDADD = $(unit_libs)
+check_PROGRAMS += %D%/record/test_names
+%C%_record_test_names_LDADD = $(unit_libs)
 
 # In front of liboperations.la, fake_place.c takes the place of operations/place.
 check_PROGRAMS += %D%/log/test_log %D%/log/test_model

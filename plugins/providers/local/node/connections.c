@@ -15,6 +15,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/array.h"
 #include "plugins/providers/local/node/base.h"
 
 /* States with data: all but LISTEN, TIME_WAIT and CLOSE, numbered as in the kernel's include/net/tcp_states.h. */
@@ -211,14 +212,8 @@ void connections_closed(struct connections *connections)
 
 static bool remember(struct connection_list *list, const struct connection *connection)
 {
-    if (list->count == list->capacity) {
-        size_t capacity = list->capacity ? list->capacity * 2 : 32;
-        struct connection *items = reallocarray(list->items, capacity, sizeof *items);
-        if (!items)
-            return false;
-        list->items = items;
-        list->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(list->items, list->capacity, list->count + 1))
+        return false;
     list->items[list->count++] = *connection;
     return true;
 }
@@ -287,14 +282,8 @@ static void dump(struct connections *connections, uint8_t family)
 
 static void add_inode(struct inode_list *list, uint64_t inode)
 {
-    if (list->count == list->capacity) {
-        size_t capacity = list->capacity ? list->capacity * 2 : 64;
-        uint64_t *items = reallocarray(list->items, capacity, sizeof *items);
-        if (!items)
-            return;
-        list->items = items;
-        list->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(list->items, list->capacity, list->count + 1))
+        return;
     list->items[list->count++] = inode;
 }
 

@@ -8,20 +8,15 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/process.h"
 
 static int append(struct process_list *list, pid_t pid)
 {
-    if (list->count == list->capacity) {
-        size_t capacity = list->capacity ? list->capacity * 2 : 16;
-        pid_t *pids = reallocarray(list->pids, capacity, sizeof *pids);
-        if (!pids)
-            return -1;
-        list->pids = pids;
-        list->capacity = capacity;
-    }
+    if (!ARRAY_RESERVE(list->pids, list->capacity, list->count + 1))
+        return -1;
     list->pids[list->count++] = pid;
     return 0;
 }

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -111,13 +112,8 @@ static int append(struct download *download, const char *bytes, size_t count)
     size_t needed = download->length + count + 1;
     if (needed > LINE_BYTES_MAX)
         return stop(download, "a part of it is longer than etcd makes them");
-    if (needed > download->room) {
-        char *longer = realloc(download->line, 2 * needed);
-        if (!longer)
-            return stop(download, "memory ran out");
-        download->line = longer;
-        download->room = 2 * needed;
-    }
+    if (!ARRAY_RESERVE(download->line, download->room, needed))
+        return stop(download, "memory ran out");
     memcpy(download->line + download->length, bytes, count);
     download->length += count;
     download->line[download->length] = '\0';

@@ -118,6 +118,17 @@ START_TEST(at_once_nothing_else_is_touched_or_waited_for)
 }
 END_TEST
 
+START_TEST(at_once_a_request_to_stop_leaves_no_node_off)
+{
+    api_deploy("{fake_nodes: 2}");
+    api_cancel_at("stop node/node2");
+    AUTO_ERROR memories_error *error = NULL;
+    ck_assert_ptr_null(restart_at_once((const char *const[]){ "node2", NULL }, 0, &error));
+    ck_assert_int_eq(memories_error_code(error), MEMORIES_CANCELLED);
+    ck_assert_str_eq(api_nodes(), "node1 node2");
+}
+END_TEST
+
 START_TEST(at_once_refuses_what_it_can_not_do)
 {
     api_deploy("{fake_nodes: 2}");
@@ -416,6 +427,7 @@ int main(void)
     tcase_add_test(cases, a_node_that_does_not_work_has_its_turn_first);
     tcase_add_test(cases, one_node_is_restarted_alone);
     tcase_add_test(cases, at_once_nothing_else_is_touched_or_waited_for);
+    tcase_add_test(cases, at_once_a_request_to_stop_leaves_no_node_off);
     tcase_add_test(cases, at_once_refuses_what_it_can_not_do);
     tcase_add_test(cases, without_waiting_a_restart_is_only_recorded);
     tcase_add_test(cases, nodes_whose_turn_was_to_come_are_restarted_by_resume);
