@@ -82,9 +82,7 @@ static int32_t check_address_pool(struct check *check)
     if (!is_new(check, "address_pool") || begins_again(check))
         return MEMORIES_OK;
     int32_t code = ask(check);
-    json_object *info = swarm->manager ? swarm->manager->info : NULL;
-    json_object *cluster = json_get_object(json_get_object(info, "Swarm"), "Cluster");
-    json_object *told = json_at(json_get_array(cluster, "DefaultAddrPool"), 0);
+    json_object *told = json_at(json_get_array(swarm_cluster(swarm), "DefaultAddrPool"), 0);
     const char *present = json_object_get_string(told ? told : setting_of(swarm->spec, "address_pool"));
     if (code || json_object_equal(told, setting_of(check->wanted, "address_pool")))
         return code;

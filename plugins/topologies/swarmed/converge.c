@@ -42,10 +42,9 @@ static int add_endpoints(struct swarm *swarm, json_object *result)
     int failed = endpoints ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; i < swarm->count; i++) {
         const struct swarm_node *node = &swarm->nodes[i];
-        if (!node->connect || !node->role || strcmp(node->role, "manager") != 0)
+        if (!node->connect || !swarm_wants_manager(node))
             continue;
-        const char *endpoint = plugin_format(swarm->call, "https://%s", node->connect);
-        failed |= endpoint ? json_add_string(endpoints, endpoint) : MEMORIES_NO_MEMORY;
+        failed |= json_add_string(endpoints, plugin_format(swarm->call, "https://%s", node->connect));
     }
     return failed;
 }
@@ -145,8 +144,7 @@ static int32_t await_holders(struct swarm *swarm)
     if (!places)
         return plugin_no_memory(swarm->call);
     bool is_needed = !copies_are_told(swarm);
-    json_object_object_foreach(places, volume, nodes) {
-        (void)volume;
+    json_each_member(places, volume, nodes) {
         for (size_t i = 0; i < swarm->count; i++)
             is_needed |= !swarm->nodes[i].swarm_state && json_get(nodes, swarm->nodes[i].name);
     }
@@ -175,8 +173,7 @@ static int32_t start_stopped(struct swarm *swarm)
         code = gateways_settle(swarm);
     if (!code)
         code = services_apply(swarm);
-    json_object_object_foreach(stopped, name, value) {
-        (void)value;
+    json_each_member(stopped, name, value) {
         if (!code && !swarm->waiting)
             code = service_await(swarm, name);
     }

@@ -30,15 +30,15 @@ static const char *node_problem(struct swarm *swarm, const struct swarm_node *no
     if (node->problem)
         return node->problem;
     if (strcmp(node->swarm_state, "active"))
-        return swarm_keep(swarm, plugin_format(swarm->call, "its engine's swarm is %s", node->swarm_state));
+        return swarm_format(swarm, "its engine's swarm is %s", node->swarm_state);
     if (!swarm->nodes_listed)
         return NULL; /* nobody knows more */
     if (!node->listed)
         return "the swarm does not know it";
     if (strcmp(listed_state(node->listed), "ready")) {
         const char *said = json_get_string(json_get_object(node->listed, "Status"), "Message");
-        return swarm_keep(swarm, plugin_format(swarm->call, "it is %s%s%s", listed_state(node->listed),
-                                               said && *said ? ": " : "", said ? said : ""));
+        return swarm_format(swarm, "it is %s%s%s", listed_state(node->listed), said && *said ? ": " : "",
+                            said ? said : "");
     }
     return NULL;
 }
@@ -46,8 +46,9 @@ static const char *node_problem(struct swarm *swarm, const struct swarm_node *no
 /* What a node means for the majority, and who knows that it is not well. */
 static int add_standing(const struct swarm *swarm, json_object *entry, const struct swarm_node *node, bool is_well)
 {
-    bool is_manager = node->role && !strcmp(node->role, "manager");
-    int failed = is_manager ? json_set_bool(entry, "voting", is_well && node->is_manager && swarm->nodes_listed) : 0;
+    int failed = swarm_wants_manager(node)
+                     ? json_set_bool(entry, "voting", is_well && node->is_manager && swarm->nodes_listed)
+                     : 0;
     if (is_well || strcmp(node->state, "ready"))
         return failed;
     if (node->swarm_state)
@@ -64,8 +65,8 @@ static int add_member(struct swarm *swarm, json_object *list, const struct swarm
     failed |= json_set_string(entry, "role", role_now(node));
     failed |= json_set_bool(entry, "healthy", !problem);
     failed |= json_set_bool(entry, "bootstrapped", node->info && !problem); /* its engine answers with its key */
-    const char *address = node->connect ? plugin_format(swarm->call, "https://%s", node->connect) : NULL;
-    failed |= json_set_string(entry, "address", node->connect ? swarm_keep(swarm, address) : NULL);
+    failed |=
+        json_set_string(entry, "address", node->connect ? swarm_format(swarm, "https://%s", node->connect) : NULL);
     failed |= json_set_string(entry, "message", problem);
     failed |= json_set_string(entry, "availability", node->listed ? listed_availability(node->listed) : NULL);
     failed |= json_set_string(entry, "node_id", node->node_id && *node->node_id ? node->node_id : NULL);
@@ -86,7 +87,7 @@ static struct count count_nodes(struct swarm *swarm)
     struct count count = { 0 };
     for (size_t i = 0; i < swarm->count; i++) {
         const struct swarm_node *node = &swarm->nodes[i];
-        bool is_manager = node->role && !strcmp(node->role, "manager"), is_well = !node_problem(swarm, node);
+        bool is_manager = swarm_wants_manager(node), is_well = !node_problem(swarm, node);
         count.managers += is_manager;
         count.workers += !is_manager;
         count.healthy += is_well;
@@ -135,39 +136,36 @@ static json_object *first_bad_service(json_object *services)
 
 static const char *describe_hung(struct swarm *swarm, const char *healthy, json_object *hung)
 {
-    return swarm_keep(swarm,
-                      plugin_format(swarm->call, "%s; %s runs, and does not answer; restart it with: memories heal %s",
-                                    healthy, json_string_at(hung, 0), swarm->deployment));
+    return swarm_format(swarm, "%s; %s runs, and does not answer; restart it with: memories heal %s", healthy,
+                        json_string_at(hung, 0), swarm->deployment);
 }
 
 static struct judgement judge(struct swarm *swarm, const struct count *count, json_object *services,
                               const struct api_state *server, json_object *hung)
 {
-    struct memories_call *call = swarm->call;
     if (count->stopped == swarm->count)
         return (struct judgement){ "stopped", "all nodes are stopped" };
     if (!swarm->nodes_listed)
         return without_manager(swarm);
-    const char *healthy =
-        swarm_keep(swarm, plugin_format(call, "%zu of %zu nodes are healthy", count->healthy, swarm->count));
+    const char *healthy = swarm_format(swarm, "%zu of %zu nodes are healthy", count->healthy, swarm->count);
     const struct swarm_node *node = count->first_problem;
     if (node)
-        return (struct judgement){ "degraded", swarm_keep(swarm, plugin_format(call, "%s; %s: %s", healthy, node->name,
-                                                                               node_problem(swarm, node))) };
+        return (struct judgement){ "degraded",
+                                   swarm_format(swarm, "%s; %s: %s", healthy, node->name, node_problem(swarm, node)) };
     if (json_count(hung))
         return (struct judgement){ "degraded", describe_hung(swarm, healthy, hung) };
     json_object *service = first_bad_service(services);
     if (!service && (server->late || server->alone))
-        return (struct judgement){ "degraded", swarm_keep(swarm, plugin_format(call, "%s; %s", healthy,
-                                                                               api_state_warning(swarm, server))) };
+        return (struct judgement){ "degraded",
+                                   swarm_format(swarm, "%s; %s", healthy, api_state_warning(swarm, server)) };
     if (!service)
         return (struct judgement){ "running", healthy };
-    const char *text = plugin_format(call, "%s; service %s is %s", healthy, json_get_string(service, "name"),
-                                     json_get_string(service, "status"));
-    if (text && !service_listed(swarm, json_get_string(service, "name")))
-        text = plugin_format(call, "%s: the swarm does not have it; create it with `memories resume %s`", text,
-                             swarm->deployment);
-    return (struct judgement){ "degraded", swarm_keep(swarm, text) };
+    const char *text = swarm_format(swarm, "%s; service %s is %s", healthy, json_get_string(service, "name"),
+                                    json_get_string(service, "status"));
+    if (!service_listed(swarm, json_get_string(service, "name")))
+        text = swarm_format(swarm, "%s: the swarm does not have it; create it with `memories resume %s`", text,
+                            swarm->deployment);
+    return (struct judgement){ "degraded", text };
 }
 
 /* The first that answers, so that people have something to open. */
@@ -194,14 +192,13 @@ static int add_environment(struct swarm *swarm, json_object *document)
 {
     const struct swarm_node *manager = swarm->manager;
     for (size_t i = 0; !manager && i < swarm->count; i++)
-        if (swarm->nodes[i].connect && swarm->nodes[i].role && !strcmp(swarm->nodes[i].role, "manager"))
+        if (swarm->nodes[i].connect && swarm_wants_manager(&swarm->nodes[i]))
             manager = &swarm->nodes[i];
     if (!manager)
         return 0;
-    const char *host = plugin_format(swarm->call, "tcp://%%{%s}%s", manager->name, strrchr(manager->connect, ':'));
+    const char *host = swarm_format(swarm, "tcp://%%{%s}%s", manager->name, strrchr(manager->connect, ':'));
     json_object *environment = json_set_new_object(document, "environment");
-    return json_set_string(environment, "DOCKER_HOST", swarm_keep(swarm, host)) |
-           json_set_string(environment, "DOCKER_TLS_VERIFY", "1") |
+    return json_set_string(environment, "DOCKER_HOST", host) | json_set_string(environment, "DOCKER_TLS_VERIFY", "1") |
            json_set_string(environment, "DOCKER_CERT_PATH", "secret:client/docker") |
            json_set(environment, "DOCKER_CONTEXT", NULL);
 }
@@ -229,13 +226,13 @@ static int warn_of_versions(struct swarm *swarm, json_object *document)
         const char *other = json_get_string(first->info, "ServerVersion");
         if (!strcmp(version, other))
             continue;
-        bool is_encrypted = json_get_bool(json_get_object(swarm->spec, "swarm"), "encrypted", false);
         const char *text = plugin_format(
             swarm->call,
             "the engines' versions differ: %s runs Docker %s, and %s runs %s%s; upgrade the package docker.io on the "
             "nodes that are behind, and run: memories restart %s",
             first->name, other, node->name, version,
-            is_encrypted ? ", so they may not agree on the keys of the encrypted network" : "", swarm->deployment);
+            swarm_is_encrypted(swarm) ? ", so they may not agree on the keys of the encrypted network" : "",
+            swarm->deployment);
         return json_add_string(json_set_new_array(document, "warnings"), swarm_keep(swarm, text));
     }
     return 0;

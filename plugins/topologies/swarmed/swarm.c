@@ -4,17 +4,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
+#include "sdk/kit/header.h"
 #include "sdk/kit/http.h"
 
 /* The newest API whose documents are as they are read here. An engine with an older one is asked in that. */
 #define API_MINOR_MAX 52
 #define API_MINOR_MIN 41
-/* While managers elect, a follower takes up to 20 s to say that there is no leader. */
-#define MANAGER_TIMEOUT_MS 25000
-#define LISTS_BYTES_MAX (64u << 20)
 /* {"label":["memories.deployment"]} */
 #define OWN_NETWORKS "%7B%22label%22%3A%5B%22" LABEL_DEPLOYMENT "%22%5D%7D"
 
@@ -24,6 +23,16 @@ const char *swarm_keep(struct swarm *swarm, const char *text)
     return text ? text : "";
 }
 
+const char *swarm_format(struct swarm *swarm, const char *format, ...)
+{
+    struct buffer text = plugin_buffer(swarm->call);
+    va_list arguments;
+    va_start(arguments, format);
+    buffer_vprintf(&text, format, arguments);
+    va_end(arguments);
+    return swarm_keep(swarm, buffer_text(&text));
+}
+
 void swarm_wait(struct swarm *swarm, const char *format, ...)
 {
     char text[512];
@@ -31,7 +40,7 @@ void swarm_wait(struct swarm *swarm, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    swarm->waiting = swarm_keep(swarm, plugin_format(swarm->call, "%s", text));
+    swarm->waiting = swarm_format(swarm, "%s", text);
 }
 
 void swarm_wait_steadily(struct swarm *swarm, const char *what, const char *problem)
@@ -56,17 +65,22 @@ bool swarm_comes_back(const struct swarm *swarm)
     return swarm->reason && !strcmp(swarm->reason, "start");
 }
 
-bool swarm_accepted(const struct memories_http_response *response)
-{
-    return response->status >= 200 && response->status <= 299;
-}
-
 struct swarm_node *swarm_find(struct swarm *swarm, const char *name)
 {
     for (size_t i = 0; name && i < swarm->count; i++)
         if (!strcmp(swarm->nodes[i].name, name))
             return &swarm->nodes[i];
     return NULL;
+}
+
+bool swarm_wants_manager(const struct swarm_node *node)
+{
+    return text_equals(node->role, "manager");
+}
+
+bool swarm_is_encrypted(const struct swarm *swarm)
+{
+    return json_get_bool(json_get_object(swarm->spec, "swarm"), "encrypted", false);
 }
 
 bool swarm_node_is_gone(const struct swarm_node *node)
@@ -86,7 +100,7 @@ struct managers swarm_count_managers(const struct swarm *swarm)
     struct managers managers = { 0 };
     for (size_t i = 0; i < swarm->count; i++) {
         const struct swarm_node *node = &swarm->nodes[i];
-        if (!node->role || strcmp(node->role, "manager"))
+        if (!swarm_wants_manager(node))
             continue;
         managers.count++;
         managers.answering += node->is_manager || node->is_late;
@@ -104,83 +118,28 @@ bool swarm_is_absent(const struct swarm *swarm)
     return true;
 }
 
-/* ---- requests ---- */
-
-struct memories_http_request swarm_request(struct swarm *swarm, const struct swarm_node *node, const char *method,
-                                           const char *path, const char *body)
-{
-    const char *url = plugin_format(swarm->call, "%s%s%s", node->base, swarm->version ? swarm->version : "", path);
-    struct memories_http_request request = http_node_request(url, node->connect, body);
-    request.method = method;
-    request.timeout_ms = swarm->timeout_ms ? swarm->timeout_ms : MANAGER_TIMEOUT_MS;
-    request.max_response_bytes = LISTS_BYTES_MAX;
-    return request;
-}
-
-struct memories_http_request swarm_post(struct swarm *swarm, const struct swarm_node *node, const char *path,
-                                        json_object *body)
-{
-    const char *text = body ? json_object_to_json_string_ext(body, JSON_C_TO_STRING_PLAIN) : NULL;
-    struct memories_http_request request = swarm_request(swarm, node, "POST", path, text ? text : "{}");
-    if (!text)
-        request.url = NULL; /* http_send_all reports it */
-    return request;
-}
-
-int32_t swarm_ask_all(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, const char *method,
-                      const char *path, const struct memories_http_response ***responses)
-{
-    struct memories_http_request *requests = plugin_allocate(swarm->call, (count + 1) * sizeof *requests);
-    *responses = plugin_allocate(swarm->call, (count + 1) * sizeof **responses);
-    if (!requests || !*responses || !path)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < count; i++)
-        requests[i] = swarm_request(swarm, nodes[i], method, path, NULL);
-    return count ? http_send_all(swarm->call, requests, count, *responses) : MEMORIES_OK;
-}
-
-struct memories_http_request swarm_leave(struct swarm *swarm, const struct swarm_node *node)
-{
-    return swarm_request(swarm, node, "POST", "/swarm/leave?force=true", "{}");
-}
-
-int32_t swarm_send(struct swarm *swarm, const struct memories_http_request *request,
-                   const struct memories_http_response **response)
-{
-    return http_send_all(swarm->call, request, 1, response);
-}
-
 /* ---- the engines ---- */
-
-static const char *response_header(const struct memories_http_response *response, const char *name)
-{
-    size_t length = strlen(name);
-    for (size_t i = 0; response->headers && response->headers[i]; i++)
-        if (!strncmp(response->headers[i], name, length) && response->headers[i][length] == ':')
-            return response->headers[i] + length + 1 + strspn(response->headers[i] + length + 1, " ");
-    return NULL;
-}
 
 /* All engines of one swarm may differ in age: the oldest sets the version. */
 static void take_version(struct swarm *swarm, struct swarm_node *node, const struct memories_http_response *response)
 {
-    const char *header = response_header(response, "api-version");
+    const char *header = header_find(response, "api-version");
     unsigned major = 0, minor = 0, known = 0;
     if (!header || sscanf(header, "%u.%u", &major, &minor) != 2 || major != 1 || minor < API_MINOR_MIN) {
         node->is_too_old = true;
-        node->problem = swarm_keep(swarm, plugin_format(swarm->call, "its engine speaks API %s, and 1.%d is needed",
-                                                        header ? header : "of no version", API_MINOR_MIN));
+        node->problem = swarm_format(swarm, "its engine speaks API %s, and 1.%d is needed",
+                                     header ? header : "of no version", API_MINOR_MIN);
         return;
     }
     if (minor > API_MINOR_MAX)
         minor = API_MINOR_MAX;
     if (!swarm->version || (sscanf(swarm->version, "/v1.%u", &known) == 1 && minor < known))
-        swarm->version = swarm_keep(swarm, plugin_format(swarm->call, "/v1.%u", minor));
+        swarm->version = swarm_format(swarm, "/v1.%u", minor);
 }
 
 static void take_info(struct swarm *swarm, struct swarm_node *node, const struct memories_http_response *response)
 {
-    node->info = response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    node->info = swarm_document(response);
     json_object *state = json_get_object(node->info, "Swarm");
     node->swarm_state = json_get_string(state, "LocalNodeState");
     node->is_late = response->error_code == MEMORIES_TIMEOUT;
@@ -197,36 +156,19 @@ static void take_info(struct swarm *swarm, struct swarm_node *node, const struct
         node->problem = complaint;
 }
 
-static bool can_ask(const struct swarm_node *node)
-{
-    return node->connect && !strcmp(node->state, "ready");
-}
-
 static int32_t ask_all(struct swarm *swarm)
 {
-    size_t asked = 0;
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *requests);
-    const struct memories_http_response **responses =
-        plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *responses);
-    if (!requests || !responses)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < swarm->count; i++) {
-        struct swarm_node *node = &swarm->nodes[i];
-        if (!can_ask(node)) {
-            const char *state = node->connect ? node->state : "not there";
-            node->problem = swarm_keep(swarm, plugin_format(swarm->call, "the node is %s", state));
-            continue;
-        }
-        requests[asked++] = http_node_request(plugin_format(swarm->call, "%s/info", node->base), node->connect, NULL);
+    struct batch batch = { .swarm = swarm };
+    for (struct swarm_node *node = swarm->nodes; node < swarm->nodes + swarm->count; node++) {
+        if (node->connect && !strcmp(node->state, "ready"))
+            batch_add(&batch, node, http_node_request(swarm_format(swarm, "%s/info", node->base), node->connect, NULL));
+        else
+            node->problem = swarm_format(swarm, "the node is %s", node->connect ? node->state : "not there");
     }
-    int32_t code = http_send_all(swarm->call, requests, asked, responses);
-    if (code)
-        return code;
-    asked = 0;
-    for (size_t i = 0; i < swarm->count; i++)
-        if (can_ask(&swarm->nodes[i]))
-            take_info(swarm, &swarm->nodes[i], responses[asked++]);
-    return MEMORIES_OK;
+    int32_t code = batch_send(&batch);
+    for (size_t i = 0; !code && i < batch.count; i++)
+        take_info(swarm, &swarm->nodes[batch.nodes[i] - swarm->nodes], batch.responses[i]);
+    return code;
 }
 
 /* A manager without complaint; else one that has a complaint, so that somebody can say what is wrong. */
@@ -332,6 +274,17 @@ void swarm_close(struct swarm *swarm)
 
 /* ---- what the manager knows ---- */
 
+const char *label_in(json_object *holder, const char *label)
+{
+    return json_get_string(json_get_object(holder, "Labels"), label);
+}
+
+const char *swarm_update_path(struct swarm *swarm, const char *kind, json_object *listed)
+{
+    long long version = json_get_int(json_get_object(listed, "Version"), "Index", 0);
+    return swarm_format(swarm, "/%s/%s/update?version=%lld", kind, json_get_string(listed, "ID"), version);
+}
+
 const char *listed_hostname(json_object *listed)
 {
     const char *name = json_get_string(json_get_object(listed, "Description"), "Hostname");
@@ -343,10 +296,10 @@ const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *nod
     const char *name = listed_hostname(node->listed);
     if (!*name || !strcmp(name, node->name))
         return NULL;
-    return swarm_keep(swarm, plugin_format(swarm->call,
-                                           "%s has the host name \"%.64s\", so no service can be bound to it; "
-                                           "keep its image from renaming it, and restart the node",
-                                           node->name, name));
+    return swarm_format(swarm,
+                        "%s has the host name \"%.64s\", so no service can be bound to it; "
+                        "keep its image from renaming it, and restart the node",
+                        node->name, name);
 }
 
 const char *listed_role(json_object *listed)
@@ -443,7 +396,7 @@ static int32_t index_nodes(struct swarm *swarm)
 
 static json_object *take_list(struct swarm *swarm, const struct memories_http_response *response)
 {
-    json_object *list = response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    json_object *list = swarm_document(response);
     if (json_object_is_type(list, json_type_array))
         return list;
     json_object_put(list);
@@ -475,9 +428,14 @@ int32_t swarm_read(struct swarm *swarm)
 
 /* ---- changing the swarm's settings ---- */
 
+json_object *swarm_cluster(const struct swarm *swarm)
+{
+    return swarm->manager ? json_get_object(json_get_object(swarm->manager->info, "Swarm"), "Cluster") : NULL;
+}
+
 json_object *swarm_find_cluster(struct swarm *swarm)
 {
-    json_object *cluster = json_get_object(json_get_object(swarm->manager->info, "Swarm"), "Cluster");
+    json_object *cluster = swarm_cluster(swarm);
     if (json_get_string(json_get_object(cluster, "Spec"), "Name"))
         return cluster;
     swarm_wait(swarm, "waiting for %s to tell the swarm's settings", swarm->manager->name);
@@ -487,12 +445,9 @@ json_object *swarm_find_cluster(struct swarm *swarm)
 int32_t swarm_update_cluster(struct swarm *swarm, json_object *cluster, const char *query, const char **problem)
 {
     long long version = json_get_int(json_get_object(cluster, "Version"), "Index", 0);
-    const char *path = plugin_format(swarm->call, "/swarm/update?version=%lld%s", version, query);
-    if (!path)
-        return plugin_no_memory(swarm->call);
-    const struct memories_http_request request = swarm_post(swarm, swarm->manager, path, json_get(cluster, "Spec"));
+    const char *path = swarm_format(swarm, "/swarm/update?version=%lld%s", version, query);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
+    int32_t code = swarm_send(swarm, swarm_post(swarm, swarm->manager, path, json_get(cluster, "Spec")), &response);
     *problem = code || swarm_accepted(response) ? NULL : swarm_keep(swarm, http_problem(swarm->call, response));
     return code;
 }
@@ -508,59 +463,37 @@ static int set_label(json_object *labels, const char *label, bool is_set)
 
 static json_object *node_spec(const struct node_change *change)
 {
-    json_object *spec = NULL;
-    if (json_object_deep_copy(json_get_object(change->listed, "Spec"), &spec, NULL))
-        return NULL;
-    json_object *labels = json_get_object(spec, "Labels");
+    AUTO_JSON json_object *spec = json_copy(json_get_object(change->listed, "Spec"));
     int failed = change->role ? json_set_string(spec, "Role", change->role) : 0;
     failed |= change->availability ? json_set_string(spec, "Availability", change->availability) : 0;
-    if (!labels)
-        labels = json_set_new_object(spec, "Labels");
+    json_object *labels = json_ensure_object(spec, "Labels");
     failed |= set_label(labels, LABEL_LEAVING, change->leaving) | set_label(labels, LABEL_GATEWAY, change->has_gateway);
-    if (labels && !failed)
-        return spec;
-    json_object_put(spec);
-    return NULL;
-}
-
-static const char *node_update_path(struct swarm *swarm, json_object *listed)
-{
-    int64_t version = json_get_int(json_get_object(listed, "Version"), "Index", 0);
-    return plugin_format(swarm->call, "/nodes/%s/update?version=%lld", json_get_string(listed, "ID"),
-                         (long long)version);
+    return labels && !failed ? STEAL(spec) : NULL;
 }
 
 /* A change that somebody else made in between is refused by Docker; then the next step sees it and tries again. */
 int32_t swarm_update_nodes(struct swarm *swarm, const struct node_change *changes, size_t count)
 {
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, (count + 1) * sizeof *requests);
-    const struct memories_http_response **responses =
-        plugin_host->allocate(swarm->call, (count + 1) * sizeof *responses);
-    json_object **specs = plugin_host->allocate(swarm->call, (count + 1) * sizeof *specs);
-    if (!requests || !responses || !specs)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < count; i++) {
-        specs[i] = node_spec(&changes[i]);
-        requests[i] =
-            swarm_post(swarm, swarm->manager, swarm_keep(swarm, node_update_path(swarm, changes[i].listed)), specs[i]);
+    struct batch batch = { .swarm = swarm };
+    for (const struct node_change *change = changes; change < changes + count; change++) {
+        AUTO_JSON json_object *spec = node_spec(change);
+        batch_add(&batch, NULL,
+                  swarm_post(swarm, swarm->manager, swarm_update_path(swarm, "nodes", change->listed), spec));
     }
-    int32_t code = http_send_all(swarm->call, requests, count, responses);
-    for (size_t i = 0; i < count; i++)
-        json_object_put(specs[i]);
+    int32_t code = batch_send(&batch);
     for (size_t i = 0; !code && i < count; i++)
-        if (!swarm_accepted(responses[i]))
+        if (!swarm_accepted(batch.responses[i]))
             swarm_wait(swarm, "changing %s: %s", listed_hostname(changes[i].listed),
-                       http_problem(swarm->call, responses[i]));
+                       http_problem(swarm->call, batch.responses[i]));
     return code;
 }
 
 /* All nodes are in the network "ingress". */
 int32_t swarm_ask_gossip(struct swarm *swarm, const struct swarm_node *node, bool *is_alone)
 {
-    const struct memories_http_request request = swarm_request(swarm, node, "GET", "/networks/ingress", NULL);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
-    AUTO_JSON json_object *network = !code && response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    int32_t code = swarm_send(swarm, swarm_request(swarm, node, "GET", "/networks/ingress", NULL), &response);
+    AUTO_JSON json_object *network = code ? NULL : swarm_document(response);
     *is_alone = network && json_count(json_get_array(network, "Peers")) < 2;
     return code;
 }

@@ -1,8 +1,8 @@
 /*
  * swarmed.h - what all parts of the swarmed topology share; each folder has a header of its name
  *
- * The engine is Docker Swarm. swarm.c asks the nodes' Docker Engines over their API, status.c judges what they say, and
- * check.c judges an update before it begins. docs/topologies/swarmed.md tells the whole.
+ * The engine is Docker Swarm. swarm.c asks the nodes' Docker Engines by way of requests.c, status.c judges what they
+ * say, and check.c judges an update before it begins. docs/topologies/swarmed.md tells the whole.
  *
  *     plan/       turns a configuration into a spec
  *     nodes/      `converge` and `release`: nodes join the swarm, rest, and leave
@@ -175,6 +175,8 @@ struct swarm {
 
 /* The text itself, or "" for NULL, which counts as out of memory: the slot then fails at its end. */
 const char *swarm_keep(struct swarm *swarm, const char *text);
+/* plugin_format with the same rule. */
+const char *swarm_format(struct swarm *swarm, const char *format, ...) PRINTF_LIKE(2, 3);
 
 /* Parses a request of converge, release or status and asks every engine what it is. Call swarm_close afterwards, also
  * after a failure. */
@@ -189,21 +191,39 @@ void swarm_close(struct swarm *swarm);
  * why. */
 int32_t swarm_read(struct swarm *swarm);
 
-/* A request to a node's engine: `path` without the version; `body` may be NULL. */
+/* requests.c: a request to a node's engine: `path` without the version; `body` may be NULL. */
 struct memories_http_request swarm_request(struct swarm *swarm, const struct swarm_node *node, const char *method,
                                            const char *path, const char *body);
-/* The same with a document as body. It must live until the request has been sent. */
+/* The same with a document as body; NULL counts as out of memory. */
 struct memories_http_request swarm_post(struct swarm *swarm, const struct swarm_node *node, const char *path,
                                         json_object *body);
 
 /* The one that makes a node's engine leave the swarm, whatever its role. */
 struct memories_http_request swarm_leave(struct swarm *swarm, const struct swarm_node *node);
 
-int32_t swarm_send(struct swarm *swarm, const struct memories_http_request *request,
+int32_t swarm_send(struct swarm *swarm, struct memories_http_request request,
                    const struct memories_http_response **response);
+/* 200 to 299; that, or 404. */
+bool swarm_accepted(const struct memories_http_response *response);
+bool swarm_removed(const struct memories_http_response *response);
+/* The body of an answer 200, as a new reference; NULL for any other answer, or none. */
+json_object *swarm_document(const struct memories_http_response *response);
 
-/* *is_alone: the node hears no other one, so that it knows only the names of its own tasks. */
-int32_t swarm_ask_gossip(struct swarm *swarm, const struct swarm_node *node, bool *is_alone);
+/* Requests that are sent all at once, in the call's memory. Begins with `swarm` and zeros. */
+struct batch {
+    struct swarm *swarm;
+    uint32_t timeout_ms; /* of each request; 0: its own */
+    struct memories_http_request *requests;
+    const struct swarm_node **nodes;                 /* that each is about */
+    const struct memories_http_response **responses; /* after batch_send */
+    size_t count, capacity;
+    bool failed; /* memory has run out, which batch_send reports */
+};
+
+void batch_add(struct batch *batch, const struct swarm_node *node, struct memories_http_request request);
+/* Adds a request without a body to that node. */
+void batch_ask(struct batch *batch, const struct swarm_node *node, const char *method, const char *path);
+int32_t batch_send(struct batch *batch);
 
 /* The same request without a body to each of the nodes, all at once. A path that is NULL counts as out of memory. */
 int32_t swarm_ask_all(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, const char *method,
@@ -212,8 +232,9 @@ int32_t swarm_ask_all(struct swarm *swarm, const struct swarm_node *const *nodes
 /* All nodes were off, and machines and engines start now. */
 bool swarm_comes_back(const struct swarm *swarm);
 
-/* 200 to 299. */
-bool swarm_accepted(const struct memories_http_response *response);
+bool swarm_is_encrypted(const struct swarm *swarm);
+/* *is_alone: the node hears no other one, so that it knows only the names of its own tasks. */
+int32_t swarm_ask_gossip(struct swarm *swarm, const struct swarm_node *node, bool *is_alone);
 
 /* What to wait for, remembered for the answer of the slot. */
 void swarm_wait(struct swarm *swarm, const char *format, ...) PRINTF_LIKE(2, 3);
@@ -248,10 +269,16 @@ bool swarm_is_absent(const struct swarm *swarm);
 struct swarm_node *swarm_find(struct swarm *swarm, const char *name);
 /* What to tell of a node that the managers list under another name; else NULL. */
 const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *node);
+bool swarm_wants_manager(const struct swarm_node *node);
 /* Its machine does not run, or the managers count it as down. */
 bool swarm_node_is_gone(const struct swarm_node *node);
 /* The node of a listed task; NULL: it has none, or one that is not of the deployment. */
 const struct swarm_node *swarm_node_of(const struct swarm *swarm, json_object *task);
+
+/* A label of any of Docker's objects that has "Labels"; NULL: it has no such. */
+const char *label_in(json_object *holder, const char *label);
+/* The path that changes an entry of the list of "nodes" or "services", unless it has changed since. */
+const char *swarm_update_path(struct swarm *swarm, const char *kind, json_object *listed);
 
 /* Members of an entry of the swarm's list of nodes. */
 const char *listed_hostname(json_object *listed);
@@ -263,7 +290,9 @@ bool listed_is_leader(json_object *listed);
 bool listed_is_leaving(json_object *listed);
 bool listed_has_gateway(json_object *listed);
 
-/* The swarm's settings ("Spec") and their version, as the manager has told them. Without them the slot waits. */
+/* The swarm's settings ("Spec") and their version, as the manager has told them; or NULL. */
+json_object *swarm_cluster(const struct swarm *swarm);
+/* The same, but without them the slot waits. */
 json_object *swarm_find_cluster(struct swarm *swarm);
 /* Sends them back, changed. Docker refuses that if the swarm has changed since. *problem: why it refused, or NULL. */
 int32_t swarm_update_cluster(struct swarm *swarm, json_object *cluster, const char *query, const char **problem);

@@ -49,6 +49,7 @@ plugins_topologies_swarmed_libswarmed_la_SOURCES = \
 	plugins/topologies/swarmed/services/service.c \
 	plugins/topologies/swarmed/services/task.c \
 	plugins/topologies/swarmed/services/tasks.c \
+	plugins/topologies/swarmed/requests.c \
 	plugins/topologies/swarmed/status.c \
 	plugins/topologies/swarmed/swarm.c \
 	plugins/topologies/swarmed/swarmed.c \

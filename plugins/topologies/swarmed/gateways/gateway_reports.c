@@ -18,7 +18,7 @@ static const char *name_route(struct memories_call *call, json_object *route)
 static void take_report(struct swarm *swarm, struct gateway_report *report,
                         const struct memories_http_response *response)
 {
-    AUTO_JSON json_object *body = response->status == 200 && response->body ? json_tokener_parse(response->body) : NULL;
+    AUTO_JSON json_object *body = swarm_document(response);
     const char *state = json_get_string(body, "state"), *message = json_get_string(body, "message");
     if (!state) {
         report->silence = swarm_keep(swarm, http_problem(swarm->call, response));
@@ -52,19 +52,16 @@ int32_t gateway_reports_read(struct swarm *swarm)
     int32_t code = containers_find(swarm, GATEWAY_SERVICE, &tasks, &count);
     if (code)
         return code;
-    struct memories_http_request *requests = plugin_allocate(swarm->call, (count + 1) * sizeof *requests);
-    const struct memories_http_response **responses = plugin_allocate(swarm->call, (count + 1) * sizeof *responses);
-    struct gateway_report *reports = plugin_allocate(swarm->call, (count + 1) * sizeof *reports);
-    if (!requests || !responses || !reports)
-        return plugin_no_memory(swarm->call);
+    struct batch batch = { .swarm = swarm };
     for (size_t i = 0; i < count; i++)
-        requests[i] = status_request(swarm, tasks[i].node);
-    code = count ? http_send_all(swarm->call, requests, count, responses) : MEMORIES_OK;
+        batch_add(&batch, tasks[i].node, status_request(swarm, tasks[i].node));
+    struct gateway_report *reports = plugin_allocate(swarm->call, (count + 1) * sizeof *reports);
+    code = reports ? batch_send(&batch) : plugin_no_memory(swarm->call);
     if (code)
         return code;
     for (size_t i = 0; i < count; i++) {
         reports[i] = (struct gateway_report){ .node = tasks[i].node, .is_former = tasks[i].is_former };
-        take_report(swarm, &reports[i], responses[i]);
+        take_report(swarm, &reports[i], batch.responses[i]);
     }
     swarm->gateways = reports;
     swarm->gateway_count = count;

@@ -25,7 +25,7 @@ static json_object *balancer_of(const struct swarm *swarm)
 
 bool service_is_gateway(json_object *service)
 {
-    return text_equals(json_get_string(service, "name"), GATEWAY_SERVICE);
+    return json_says(service, "name", GATEWAY_SERVICE);
 }
 
 bool service_orders_certificates(json_object *service)
@@ -44,15 +44,6 @@ int64_t gateways_drain_ms(const struct swarm *swarm)
 }
 
 /* ---- The definition ---- */
-
-int gateways_mount_state(json_object *service, json_object *container)
-{
-    if (!service_orders_certificates(service))
-        return 0;
-    json_object *mount = json_add_new_object(json_ensure_array(container, "Mounts"));
-    return json_set_string(mount, "Type", "volume") || json_set_string(mount, "Source", GATEWAY_VOLUME) ||
-           json_set_string(mount, "Target", GATEWAY_STATE);
-}
 
 static bool is_of_worker(const struct swarm *swarm, const char *address)
 {
@@ -100,7 +91,7 @@ int32_t gateways_settle(struct swarm *swarm)
 /* Of a ContainerSpec; NULL: it is not a gateway's. */
 static const char *settings_of(json_object *container)
 {
-    return json_get_string(json_get_object(container, "Labels"), LABEL_ROUTES);
+    return label_in(container, LABEL_ROUTES);
 }
 
 static const char *settings_of_task(json_object *task)
@@ -170,7 +161,7 @@ static bool site_judges(json_object *site, json_object *service, json_object *wa
 static const char *name_site(struct swarm *swarm, json_object *site)
 {
     const char *name = json_string_at(json_get(site, "names"), 0), *path = json_get_string(site, "path");
-    return swarm_keep(swarm, plugin_format(swarm->call, SITE_ROUTE "%s%s", name ? name : "", path ? path : ""));
+    return swarm_format(swarm, SITE_ROUTE "%s%s", name ? name : "", path ? path : "");
 }
 
 size_t gateways_checked_routes(struct swarm *swarm, json_object *service, const char *routes[ROUTES_MAX])
@@ -185,7 +176,7 @@ size_t gateways_checked_routes(struct swarm *swarm, json_object *service, const 
     for (size_t i = 0; i < json_count(entries) && count < GATEWAY_ROUTES_MAX; i++) {
         json_object *port = json_get(json_at(entries, i), "port");
         if (leads_to(json_at(entries, i), service) && checks_alike(find_route(present, port), find_route(wanted, port)))
-            routes[count++] = swarm_keep(swarm, plugin_format(swarm->call, PORT_ROUTE "%d", json_object_get_int(port)));
+            routes[count++] = swarm_format(swarm, PORT_ROUTE "%d", json_object_get_int(port));
     }
     json_object *sites = site_routes(present);
     for (size_t i = 0; i < json_count(sites) && count < ROUTES_MAX; i++)
@@ -250,7 +241,7 @@ int gateways_add_addresses(struct swarm *swarm, json_object *service, json_objec
         const char *name = json_string_at(json_get(json_at(sites, i), "names"), 0);
         if (!name || *name == '*' || !leads_to(json_at(sites, i), service))
             continue;
-        const char *authority = swarm_keep(swarm, plugin_format(swarm->call, "%s:%d", name, SITE_HTTPS_PORT));
+        const char *authority = swarm_format(swarm, "%s:%d", name, SITE_HTTPS_PORT);
         failed |= !json_has_string(addresses, authority) && json_add_string(addresses, authority);
     }
     return failed;

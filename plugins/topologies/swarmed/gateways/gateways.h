@@ -16,8 +16,6 @@ json_object *gateways_listed(const struct swarm *swarm);
 bool service_is_gateway(json_object *service);
 /* Whether it is theirs, and runs lego. */
 bool service_orders_certificates(json_object *service);
-/* Gives the ContainerSpec of such a service its volume. Non-zero: no memory. */
-int gateways_mount_state(json_object *service, json_object *container);
 /* Whether the swarm has their service, or still a task of it. */
 bool gateways_exist(const struct swarm *swarm);
 /* The time that the balancer needs to follow a gateway. */

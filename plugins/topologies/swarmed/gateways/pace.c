@@ -28,7 +28,7 @@
 #define GATEWAY_DIVISOR 3
 
 /* The tasks of a listed service. */
-struct survey {
+struct rollout {
     struct swarm *swarm;
     json_object *listed;
     json_object *service; /* of the spec */
@@ -45,9 +45,9 @@ struct survey {
     json_object *eldest; /* the first one that was created of those that run */
 };
 
-static json_object *spec_of(const struct survey *survey)
+static json_object *spec_of(const struct rollout *rollout)
 {
-    return service_listed_spec(survey->listed);
+    return service_listed_spec(rollout->listed);
 }
 
 bool pace_is_on(json_object *listed)
@@ -67,21 +67,21 @@ int64_t pace_patience_ms(const struct swarm *swarm, json_object *service)
 
 /* ---- Looking at the tasks ---- */
 
-static const char *began_at(const struct survey *survey)
+static const char *began_at(const struct rollout *rollout)
 {
-    return json_get_string(json_get_object(survey->listed, "UpdateStatus"), "StartedAt");
+    return json_get_string(json_get_object(rollout->listed, "UpdateStatus"), "StartedAt");
 }
 
-static int64_t since_ms(const struct survey *survey, json_object *object, const char *key)
+static int64_t since_ms(const struct rollout *rollout, json_object *object, const char *key)
 {
     int64_t then_ms = swarm_time_ms(json_get_string(object, key));
-    return then_ms ? plugin_host->now_ms(survey->swarm->call) - then_ms : INT64_MAX;
+    return then_ms ? plugin_host->now_ms(rollout->swarm->call) - then_ms : INT64_MAX;
 }
 
-static int64_t unchanged_for_ms(const struct survey *survey)
+static int64_t unchanged_for_ms(const struct rollout *rollout)
 {
-    int64_t unchanged_ms = since_ms(survey, survey->listed, "UpdatedAt");
-    return unchanged_ms < survey->swarm->elapsed_ms ? unchanged_ms : survey->swarm->elapsed_ms;
+    int64_t unchanged_ms = since_ms(rollout, rollout->listed, "UpdatedAt");
+    return unchanged_ms < rollout->swarm->elapsed_ms ? unchanged_ms : rollout->swarm->elapsed_ms;
 }
 
 static int64_t created_ms(json_object *task)
@@ -89,32 +89,32 @@ static int64_t created_ms(json_object *task)
     return swarm_time_ms(json_get_string(task, "CreatedAt"));
 }
 
-static void survey_fresh(struct survey *survey, json_object *task)
+static void count_fresh(struct rollout *rollout, json_object *task)
 {
     const char *state = task_state(task), *said = task_problem(task);
-    survey->has_replaced |= created_ms(task) >= swarm_time_ms(began_at(survey));
+    rollout->has_replaced |= created_ms(task) >= swarm_time_ms(began_at(rollout));
     if (task_has_ended(task)) {
         bool is_own_end = !strcmp(state, "failed") || !strcmp(state, "rejected") || !strcmp(state, "complete");
-        if (is_own_end && since_ms(survey, task, "CreatedAt") < survey->swarm->elapsed_ms)
-            survey->failure = said ? said : "its program ends (exit 0)";
-    } else if (task_is_wanted(task) && !strcmp(state, "running")) {
-        int64_t age_ms = since_ms(survey, json_get_object(task, "Status"), "Timestamp");
-        survey->fresh++;
-        survey->oldest_ms = age_ms > survey->oldest_ms ? age_ms : survey->oldest_ms;
-        survey->youngest_ms = age_ms < survey->youngest_ms ? age_ms : survey->youngest_ms;
+        if (is_own_end && since_ms(rollout, task, "CreatedAt") < rollout->swarm->elapsed_ms)
+            rollout->failure = said ? said : "its program ends (exit 0)";
+    } else if (task_runs(task)) {
+        int64_t age_ms = since_ms(rollout, json_get_object(task, "Status"), "Timestamp");
+        rollout->fresh++;
+        rollout->oldest_ms = age_ms > rollout->oldest_ms ? age_ms : rollout->oldest_ms;
+        rollout->youngest_ms = age_ms < rollout->youngest_ms ? age_ms : rollout->youngest_ms;
     } else {
-        survey->is_moving = true;
+        rollout->is_moving = true;
         if (!strcmp(state, "pending") && said)
-            survey->no_room = said;
+            rollout->no_room = said;
     }
 }
 
 /* While a task is replaced, two share its slot, or its node if the service is global. Two fresh ones in a slot are no
  * replacement: Docker has restarted the former task while it replaced it, and removes one only when it goes on. */
-static int32_t survey_open(struct survey *survey, struct swarm *swarm, json_object *listed)
+static int32_t rollout_read(struct rollout *rollout, struct swarm *swarm, json_object *listed)
 {
-    const char *name = json_get_string(service_listed_spec(listed), "Name");
-    *survey = (struct survey){ swarm, listed, service_of_spec(swarm, name), name, .youngest_ms = swarm->elapsed_ms };
+    const char *name = service_name(listed);
+    *rollout = (struct rollout){ swarm, listed, service_of_spec(swarm, name), name, .youngest_ms = swarm->elapsed_ms };
     AUTO_JSON json_object *places = json_object_new_object(); /* {slot: whether its task is a former one} */
     for (size_t i = 0; i < json_count(swarm->tasks_listed); i++) {
         json_object *task = json_at(swarm->tasks_listed, i);
@@ -122,17 +122,17 @@ static int32_t survey_open(struct survey *survey, struct swarm *swarm, json_obje
             continue;
         bool is_former = task_is_former(listed, task);
         if (!is_former)
-            survey_fresh(survey, task);
+            count_fresh(rollout, task);
         if (task_has_ended(task))
             continue;
-        bool runs = task_is_wanted(task) && !strcmp(task_state(task), "running");
-        if (runs && (!survey->eldest || created_ms(task) < created_ms(survey->eldest)))
-            survey->eldest = task;
+        bool runs = task_runs(task);
+        if (runs && (!rollout->eldest || created_ms(task) < created_ms(rollout->eldest)))
+            rollout->eldest = task;
         const char *place = json_object_get_string(json_get(task, json_get(task, "Slot") ? "Slot" : "NodeID"));
-        survey->is_ending |= task_is_ending(task);
-        survey->is_moving |= task_is_ending(task) ||
-                             (place && json_get(places, place) && (is_former || json_get_bool(places, place, false)));
-        survey->former += is_former && !task_is_ending(task);
+        rollout->is_ending |= task_is_ending(task);
+        rollout->is_moving |= task_is_ending(task) ||
+                              (place && json_get(places, place) && (is_former || json_get_bool(places, place, false)));
+        rollout->former += is_former && !task_is_ending(task);
         if (place && json_set_bool(places, place, is_former))
             return plugin_no_memory(swarm->call);
     }
@@ -140,11 +140,6 @@ static int32_t survey_open(struct survey *survey, struct swarm *swarm, json_obje
 }
 
 /* ---- Changing a definition ---- */
-
-static int set_replicas(json_object *spec, int64_t replicas)
-{
-    return json_set_int(json_get_object(json_get_object(spec, "Mode"), "Replicated"), "Replicas", replicas);
-}
 
 static int set_label(json_object *spec, const char *label, const char *text)
 {
@@ -158,50 +153,50 @@ static int set_delay(json_object *spec, int64_t delay_ms)
 
 /* ---- Taking an update back ---- */
 
-static const char *label_of(const struct survey *survey, const char *label)
+static const char *label_of(const struct rollout *rollout, const char *label)
 {
-    return json_get_string(json_get_object(spec_of(survey), "Labels"), label);
+    return json_get_string(json_get_object(spec_of(rollout), "Labels"), label);
 }
 
 /* An update has stopped before its first new task was found to work. */
-static bool is_unproven(const struct survey *survey)
+static bool is_unproven(const struct rollout *rollout)
 {
-    json_object *served = json_get(json_get_object(survey->eldest, "Spec"), "ContainerSpec");
-    return pace_is_on(survey->listed) && !label_of(survey, LABEL_ROUND) && served &&
-           !json_object_equal(served, service_container(spec_of(survey)));
+    json_object *served = json_get(json_get_object(rollout->eldest, "Spec"), "ContainerSpec");
+    return pace_is_on(rollout->listed) && !label_of(rollout, LABEL_ROUND) && served &&
+           !json_object_equal(served, service_container(spec_of(rollout)));
 }
 
 /* Each change of such a service, and each new leader of the managers, would cost another good task, and tasks that move
  * would be of the new version. So the service first returns to the version that has served. */
-static int32_t take_back(const struct survey *survey)
+static int32_t take_back(const struct rollout *rollout)
 {
-    struct swarm *swarm = survey->swarm;
-    AUTO_JSON json_object *spec = NULL;
-    if (json_object_deep_copy(spec_of(survey), &spec, NULL) || definition_take_from_task(spec, survey->eldest) ||
-        set_delay(spec, definition_delay_ms(swarm, survey->service)) || set_label(spec, LABEL_TAKEN_BACK, "true"))
+    struct swarm *swarm = rollout->swarm;
+    AUTO_JSON json_object *spec = json_copy(spec_of(rollout));
+    if (definition_take_from_task(spec, rollout->eldest) ||
+        set_delay(spec, definition_delay_ms(swarm, rollout->service)) || set_label(spec, LABEL_TAKEN_BACK, "true"))
         return plugin_no_memory(swarm->call);
-    swarm_wait(swarm, "the unfinished update of service %s is taken back", survey->name);
-    return service_update(swarm, survey->listed, spec);
+    swarm_wait(swarm, "the unfinished update of service %s is taken back", rollout->name);
+    return service_update(swarm, rollout->listed, spec);
 }
 
 /* The label goes when all tasks work again, or have had their time for that. */
-static int32_t await_taken_back(const struct survey *survey)
+static int32_t await_taken_back(const struct rollout *rollout)
 {
-    struct swarm *swarm = survey->swarm;
-    if (!label_of(survey, LABEL_TAKEN_BACK))
+    struct swarm *swarm = rollout->swarm;
+    if (!label_of(rollout, LABEL_TAKEN_BACK))
         return MEMORIES_OK;
-    swarm_wait(swarm, "the unfinished update of service %s is taken back", survey->name);
+    swarm_wait(swarm, "the unfinished update of service %s is taken back", rollout->name);
     struct verdict verdict;
-    int32_t code = gateway_reports_judge(swarm, survey->service, &verdict);
-    bool is_unsettled =
-        survey->former || (survey->is_moving && !survey->no_room) || (verdict.node && verdict.working < survey->fresh);
-    if (code || (is_unsettled && unchanged_for_ms(survey) < SCHEDULING_MS + pace_patience_ms(swarm, survey->service)))
+    int32_t code = gateway_reports_judge(swarm, rollout->service, &verdict);
+    bool is_unsettled = rollout->former || (rollout->is_moving && !rollout->no_room) ||
+                        (verdict.node && verdict.working < rollout->fresh);
+    if (code || (is_unsettled && unchanged_for_ms(rollout) < SCHEDULING_MS + pace_patience_ms(swarm, rollout->service)))
         return code;
-    AUTO_JSON json_object *spec = NULL;
-    if (json_object_deep_copy(spec_of(survey), &spec, NULL))
+    AUTO_JSON json_object *spec = json_copy(spec_of(rollout));
+    if (!spec)
         return plugin_no_memory(swarm->call);
     json_object_object_del(json_get_object(spec, "Labels"), LABEL_TAKEN_BACK);
-    return service_update(swarm, survey->listed, spec);
+    return service_update(swarm, rollout->listed, spec);
 }
 
 int32_t pace_take_back(struct swarm *swarm)
@@ -212,10 +207,10 @@ int32_t pace_take_back(struct swarm *swarm)
         json_object *labels = json_get_object(service_listed_spec(listed), "Labels");
         if (!pace_is_on(listed) && !json_get(labels, LABEL_TAKEN_BACK))
             continue;
-        struct survey survey;
-        code = survey_open(&survey, swarm, listed);
-        if (!code && survey.service && !service_is_gateway(survey.service))
-            code = is_unproven(&survey) ? take_back(&survey) : await_taken_back(&survey);
+        struct rollout rollout;
+        code = rollout_read(&rollout, swarm, listed);
+        if (!code && rollout.service && !service_is_gateway(rollout.service))
+            code = is_unproven(&rollout) ? take_back(&rollout) : await_taken_back(&rollout);
     }
     return code;
 }
@@ -223,9 +218,9 @@ int32_t pace_take_back(struct swarm *swarm)
 /* ---- The beginning ---- */
 
 /* Those that stay have to be known to the balancer. */
-static int32_t begin_gateways(const struct survey *survey, json_object *spec)
+static int32_t begin_gateways(const struct rollout *rollout, json_object *spec)
 {
-    struct swarm *swarm = survey->swarm;
+    struct swarm *swarm = rollout->swarm;
     int32_t code = gateway_reports_read(swarm);
     if (code || !swarm->gateway_count)
         return code;
@@ -242,28 +237,28 @@ static int32_t begin_gateways(const struct survey *survey, json_object *spec)
 
 /* An update can do without, if no node has room or the spare does not work. The time is the service's own, since
  * other waits may come between. */
-static int32_t await_spare(const struct survey *survey, const struct verdict *verdict)
+static int32_t await_spare(const struct rollout *rollout, const struct verdict *verdict)
 {
-    struct swarm *swarm = survey->swarm;
-    bool is_missing = service_replicas(spec_of(survey)) == 1;
-    if (!is_missing && (survey->no_room || (!survey->is_moving && survey->fresh > 1 && verdict->working > 1)))
+    struct swarm *swarm = rollout->swarm;
+    bool is_missing = service_replicas(spec_of(rollout)) == 1;
+    if (!is_missing && (rollout->no_room || (!rollout->is_moving && rollout->fresh > 1 && verdict->working > 1)))
         return MEMORIES_OK;
-    if (!is_missing && unchanged_for_ms(survey) > SCHEDULING_MS + pace_patience_ms(swarm, survey->service))
+    if (!is_missing && unchanged_for_ms(rollout) > SCHEDULING_MS + pace_patience_ms(swarm, rollout->service))
         return MEMORIES_OK;
-    swarm_wait(swarm, "service %s gets a spare task for the time of its update", survey->name);
+    swarm_wait(swarm, "service %s gets a spare task for the time of its update", rollout->name);
     if (!is_missing)
         return MEMORIES_OK;
-    AUTO_JSON json_object *spec = NULL;
-    if (json_object_deep_copy(spec_of(survey), &spec, NULL) || set_replicas(spec, 2))
+    AUTO_JSON json_object *spec = json_copy(spec_of(rollout));
+    if (service_set_replicas(spec, 2))
         return plugin_no_memory(swarm->call);
-    return service_update(swarm, survey->listed, spec);
+    return service_update(swarm, rollout->listed, spec);
 }
 
-static bool needs_spare(const struct survey *survey, const struct verdict *verdict, json_object *spec)
+static bool needs_spare(const struct rollout *rollout, const struct verdict *verdict, json_object *spec)
 {
-    AUTO_JSON json_object *defined = definition_essence(spec_of(survey));
-    return verdict->reached && service_replicas(defined) == 1 && !pace_is_on(survey->listed) &&
-           !service_has_volumes(spec) && !service_has_volumes(spec_of(survey));
+    AUTO_JSON json_object *defined = definition_essence(spec_of(rollout));
+    return verdict->reached && service_replicas(defined) == 1 && !pace_is_on(rollout->listed) &&
+           !service_has_volumes(spec) && !service_has_volumes(spec_of(rollout));
 }
 
 /* All services wait with the same message, and so for the same time. */
@@ -278,23 +273,23 @@ static void await_reports(struct swarm *swarm)
  *
  * With fewer replicas Docker would choose which tasks go, maybe the good ones: so these stay until the end. The label
  * tells how many tasks were broken before, for which the new version is not to blame. */
-static int32_t begin_service(const struct survey *survey, json_object *spec)
+static int32_t begin_service(const struct rollout *rollout, json_object *spec)
 {
-    struct swarm *swarm = survey->swarm;
+    struct swarm *swarm = rollout->swarm;
     struct verdict verdict;
-    int32_t code = gateway_reports_judge(swarm, survey->service, &verdict);
+    int32_t code = gateway_reports_judge(swarm, rollout->service, &verdict);
     if (!code && !verdict.node && verdict.silent)
         await_reports(swarm);
     if (code || !verdict.is_served)
         return code;
-    if (needs_spare(survey, &verdict, spec) && ((code = await_spare(survey, &verdict)) || swarm->waiting))
+    if (needs_spare(rollout, &verdict, spec) && ((code = await_spare(rollout, &verdict)) || swarm->waiting))
         return code;
-    int64_t tasks = survey->fresh + survey->former, broken = tasks > verdict.reached ? tasks - verdict.reached : 0;
+    int64_t tasks = rollout->fresh + rollout->former, broken = tasks > verdict.reached ? tasks - verdict.reached : 0;
     int failed = set_delay(spec, ENDLESS_MS) |
                  set_label(spec, LABEL_BROKEN, plugin_format(swarm->call, "%lld", (long long)broken));
-    int64_t present = survey->no_room ? tasks : service_replicas(spec_of(survey));
+    int64_t present = rollout->no_room ? tasks : service_replicas(spec_of(rollout));
     if (present > service_replicas(spec))
-        failed |= set_replicas(spec, present);
+        failed |= service_set_replicas(spec, present);
     return failed ? plugin_no_memory(swarm->call) : MEMORIES_OK;
 }
 
@@ -304,66 +299,66 @@ int32_t pace_begin(struct swarm *swarm, json_object *listed, json_object *spec)
     if (!gateways_service(swarm) || !is_replaced || !service_replicas(spec) ||
         !service_replicas(service_listed_spec(listed)))
         return MEMORIES_OK;
-    struct survey survey;
-    int32_t code = survey_open(&survey, swarm, listed);
+    struct rollout rollout;
+    int32_t code = rollout_read(&rollout, swarm, listed);
     if (code)
         return code;
-    if (service_is_gateway(survey.service))
-        return begin_gateways(&survey, spec);
-    if (is_unproven(&survey) && definition_has_same_tasks(spec_of(&survey), spec))
-        return take_back(&survey);
-    code = await_taken_back(&survey);
-    return code || swarm->waiting ? code : begin_service(&survey, spec);
+    if (service_is_gateway(rollout.service))
+        return begin_gateways(&rollout, spec);
+    if (is_unproven(&rollout) && definition_has_same_tasks(spec_of(&rollout), spec))
+        return take_back(&rollout);
+    code = await_taken_back(&rollout);
+    return code || swarm->waiting ? code : begin_service(&rollout, spec);
 }
 
 /* ---- Whether the fresh tasks work ---- */
 
-static int32_t fail(const struct survey *survey, const char *hint, const char *why)
+static int32_t fail(const struct rollout *rollout, const char *hint, const char *why)
 {
-    struct swarm *swarm = survey->swarm;
-    const char *work = service_restart_at(swarm, survey->name) ? "restart" : "update";
-    return plugin_fail(swarm->call, MEMORIES_FAILED, survey->name, hint,
-                       "the %s of service %s has stopped at its first failure: %s", work, survey->name,
+    struct swarm *swarm = rollout->swarm;
+    const char *work = service_restart_at(swarm, rollout->name) ? "restart" : "update";
+    return plugin_fail(swarm->call, MEMORIES_FAILED, rollout->name, hint,
+                       "the %s of service %s has stopped at its first failure: %s", work, rollout->name,
                        swarm_keep(swarm, why));
 }
 
 /* Waits for what may still pass, and then fails. */
-static int32_t doubt(const struct survey *survey, const char *hint, const char *why)
+static int32_t doubt(const struct rollout *rollout, const char *hint, const char *why)
 {
-    swarm_wait(survey->swarm, "waiting for the new task of service %s to work", survey->name);
-    if (survey->youngest_ms < pace_patience_ms(survey->swarm, survey->service))
+    swarm_wait(rollout->swarm, "waiting for the new task of service %s to work", rollout->name);
+    if (rollout->youngest_ms < pace_patience_ms(rollout->swarm, rollout->service))
         return MEMORIES_OK;
-    return fail(survey, hint, why);
+    return fail(rollout, hint, why);
 }
 
-static int32_t doubt_silent(const struct survey *survey, const struct gateway_report *report)
+static int32_t doubt_silent(const struct rollout *rollout, const struct gateway_report *report)
 {
-    struct swarm *swarm = survey->swarm;
+    struct swarm *swarm = rollout->swarm;
     return doubt(
-        survey,
+        rollout,
         plugin_format(swarm->call,
                       "let this machine reach port %d, and see: memories logs %s --service " GATEWAY_SERVICE,
                       GATEWAY_CHECK_PORT, swarm->deployment),
         plugin_format(swarm->call, "the gateway on %s does not answer: %s", report->node->name, report->silence));
 }
 
-static int32_t judge_service(const struct survey *survey)
+static int32_t judge_service(const struct rollout *rollout)
 {
-    struct swarm *swarm = survey->swarm;
+    struct swarm *swarm = rollout->swarm;
     struct verdict verdict;
-    int32_t code = gateway_reports_judge(swarm, survey->service, &verdict);
+    int32_t code = gateway_reports_judge(swarm, rollout->service, &verdict);
     if (code || !verdict.node)
-        return code || !verdict.silent ? code : doubt_silent(survey, verdict.silent);
-    const char *label = label_of(survey, LABEL_BROKEN);
+        return code || !verdict.silent ? code : doubt_silent(rollout, verdict.silent);
+    const char *label = label_of(rollout, LABEL_BROKEN);
     int64_t broken = label ? strtoll(label, NULL, 10) : 0;
-    if (verdict.working >= survey->fresh + (survey->former > broken ? survey->former - broken : 0))
+    if (verdict.working >= rollout->fresh + (rollout->former > broken ? rollout->former - broken : 0))
         return MEMORIES_OK;
     return doubt(
-        survey,
+        rollout,
         "look at its command, its target port and the check; if it needs longer to start, give it a `health` "
         "check or raise config.network.load_balancer.hold_s",
         plugin_format(swarm->call, "after %lld s its new task does not pass the check of %s at the gateway on %s",
-                      (long long)pace_patience_ms(swarm, survey->service) / 1000, verdict.route, verdict.node->name));
+                      (long long)pace_patience_ms(swarm, rollout->service) / 1000, verdict.route, verdict.node->name));
 }
 
 /* A route on which the gateway has no working target, though a former one has; NULL: there is none. */
@@ -376,115 +371,114 @@ static const char *find_lost_route(const struct swarm *swarm, const struct gatew
     return NULL;
 }
 
-static int32_t judge_gateway(const struct survey *survey, const struct gateway_report *report)
+static int32_t judge_gateway(const struct rollout *rollout, const struct gateway_report *report)
 {
-    struct swarm *swarm = survey->swarm;
+    struct swarm *swarm = rollout->swarm;
     const char *hint = json_get(json_get(swarm->spec, "load_balancer"), "sites")
                            ? "look at the sites and ports of config.network"
                            : "look at config.network.load_balancer.ports";
     const char *node = report->node->name;
     const char *route = find_lost_route(swarm, report);
     if (report->silence)
-        return doubt_silent(survey, report);
+        return doubt_silent(rollout, report);
     if (report->message || !report->is_serving)
-        return doubt(survey, hint,
+        return doubt(rollout, hint,
                      plugin_format(swarm->call, "the gateway on %s does not serve: %s", node,
                                    report->message ? report->message : "it tells no reason"));
     if (route)
-        return doubt(survey, hint,
+        return doubt(rollout, hint,
                      plugin_format(swarm->call, "no task passes the check of %s at the gateway on %s", route, node));
-    if (survey->former && report->since_ms < gateways_drain_ms(swarm))
+    if (rollout->former && report->since_ms < gateways_drain_ms(swarm))
         swarm_wait(swarm, "waiting for the load balancer to use the new gateway on %s", node);
     return MEMORIES_OK;
 }
 
-static int32_t judge_gateways(const struct survey *survey)
+static int32_t judge_gateways(const struct rollout *rollout)
 {
-    struct swarm *swarm = survey->swarm;
+    struct swarm *swarm = rollout->swarm;
     int32_t code = gateway_reports_read(swarm);
     for (size_t i = 0; !code && i < swarm->gateway_count; i++)
         if (!swarm->gateways[i].is_former)
-            code = judge_gateway(survey, &swarm->gateways[i]);
+            code = judge_gateway(rollout, &swarm->gateways[i]);
     return code;
 }
 
 /* A program may end some seconds after its start. The first new task is watched for that before more of the good ones
  * go, and the last one before the spare does. */
-static int32_t judge(const struct survey *survey)
+static int32_t judge(const struct rollout *rollout)
 {
-    if (service_is_gateway(survey->service))
-        return judge_gateways(survey);
-    struct swarm *swarm = survey->swarm;
-    int32_t code = judge_service(survey);
-    int64_t watched_ms = survey->former ? survey->oldest_ms : survey->youngest_ms;
-    if (!code && !swarm->waiting && survey->fresh && watched_ms < services_watch_ms(swarm))
-        swarm_wait(swarm, "watching the new task of service %s", survey->name);
+    if (service_is_gateway(rollout->service))
+        return judge_gateways(rollout);
+    struct swarm *swarm = rollout->swarm;
+    int32_t code = judge_service(rollout);
+    int64_t watched_ms = rollout->former ? rollout->oldest_ms : rollout->youngest_ms;
+    if (!code && !swarm->waiting && rollout->fresh && watched_ms < services_watch_ms(swarm))
+        swarm_wait(swarm, "watching the new task of service %s", rollout->name);
     return code;
 }
 
 /* ---- Going on ---- */
 
-static void wait_for_docker(const struct survey *survey)
+static void wait_for_docker(const struct rollout *rollout)
 {
-    swarm_wait(survey->swarm, "service %s is being %s: %lld former task%s", survey->name,
-               service_restart_at(survey->swarm, survey->name) ? "restarted" : "updated", (long long)survey->former,
-               survey->former == 1 ? "" : "s");
+    swarm_wait(rollout->swarm, "service %s is being %s: %lld former task%s", rollout->name,
+               service_restart_at(rollout->swarm, rollout->name) ? "restarted" : "updated", (long long)rollout->former,
+               rollout->former == 1 ? "" : "s");
 }
 
 /* A label that differs each time makes it another definition. With `is_last` the service becomes as the spec has it. */
-static int32_t go_on(const struct survey *survey, bool is_last)
+static int32_t go_on(const struct rollout *rollout, bool is_last)
 {
-    struct swarm *swarm = survey->swarm;
-    AUTO_JSON json_object *spec = NULL;
-    if (json_object_deep_copy(spec_of(survey), &spec, NULL))
-        return plugin_no_memory(swarm->call);
-    json_object *version = json_get_object(survey->listed, "Version");
-    int failed = is_last ? set_delay(spec, definition_delay_ms(swarm, survey->service))
+    struct swarm *swarm = rollout->swarm;
+    AUTO_JSON json_object *spec = json_copy(spec_of(rollout));
+    json_object *version = json_get_object(rollout->listed, "Version");
+    int failed = is_last ? set_delay(spec, definition_delay_ms(swarm, rollout->service))
                          : set_label(spec, LABEL_ROUND, json_object_get_string(json_get(version, "Index")));
-    if (is_last && !service_is_global(survey->service))
-        failed |= set_replicas(spec, json_get_int(survey->service, "replicas", 1));
-    wait_for_docker(survey);
-    return failed ? plugin_no_memory(swarm->call) : service_update(swarm, survey->listed, spec);
+    if (is_last && !service_is_global(rollout->service))
+        failed |= service_set_replicas(spec, json_get_int(rollout->service, "replicas", 1));
+    wait_for_docker(rollout);
+    return failed ? plugin_no_memory(swarm->call) : service_update(swarm, rollout->listed, spec);
 }
 
 /* A gateway's ports are free only when the former one has drained. */
-static int32_t await_move(const struct survey *survey)
+static int32_t await_move(const struct rollout *rollout)
 {
-    int64_t limit_ms = SCHEDULING_MS + json_get_int(survey->service, "stop_timeout_s", 0) * 1000;
-    if (survey->no_room && !survey->is_ending && unchanged_for_ms(survey) > limit_ms)
-        return fail(survey, "look at its placement and reservations: a new task starts while the former one still runs",
-                    survey->no_room);
-    wait_for_docker(survey);
+    int64_t limit_ms = SCHEDULING_MS + json_get_int(rollout->service, "stop_timeout_s", 0) * 1000;
+    if (rollout->no_room && !rollout->is_ending && unchanged_for_ms(rollout) > limit_ms)
+        return fail(rollout,
+                    "look at its placement and reservations: a new task starts while the former one still runs",
+                    rollout->no_room);
+    wait_for_docker(rollout);
     return MEMORIES_OK;
 }
 
 /* An update that Docker pauses in this converge is left to services_await. After an earlier pause the same definition
  * would not make Docker go on, since its updater still waits for the delay; nor does it end a slot's former task. */
-static int32_t advance_paused(const struct survey *survey)
+static int32_t advance_paused(const struct rollout *rollout)
 {
-    if (unchanged_for_ms(survey) < survey->swarm->elapsed_ms)
+    if (unchanged_for_ms(rollout) < rollout->swarm->elapsed_ms)
         return MEMORIES_OK;
-    if (survey->is_moving && !survey->fresh)
-        return await_move(survey);
-    int32_t code = judge(survey);
-    return code || survey->swarm->waiting ? code : go_on(survey, !survey->former);
+    if (rollout->is_moving && !rollout->fresh)
+        return await_move(rollout);
+    int32_t code = judge(rollout);
+    return code || rollout->swarm->waiting ? code : go_on(rollout, !rollout->former);
 }
 
-static int32_t advance(const struct survey *survey)
+static int32_t advance(const struct rollout *rollout)
 {
-    const char *state = service_update_state(survey->listed);
-    if (survey->failure)
-        return fail(survey, "look at its image, command and variables", survey->failure);
+    const char *state = service_update_state(rollout->listed);
+    if (rollout->failure)
+        return fail(rollout, "look at its image, command and variables", rollout->failure);
     if (!strcmp(state, "paused"))
-        return advance_paused(survey);
-    bool has_begun = !strcmp(state, "updating") && survey->has_replaced;
-    bool is_due = survey->former && !has_begun && unchanged_for_ms(survey) < SCHEDULING_MS;
-    if (survey->is_moving || is_due)
-        return await_move(survey);
-    int32_t code = judge(survey);
-    if (code || survey->swarm->waiting)
+        return advance_paused(rollout);
+    bool has_begun = !strcmp(state, "updating") && rollout->has_replaced;
+    bool is_due = rollout->former && !has_begun && unchanged_for_ms(rollout) < SCHEDULING_MS;
+    if (rollout->is_moving || is_due)
+        return await_move(rollout);
+    int32_t code = judge(rollout);
+    if (code || rollout->swarm->waiting)
         return code;
-    return go_on(survey, !survey->former || strcmp(state, "updating") != 0);
+    return go_on(rollout, !rollout->former || strcmp(state, "updating") != 0);
 }
 
 int32_t pace_advance(struct swarm *swarm)
@@ -492,14 +486,14 @@ int32_t pace_advance(struct swarm *swarm)
     const char *waiting = NULL;
     for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
         json_object *listed = json_at(swarm->services_listed, i);
-        const char *name = json_get_string(service_listed_spec(listed), "Name");
+        const char *name = service_name(listed);
         if (!pace_is_on(listed) || !service_of_spec(swarm, name) || service_is_put_off(swarm, name))
             continue;
-        struct survey survey;
-        int32_t code = survey_open(&survey, swarm, listed);
-        if (code || (code = advance(&survey)))
+        struct rollout rollout;
+        int32_t code = rollout_read(&rollout, swarm, listed);
+        if (code || (code = advance(&rollout)))
             return code;
-        swarm->former_tasks += survey.former;
+        swarm->former_tasks += rollout.former;
         waiting = waiting ? waiting : swarm->waiting;
         swarm->waiting = NULL;
     }

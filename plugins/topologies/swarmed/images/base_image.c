@@ -48,18 +48,15 @@ static int32_t refuse(struct swarm *swarm, json_object *service, const struct sw
 static int32_t pull(struct swarm *swarm, json_object *service, const struct swarm_node *const *nodes, size_t count)
 {
     const char *path = path_of(swarm, service, "/images/create?fromImage=", "");
-    struct memories_http_request *requests = plugin_allocate(swarm->call, count * sizeof *requests);
-    const struct memories_http_response **responses = plugin_allocate(swarm->call, count * sizeof *responses);
-    if (!requests || !responses)
-        return plugin_no_memory(swarm->call);
+    struct batch batch = { .swarm = swarm, .timeout_ms = PULL_TIMEOUT_MS };
     for (size_t i = 0; i < count; i++) {
-        requests[i] = swarm_request(swarm, nodes[i], "POST", path, "");
-        requests[i].timeout_ms = PULL_TIMEOUT_MS;
-        registry_add_login(swarm, service, &requests[i]);
+        struct memories_http_request request = swarm_request(swarm, nodes[i], "POST", path, "");
+        registry_add_login(swarm, service, &request);
+        batch_add(&batch, nodes[i], request);
     }
-    int32_t code = http_send_all(swarm->call, requests, count, responses);
+    int32_t code = batch_send(&batch);
     for (size_t i = 0; !code && i < count; i++) {
-        const char *why = failure_in(swarm, responses[i]);
+        const char *why = failure_in(swarm, batch.responses[i]);
         code = why ? refuse(swarm, service, nodes[i], why) : MEMORIES_OK;
     }
     return code;

@@ -115,7 +115,7 @@ static int32_t make_layers(struct build *build)
 static bool has_layers(json_object *images, const char *digests)
 {
     for (size_t i = 0; i < json_count(images); i++) {
-        const char *label = json_get_string(json_get(json_at(images, i), "Labels"), LABEL_LAYERS);
+        const char *label = label_in(json_at(images, i), LABEL_LAYERS);
         if (label && !strncmp(label, digests, strlen(digests)))
             return true;
     }
@@ -209,11 +209,6 @@ static struct tar_stream make_archive(const struct build *build, const struct sw
 
 /* ---- Into the nodes ---- */
 
-static json_object *document_of(const struct memories_http_response *response)
-{
-    return response && response->status == 200 ? json_tokener_parse(response->body) : NULL;
-}
-
 /* bases: the nodes' answers about the user's image, or NULL. */
 static int32_t make_archives(const struct build *build, const struct memories_http_response **bases,
                              struct tar_cursor *cursors)
@@ -223,8 +218,8 @@ static int32_t make_archives(const struct build *build, const struct memories_ht
     const struct memories_http_response **lists;
     int32_t code = swarm_ask_all(build->swarm, build->nodes, build->node_count, "GET", path, &lists);
     for (size_t i = 0; !code && i < build->node_count; i++) {
-        AUTO_JSON json_object *images = document_of(lists[i]);
-        AUTO_JSON json_object *base = document_of(bases ? bases[i] : NULL);
+        AUTO_JSON json_object *images = swarm_document(lists[i]);
+        AUTO_JSON json_object *base = swarm_document(bases ? bases[i] : NULL);
         struct tar_stream archive = make_archive(build, build->nodes[i], images, base);
         cursors[i] = TAR_CURSOR(&archive);
         if (archive.failed || (bases && !base))
@@ -238,23 +233,22 @@ static int32_t send_archives(const struct build *build, const struct memories_ht
     struct swarm *swarm = build->swarm;
     size_t count = build->node_count;
     struct tar_cursor *cursors = plugin_allocate(swarm->call, count * sizeof *cursors);
-    struct memories_http_request *requests = plugin_allocate(swarm->call, count * sizeof *requests);
-    const struct memories_http_response **responses = plugin_allocate(swarm->call, count * sizeof *responses);
-    if (!cursors || !requests || !responses)
+    if (!cursors)
         return plugin_no_memory(swarm->call);
+    struct batch batch = { .swarm = swarm, .timeout_ms = SILENCE_MS };
     for (size_t i = 0; i < count; i++) {
-        requests[i] = image_load_request(swarm, build->nodes[i]);
-        requests[i].timeout_ms = SILENCE_MS;
-        requests[i].next_body = tar_stream_read;
-        requests[i].user_data = &cursors[i];
+        struct memories_http_request request = image_load_request(swarm, build->nodes[i]);
+        request.next_body = tar_stream_read;
+        request.user_data = &cursors[i];
+        batch_add(&batch, build->nodes[i], request);
     }
     int32_t code = make_archives(build, bases, cursors);
     if (!code)
-        code = http_send_all(swarm->call, requests, count, responses);
+        code = batch_send(&batch);
     for (size_t i = 0; !code && i < count; i++)
-        code = cursors[i].failed_path
-                   ? tar_stream_fail(swarm->call, &cursors[i])
-                   : image_judge_load(swarm, build->nodes[i], responses[i], json_get_string(build->service, "name"));
+        code = cursors[i].failed_path ? tar_stream_fail(swarm->call, &cursors[i])
+                                      : image_judge_load(swarm, build->nodes[i], batch.responses[i],
+                                                         json_get_string(build->service, "name"));
     return code;
 }
 

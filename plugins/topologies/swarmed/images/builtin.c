@@ -15,6 +15,7 @@
 #include "common/product/sites.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
+#include "plugins/topologies/swarmed/services/services.h"
 
 /* server/image.sh sets it. */
 #define LABEL_HAPROXY "memories.haproxy"
@@ -93,9 +94,7 @@ int builtin_pin_haproxy(json_object *request, json_object *service, json_object 
 
 static int mount_from_node(json_object *container, const char *path)
 {
-    json_object *mount = json_add_new_object(json_ensure_array(container, "Mounts"));
-    return json_set_string(mount, "Type", "bind") || json_set_string(mount, "Source", path) ||
-           json_set_string(mount, "Target", path) || json_set_bool(mount, "ReadOnly", true);
+    return json_set_bool(container_add_mount(container, "bind", path, path), "ReadOnly", true);
 }
 
 int builtin_mount_haproxy(json_object *spec, json_object *service, json_object *container)

@@ -259,33 +259,30 @@ int32_t image_judge_load(struct swarm *swarm, const struct swarm_node *node,
 static int32_t send_archive(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count, const char *bytes,
                             size_t byte_count, const char *image)
 {
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, count * sizeof *requests);
-    const struct memories_http_response **responses = plugin_host->allocate(swarm->call, count * sizeof *responses);
-    if (!requests || !responses)
-        return plugin_no_memory(swarm->call);
+    struct batch batch = { .swarm = swarm };
     for (size_t i = 0; i < count; i++) {
-        requests[i] = image_load_request(swarm, nodes[i]);
-        requests[i].body = bytes;
-        requests[i].body_bytes = (uint32_t)byte_count;
+        struct memories_http_request request = image_load_request(swarm, nodes[i]);
+        request.body = bytes;
+        request.body_bytes = (uint32_t)byte_count;
+        batch_add(&batch, nodes[i], request);
     }
-    int32_t code = http_send_all(swarm->call, requests, count, responses);
+    int32_t code = batch_send(&batch);
     for (size_t i = 0; !code && i < count; i++)
-        code = image_judge_load(swarm, nodes[i], responses[i], image);
+        code = image_judge_load(swarm, nodes[i], batch.responses[i], image);
     return code;
 }
 
 /* *holder: a node that has the image; NULL: none of those that answer. */
 static int32_t find_holder(struct swarm *swarm, const char *id, const struct swarm_node **holder)
 {
-    const char *path = swarm_keep(swarm, plugin_format(swarm->call, "/images/%s/json", id));
+    const char *path = swarm_format(swarm, "/images/%s/json", id);
     int32_t code = MEMORIES_OK;
     *holder = NULL;
     for (size_t i = 0; !code && !*holder && i < swarm->count; i++) {
         if (!swarm->nodes[i].info)
             continue;
-        const struct memories_http_request request = swarm_request(swarm, &swarm->nodes[i], "GET", path, NULL);
         const struct memories_http_response *response;
-        code = swarm_send(swarm, &request, &response);
+        code = swarm_send(swarm, swarm_request(swarm, &swarm->nodes[i], "GET", path, NULL), &response);
         *holder = !code && response->status == 200 ? &swarm->nodes[i] : NULL;
     }
     return code;
@@ -345,12 +342,12 @@ static int32_t copy_image(struct swarm *swarm, const struct swarm_node *const *n
                                          "memories update %s FILE",
                                          swarm->deployment),
                            "neither the archive nor a node has the image of service %s any more, %s", name, id);
-    const char *path = swarm_keep(swarm, plugin_format(swarm->call, "/images/%s/get", id));
+    const char *path = swarm_format(swarm, "/images/%s/get", id);
     struct memories_http_request request = swarm_request(swarm, holder, "GET", path, NULL);
     const struct memories_http_response *response;
     request.timeout_ms = LOAD_TIMEOUT_MS;
     request.max_response_bytes = (uint32_t)ARCHIVE_BYTES_MAX;
-    code = swarm_send(swarm, &request, &response);
+    code = swarm_send(swarm, request, &response);
     if (code)
         return code;
     if (response->status != 200)

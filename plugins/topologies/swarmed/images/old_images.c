@@ -63,8 +63,7 @@ static json_object *find_needed(const struct swarm *swarm, json_object *ledger)
 {
     AUTO_JSON json_object *needed = json_object_new_object();
     int failed = !needed;
-    json_object_object_foreach(json_get_object(ledger, "before"), name, image) {
-        (void)name;
+    json_each_member(json_get_object(ledger, "before"), name, image) {
         failed |= json_set_bool(needed, image ? json_object_get_string(image) : "", true);
     }
     for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
@@ -77,17 +76,6 @@ static json_object *find_needed(const struct swarm *swarm, json_object *ledger)
 
 /* ---- The nodes ---- */
 
-struct round {
-    const struct swarm_node **nodes;
-    size_t count;
-    const struct memories_http_response **responses; /* one for each node */
-};
-
-static int32_t ask_all(struct swarm *swarm, struct round *round, const char *method, const char *path)
-{
-    return swarm_ask_all(swarm, round->nodes, round->count, method, path, &round->responses);
-}
-
 /* An image that somebody has loaded or built on a node has no digest of a registry, and could not be pulled again. */
 static bool was_pulled(json_object *told)
 {
@@ -98,8 +86,7 @@ static bool was_pulled(json_object *told)
 static bool has_needed_name(json_object *told, json_object *needed)
 {
     json_object *tags = json_get_array(told, "RepoTags");
-    json_object_object_foreach(needed, image, unused) {
-        (void)unused;
+    json_each_member(needed, image, unused) {
         if (image_is_among(image, tags))
             return true;
     }
@@ -109,28 +96,25 @@ static bool has_needed_name(json_object *told, json_object *needed)
 /* Without force: an engine keeps an image that a container has, or that has several names. */
 static int32_t remove_image(struct swarm *swarm, const char *image, bool is_archive, json_object *needed, bool *is_gone)
 {
-    struct round round = { .nodes = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *round.nodes) };
-    if (!round.nodes)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].role && swarm->nodes[i].info)
-            round.nodes[round.count++] = &swarm->nodes[i];
-    int32_t code = ask_all(swarm, &round, "GET", plugin_format(swarm->call, "/images/%s/json", image));
-    size_t holders = 0;
+    struct batch looks = { .swarm = swarm }, removals = { .swarm = swarm };
+    const char *path = swarm_format(swarm, "/images/%s", image), *look = swarm_format(swarm, "%s/json", path);
+    for (const struct swarm_node *node = swarm->nodes; node < swarm->nodes + swarm->count; node++)
+        if (node->role && node->info)
+            batch_ask(&looks, node, "GET", look);
+    int32_t code = batch_send(&looks);
     *is_gone = true;
-    for (size_t i = 0; !code && i < round.count; i++) {
-        const struct memories_http_response *response = round.responses[i];
-        AUTO_JSON json_object *told = json_tokener_parse(response->body ? response->body : "");
+    for (size_t i = 0; !code && i < looks.count; i++) {
+        const struct memories_http_response *response = looks.responses[i];
+        AUTO_JSON json_object *told = swarm_document(response);
         bool stays = is_archive && has_needed_name(told, needed);
         *is_gone &= !stays && (response->status == 200 || response->status == 404);
         if (response->status == 200 && !stays && (is_archive || was_pulled(told)))
-            round.nodes[holders++] = round.nodes[i];
+            batch_ask(&removals, looks.nodes[i], "DELETE", path);
     }
-    round.count = holders;
     if (!code)
-        code = ask_all(swarm, &round, "DELETE", plugin_format(swarm->call, "/images/%s", image));
-    for (size_t i = 0; !code && i < round.count; i++)
-        *is_gone &= swarm_accepted(round.responses[i]) || round.responses[i]->status == 404;
+        code = batch_send(&removals);
+    for (size_t i = 0; !code && i < removals.count; i++)
+        *is_gone &= swarm_removed(removals.responses[i]);
     return code;
 }
 
@@ -155,14 +139,9 @@ static int32_t remove_unneeded(struct swarm *swarm, json_object *ledger)
 
 /* ---- The steps ---- */
 
-static json_object *cluster_of(const struct swarm *swarm)
-{
-    return json_get_object(json_get_object(swarm->manager->info, "Swarm"), "Cluster");
-}
-
 static json_object *labels_of(const struct swarm *swarm)
 {
-    return json_get_object(json_get_object(cluster_of(swarm), "Spec"), "Labels");
+    return json_get_object(json_get_object(swarm_cluster(swarm), "Spec"), "Labels");
 }
 
 /* New reference. */
@@ -180,7 +159,7 @@ static int32_t write_ledger(struct swarm *swarm, json_object *ledger)
         return MEMORIES_OK;
     if (!text || json_set_string(labels_of(swarm), LABEL_IMAGES, text))
         return plugin_no_memory(swarm->call);
-    return swarm_update_cluster(swarm, cluster_of(swarm), "", &problem);
+    return swarm_update_cluster(swarm, swarm_cluster(swarm), "", &problem);
 }
 
 int32_t old_images_note_built(struct swarm *swarm)

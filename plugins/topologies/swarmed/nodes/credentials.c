@@ -64,7 +64,7 @@ int32_t credentials_rotate_authority(struct swarm *swarm)
     json_object *cluster = wanted ? swarm_find_cluster(swarm) : NULL;
     if (!cluster)
         return MEMORIES_OK;
-    const char *present = json_get_string(json_get_object(json_get_object(cluster, "Spec"), "Labels"), LABEL_AUTHORITY);
+    const char *present = label_in(json_get_object(cluster, "Spec"), LABEL_AUTHORITY);
     if (!present || strcmp(present, wanted))
         return begin_rotation(swarm, cluster, wanted);
     await_rotation(swarm, cluster);

@@ -24,25 +24,15 @@
 /* A node that joins gets its entry first, and tells its name within seconds. */
 #define NAMELESS_MS 10000
 
-static bool is_manager_role(const char *role)
-{
-    return !strcmp(role, "manager");
-}
-
 /* Nodes that leave are the task of `release`, which may be at work between two calls of `converge`. */
 static bool stays(const struct swarm_node *node)
 {
     return node->role;
 }
 
-static bool wants_manager(const struct swarm_node *node)
-{
-    return node->role && is_manager_role(node->role);
-}
-
 static bool is_state(const struct swarm_node *node, const char *state)
 {
-    return node->swarm_state && !strcmp(node->swarm_state, state);
+    return text_equals(node->swarm_state, state);
 }
 
 /* ---- every engine answers ---- */
@@ -76,7 +66,7 @@ static int32_t give_up(struct swarm *swarm, const struct swarm_node *silent)
         return MEMORIES_OK;
     int32_t code = swarm->manager ? swarm_read(swarm) : MEMORIES_OK;
     bool is_led = swarm->manager && !swarm->problem;
-    if (code || (is_led ? !silent->listed : !wants_manager(silent)))
+    if (code || (is_led ? !silent->listed : !swarm_wants_manager(silent)))
         return code;
     const char *id = swarm->deployment;
     const char *hint =
@@ -126,10 +116,9 @@ int32_t form_await_engines(struct swarm *swarm)
     }
     if (!silent)
         return MEMORIES_OK;
-    swarm_wait_steadily(swarm,
-                        swarm_keep(swarm, plugin_format(swarm->call, "%zu of %zu engines answer; waiting for %s",
-                                                        answering, wanted, silent->name)),
-                        silent->problem);
+    swarm_wait_steadily(
+        swarm, swarm_format(swarm, "%zu of %zu engines answer; waiting for %s", answering, wanted, silent->name),
+        silent->problem);
     int32_t code = silent->is_unseen ? give_up_unseen(swarm, silent) : MEMORIES_OK;
     return code ? code : give_up(swarm, silent);
 }
@@ -143,7 +132,7 @@ static const struct swarm_node *first_manager(const struct swarm *swarm)
         if (stays(&swarm->nodes[i]) && !is_state(&swarm->nodes[i], "inactive"))
             return NULL;
     for (size_t i = 0; i < swarm->count; i++)
-        if (wants_manager(&swarm->nodes[i]))
+        if (swarm_wants_manager(&swarm->nodes[i]))
             return &swarm->nodes[i];
     return NULL;
 }
@@ -153,14 +142,18 @@ static int64_t heartbeat_period_ns(const struct swarm *swarm)
     return json_get_int(json_get_object(swarm->spec, "swarm"), "heartbeat_period_s", 5) * 1000000000;
 }
 
+int form_set_addresses(struct swarm *swarm, const struct swarm_node *node, json_object *body)
+{
+    const char *listen = swarm_format(swarm, "%s:%d", node->private_address, SWARM_PORT);
+    return json_set_string(body, "ListenAddr", listen) || json_set_string(body, "AdvertiseAddr", listen) ||
+           json_set_string(body, "DataPathAddr", node->private_address);
+}
+
 static json_object *init_request(struct swarm *swarm, const struct swarm_node *node)
 {
     json_object *wanted = json_get_object(swarm->spec, "swarm");
     AUTO_JSON json_object *body = json_object_new_object();
-    const char *listen = plugin_format(swarm->call, "%s:%d", node->private_address, SWARM_PORT);
-    int failed = listen ? json_set_string(body, "ListenAddr", listen) : MEMORIES_NO_MEMORY;
-    failed |= json_set_string(body, "AdvertiseAddr", listen);
-    failed |= json_set_string(body, "DataPathAddr", node->private_address);
+    int failed = form_set_addresses(swarm, node, body);
     failed |= json_add_string(json_set_new_array(body, "DefaultAddrPool"), json_get_string(wanted, "address_pool"));
     failed |= json_set_int(body, "SubnetSize", json_get_int(wanted, "subnet_prefix", 24));
     json_object *spec = json_set_new_object(body, "Spec");
@@ -181,9 +174,8 @@ int32_t form_swarm(struct swarm *swarm)
         return MEMORIES_OK;
     }
     AUTO_JSON json_object *body = init_request(swarm, node);
-    const struct memories_http_request request = swarm_post(swarm, node, "/swarm/init", body);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
+    int32_t code = swarm_send(swarm, swarm_post(swarm, node, "/swarm/init", body), &response);
     if (code)
         return code;
     if (response->status >= 400 && response->status < 500)
@@ -222,12 +214,11 @@ struct tokens {
 static int32_t read_tokens(struct swarm *swarm, struct tokens *tokens)
 {
     *tokens = (struct tokens){ 0 };
-    const struct memories_http_request request = swarm_request(swarm, swarm->manager, "GET", "/swarm", NULL);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
+    int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "GET", "/swarm", NULL), &response);
     if (code)
         return code;
-    tokens->answer = response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    tokens->answer = swarm_document(response);
     json_object *join = json_get_object(tokens->answer, "JoinTokens");
     tokens->manager = json_get_string(join, "Manager");
     tokens->worker = json_get_string(join, "Worker");
@@ -240,18 +231,14 @@ static int32_t read_tokens(struct swarm *swarm, struct tokens *tokens)
 static json_object *join_request(struct swarm *swarm, const struct swarm_node *node, const struct tokens *tokens)
 {
     AUTO_JSON json_object *body = json_object_new_object();
-    const char *listen = plugin_format(swarm->call, "%s:%d", node->private_address, SWARM_PORT);
-    int failed = listen ? json_set_string(body, "ListenAddr", listen) : MEMORIES_NO_MEMORY;
-    failed |= json_set_string(body, "AdvertiseAddr", listen);
-    failed |= json_set_string(body, "DataPathAddr", node->private_address);
-    failed |= json_set_string(body, "JoinToken", wants_manager(node) ? tokens->manager : tokens->worker);
+    int failed = form_set_addresses(swarm, node, body);
+    failed |= json_set_string(body, "JoinToken", swarm_wants_manager(node) ? tokens->manager : tokens->worker);
     json_object *remotes = json_set_new_array(body, "RemoteAddrs");
     for (size_t i = 0; i < swarm->count; i++) {
         const struct swarm_node *other = &swarm->nodes[i];
         if (!other->is_manager || other->problem)
             continue;
-        const char *address = plugin_format(swarm->call, "%s:%d", other->private_address, SWARM_PORT);
-        failed |= address ? json_add_string(remotes, address) : MEMORIES_NO_MEMORY;
+        failed |= json_add_string(remotes, swarm_format(swarm, "%s:%d", other->private_address, SWARM_PORT));
     }
     return failed ? NULL : STEAL(body);
 }
@@ -263,14 +250,14 @@ static size_t choose_joiners(struct swarm *swarm, const struct swarm_node **join
     size_t count = 0;
     bool manager_under_way = false;
     for (size_t i = 0; i < swarm->count; i++)
-        manager_under_way |= wants_manager(&swarm->nodes[i]) && is_state(&swarm->nodes[i], "pending");
+        manager_under_way |= swarm_wants_manager(&swarm->nodes[i]) && is_state(&swarm->nodes[i], "pending");
     for (size_t i = 0; i < swarm->count; i++) {
         const struct swarm_node *node = &swarm->nodes[i];
         if (!stays(node) || (!is_state(node, "inactive") && !is_state(node, "error")))
             continue;
-        if (wants_manager(node) && manager_under_way)
+        if (swarm_wants_manager(node) && manager_under_way)
             continue;
-        manager_under_way |= wants_manager(node);
+        manager_under_way |= swarm_wants_manager(node);
         joiners[count++] = node;
     }
     return count;
@@ -280,24 +267,19 @@ static size_t choose_joiners(struct swarm *swarm, const struct swarm_node **join
 static int32_t send_joins(struct swarm *swarm, const struct swarm_node *const *joiners, size_t count,
                           const struct tokens *tokens, const struct swarm_node **refused, const char **problem)
 {
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, count * sizeof *requests);
-    const struct memories_http_response **responses = plugin_host->allocate(swarm->call, count * sizeof *responses);
-    json_object **bodies = plugin_host->allocate(swarm->call, count * sizeof *bodies);
-    if (!requests || !responses || !bodies)
-        return plugin_no_memory(swarm->call);
+    struct batch batch = { .swarm = swarm };
     for (size_t i = 0; i < count; i++) {
         /* After a failed join the engine is half in the swarm: it leaves, and joins in the next step. */
         bool leaves = is_state(joiners[i], "error");
-        bodies[i] = leaves ? NULL : join_request(swarm, joiners[i], tokens);
-        requests[i] = leaves ? swarm_leave(swarm, joiners[i]) : swarm_post(swarm, joiners[i], "/swarm/join", bodies[i]);
+        AUTO_JSON json_object *body = leaves ? NULL : join_request(swarm, joiners[i], tokens);
+        batch_add(&batch, joiners[i],
+                  leaves ? swarm_leave(swarm, joiners[i]) : swarm_post(swarm, joiners[i], "/swarm/join", body));
     }
-    int32_t code = http_send_all(swarm->call, requests, count, responses);
-    for (size_t i = 0; i < count; i++)
-        json_object_put(bodies[i]);
+    int32_t code = batch_send(&batch);
     for (size_t i = 0; !code && i < count && !*refused; i++)
-        if (!swarm_accepted(responses[i])) {
+        if (!swarm_accepted(batch.responses[i])) {
             *refused = joiners[i];
-            *problem = http_problem(swarm->call, responses[i]);
+            *problem = http_problem(swarm->call, batch.responses[i]);
         }
     return code;
 }
@@ -306,10 +288,8 @@ static int32_t send_joins(struct swarm *swarm, const struct swarm_node *const *j
 static int32_t await_joins(struct swarm *swarm, size_t in_swarm, size_t wanted, const struct swarm_node *missing,
                            const char *problem)
 {
-    const char *what = plugin_format(swarm->call, "%zu of %zu nodes are in the swarm; waiting for %s", in_swarm, wanted,
-                                     missing->name);
-    if (!what)
-        return plugin_no_memory(swarm->call);
+    const char *what =
+        swarm_format(swarm, "%zu of %zu nodes are in the swarm; waiting for %s", in_swarm, wanted, missing->name);
     swarm_wait_steadily(swarm, what, problem ? problem : missing->problem);
     bool has_failed = strlen(swarm->waiting) > strlen(what);
     if (!has_failed || swarm_comes_back(swarm) || swarm_waits_for_ms(swarm) < JOIN_MS)
@@ -369,18 +349,15 @@ int32_t form_read_lists(struct swarm *swarm)
  * failed. A manager that votes is demoted first and removed in the next step; another one can't be demoted. */
 static int32_t forget(struct swarm *swarm, json_object *listed)
 {
-    if (is_manager_role(listed_role(listed)) && listed_is_member(listed)) {
+    if (!strcmp(listed_role(listed), "manager") && listed_is_member(listed)) {
         const struct node_change change = { .listed = listed, .role = "worker", .leaving = true };
         swarm_wait(swarm, "the lost manager %s leaves the list", listed_hostname(listed));
         return swarm_update_nodes(swarm, &change, 1);
     }
-    const char *path = plugin_format(swarm->call, "/nodes/%s?force=true", json_get_string(listed, "ID"));
-    if (!path)
-        return plugin_no_memory(swarm->call);
-    const struct memories_http_request request = swarm_request(swarm, swarm->manager, "DELETE", path, NULL);
+    const char *path = swarm_format(swarm, "/nodes/%s?force=true", json_get_string(listed, "ID"));
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
-    if (!code && !swarm_accepted(response) && response->status != 404)
+    int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "DELETE", path, NULL), &response);
+    if (!code && !swarm_removed(response))
         swarm_wait(swarm, "removing the lost node %s: %s", listed_hostname(listed),
                    http_problem(swarm->call, response));
     return code;
@@ -446,9 +423,8 @@ static int32_t correct(struct swarm *swarm)
 
 static int32_t rejoin(struct swarm *swarm, const struct swarm_node *node)
 {
-    const struct memories_http_request request = swarm_leave(swarm, node);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
+    int32_t code = swarm_send(swarm, swarm_leave(swarm, node), &response);
     if (code)
         return code;
     if (swarm_accepted(response))
@@ -469,7 +445,7 @@ static int32_t await_nodes(struct swarm *swarm)
         wanted++;
         const char *reachability = json_get_string(json_get_object(node->listed, "ManagerStatus"), "Reachability");
         bool is_well = node->listed && !strcmp(listed_state(node->listed), "ready") &&
-                       (!wants_manager(node) || (reachability && !strcmp(reachability, "reachable")));
+                       (!swarm_wants_manager(node) || (reachability && !strcmp(reachability, "reachable")));
         ready += is_well;
         missing = is_well || missing ? missing : node;
     }
@@ -478,7 +454,7 @@ static int32_t await_nodes(struct swarm *swarm)
     swarm_wait(swarm, "%zu of %zu nodes are ready; waiting for %s", ready, wanted, missing->name);
     if (!missing->listed || strcmp(listed_state(missing->listed), "down"))
         return MEMORIES_OK;
-    if (!wants_manager(missing) && swarm_waits_for_ms(swarm) >= REJOIN_MS)
+    if (!swarm_wants_manager(missing) && swarm_waits_for_ms(swarm) >= REJOIN_MS)
         return rejoin(swarm, missing);
     if (swarm_waits_for_ms(swarm) < LOST_MS)
         return MEMORIES_OK;

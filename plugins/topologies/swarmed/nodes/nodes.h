@@ -8,6 +8,8 @@
 int32_t form_await_engines(struct swarm *swarm);
 int32_t form_swarm(struct swarm *swarm);
 int32_t form_join(struct swarm *swarm);
+/* Gives a request that begins or joins a swarm the addresses of its node. 0 or non-zero. */
+int form_set_addresses(struct swarm *swarm, const struct swarm_node *node, json_object *body);
 int32_t form_read_lists(struct swarm *swarm);
 /* Removes lost nodes from the managers' list, corrects roles and labels, and waits until all nodes are ready. */
 int32_t form_tidy(struct swarm *swarm);

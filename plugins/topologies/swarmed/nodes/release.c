@@ -126,9 +126,8 @@ static void count_task(struct release *release, struct load *load, json_object *
 
 static int32_t set_replicas(struct release *release, const struct load *load, int64_t replicas)
 {
-    AUTO_JSON json_object *spec = NULL;
-    if (json_object_deep_copy(json_get_object(load->listed, "Spec"), &spec, NULL) ||
-        json_set_int(json_get_object(json_get_object(spec, "Mode"), "Replicated"), "Replicas", replicas))
+    AUTO_JSON json_object *spec = json_copy(service_listed_spec(load->listed));
+    if (service_set_replicas(spec, replicas))
         return plugin_no_memory(release->swarm.call);
     return service_update(&release->swarm, load->listed, spec);
 }
@@ -165,9 +164,8 @@ static int32_t make_room(struct release *release, const struct load *load)
     if (load->staying >= load->wanted || load->has_no_room)
         return await_working(release, load);
     release->settled = false;
-    swarm_wait(&release->swarm, "other nodes take over %s: %lld of %lld tasks",
-               json_get_string(json_get_object(load->listed, "Spec"), "Name"), (long long)load->staying,
-               (long long)load->wanted);
+    swarm_wait(&release->swarm, "other nodes take over %s: %lld of %lld tasks", service_name(load->listed),
+               (long long)load->staying, (long long)load->wanted);
     if (replicas >= load->wanted + load->leaving)
         return MEMORIES_OK;
     return set_replicas(release, load, load->wanted + load->leaving);
@@ -196,8 +194,7 @@ static int32_t settle(struct release *release)
     release->settled = true;
     int32_t code = MEMORIES_OK;
     for (size_t i = 0; !code && i < count; i++) {
-        const char *name = json_get_string(json_get_object(loads[i].listed, "Spec"), "Name");
-        loads[i].service = service_of_spec(swarm, name);
+        loads[i].service = service_of_spec(swarm, service_name(loads[i].listed));
         loads[i].wanted = json_get_int(loads[i].service, "replicas", -1);
         /* The data of a node that rests come back, and a task elsewhere would not have them. */
         if (loads[i].wanted >= 0 && !(release->is_resting && json_get(loads[i].service, "volumes")))
@@ -254,9 +251,8 @@ static int64_t longest_grace_ms(const struct swarm *swarm)
 {
     int64_t longest_ns = 0;
     for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
-        json_object *task =
-            json_get_object(json_get_object(json_at(swarm->services_listed, i), "Spec"), "TaskTemplate");
-        int64_t grace_ns = json_get_int(json_get_object(task, "ContainerSpec"), "StopGracePeriod", 0);
+        json_object *container = service_container(service_listed_spec(json_at(swarm->services_listed, i)));
+        int64_t grace_ns = json_get_int(container, "StopGracePeriod", 0);
         longest_ns = grace_ns > longest_ns ? grace_ns : longest_ns;
     }
     return longest_ns / 1000000;
@@ -300,7 +296,7 @@ static bool may_leave(struct release *release, size_t at)
 {
     const struct swarm_node *node = &release->swarm.nodes[at];
     /* After one manager has formed the swarm again the others are no longer managers, whatever the list says. */
-    if (release->survivor && node->role && !strcmp(node->role, "manager") && !listed_is_member(node->listed))
+    if (release->survivor && swarm_wants_manager(node) && !listed_is_member(node->listed))
         return true;
     if (is_listed_manager(node))
         return false;
@@ -312,28 +308,23 @@ static bool may_leave(struct release *release, size_t at)
 static int32_t forget(struct release *release, const size_t *goers, size_t count)
 {
     struct swarm *swarm = &release->swarm;
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, count * sizeof *requests);
-    const struct memories_http_response **responses = plugin_host->allocate(swarm->call, count * sizeof *responses);
-    if (!requests || !responses)
-        return plugin_no_memory(swarm->call);
-    size_t asked = 0;
-    for (size_t i = 0; i < count; i++)
-        if (!swarm_node_is_gone(&swarm->nodes[goers[i]]) && swarm->nodes[goers[i]].swarm_state)
-            requests[asked++] = swarm_leave(swarm, &swarm->nodes[goers[i]]);
-    int32_t code = http_send_all(swarm->call, requests, asked, responses);
+    struct batch leaves = { .swarm = swarm }, removals = { .swarm = swarm };
     for (size_t i = 0; i < count; i++) {
-        const char *path =
-            plugin_format(swarm->call, "/nodes/%s?force=true", json_get_string(swarm->nodes[goers[i]].listed, "ID"));
-        requests[i] = swarm_request(swarm, swarm->manager, "DELETE", swarm_keep(swarm, path), NULL);
+        const struct swarm_node *node = &swarm->nodes[goers[i]];
+        const char *path = swarm_format(swarm, "/nodes/%s?force=true", json_get_string(node->listed, "ID"));
+        if (!swarm_node_is_gone(node) && node->swarm_state)
+            batch_add(&leaves, node, swarm_leave(swarm, node));
+        batch_add(&removals, node, swarm_request(swarm, swarm->manager, "DELETE", path, NULL));
     }
+    int32_t code = batch_send(&leaves);
     if (!code)
-        code = http_send_all(swarm->call, requests, count, responses);
+        code = batch_send(&removals);
     for (size_t i = 0; !code && i < count; i++) {
-        if (swarm_accepted(responses[i]) || responses[i]->status == 404)
+        if (swarm_removed(removals.responses[i]))
             release->released[goers[i]] = true;
         else
-            swarm_wait(swarm, "removing %s from the swarm: %s", swarm->nodes[goers[i]].name,
-                       http_problem(swarm->call, responses[i]));
+            swarm_wait(swarm, "removing %s from the swarm: %s", removals.nodes[i]->name,
+                       http_problem(swarm->call, removals.responses[i]));
     }
     return code;
 }
@@ -397,15 +388,11 @@ static int32_t form_again(struct release *release)
     struct swarm *swarm = &release->swarm;
     const struct swarm_node *node = release->survivor;
     AUTO_JSON json_object *body = json_object_new_object();
-    const char *listen = plugin_format(swarm->call, "%s:%d", node->private_address, SWARM_PORT);
-    int failed = listen ? json_set_string(body, "ListenAddr", listen) : MEMORIES_NO_MEMORY;
-    failed |= json_set_string(body, "AdvertiseAddr", listen);
-    failed |= json_set_string(body, "DataPathAddr", node->private_address);
-    failed |= json_set_bool(body, "ForceNewCluster", true);
+    int failed = form_set_addresses(swarm, node, body) | json_set_bool(body, "ForceNewCluster", true);
     struct memories_http_request request = swarm_post(swarm, node, "/swarm/init", failed ? NULL : body);
     const struct memories_http_response *response;
     request.timeout_ms = FORCE_TIMEOUT_MS;
-    int32_t code = swarm_send(swarm, &request, &response);
+    int32_t code = swarm_send(swarm, request, &response);
     if (code)
         return code;
     if (response->status >= 400 && response->status < 500)
@@ -431,7 +418,7 @@ static int32_t check_survivor(struct release *release)
 {
     const struct swarm_node *node = release->survivor;
     const char *id = release->swarm.deployment;
-    if (!node->role || strcmp(node->role, "manager"))
+    if (!swarm_wants_manager(node))
         return plugin_fail(release->swarm.call, MEMORIES_INVALID, node->name, "name a manager",
                            "only a manager knows enough to form the swarm again, and %s is a worker", node->name);
     if (!strcmp(node->state, "ready"))

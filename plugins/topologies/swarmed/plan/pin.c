@@ -29,11 +29,8 @@ static const char *processor_for(const char *architecture)
 /* Only Docker can tell which nodes satisfy constraints. */
 static int add_placement(json_object *executable, json_object *placement)
 {
-    static const char *const keys[] = { "role", "node" };
-    int failed = 0;
-    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
-        if (json_get(placement, keys[i]))
-            failed |= json_set(executable, keys[i], json_ref(json_get(placement, keys[i])));
+    static const char *const keys[] = { "role", "node", NULL };
+    int failed = json_take_members(executable, placement, keys);
     if (json_count(json_get_array(placement, "constraints")))
         failed |= json_set_bool(executable, "one_is_enough", true);
     return failed;

@@ -246,7 +246,7 @@ static json_object *add_group(struct wish *wish, json_object *groups, const char
 /* For the core, which scales: which key holds which number, and how far it may go by itself. */
 static void add_scaling(struct wish *wish)
 {
-    static const char *const keys[] = { "target_cpu_utilization", "scale_up_cooldown", "scale_down_cooldown" };
+    static const char *const keys[] = { "target_cpu_utilization", "scale_up_cooldown", "scale_down_cooldown", NULL };
     json_object *scaling = json_set_new_object(wish->spec->document, "scaling");
     json_object *groups = json_set_new_object(scaling, "groups");
     json_object *managers = add_group(wish, groups, "manager", "swarm.manager_nodes", wish->managers);
@@ -257,10 +257,7 @@ static void add_scaling(struct wish *wish)
     if (wish->has_max)
         wish->spec->failed |= json_set_int(workers, "max", wish->max_workers);
     wish->spec->failed |= json_set_string(scaling, "automatic", "worker");
-    json_object *asked = json_get_object(wish->spec->config, "scaling");
-    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
-        if (json_get(asked, keys[i]))
-            wish->spec->failed |= json_set(scaling, keys[i], json_ref(json_get(asked, keys[i])));
+    wish->spec->failed |= json_take_members(scaling, json_get(wish->spec->config, "scaling"), keys);
 }
 
 int32_t swarmed_plan(struct memories_call *call, const char *request)

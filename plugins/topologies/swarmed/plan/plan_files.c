@@ -52,16 +52,14 @@ static int32_t check_path(struct files *files, const char *where, const char *pa
  * `secret:NAME`, or has a secret inside, becomes one of the secrets. */
 static void add_file(struct files *files, json_object *asked, const char *key, const char *path)
 {
-    static const char *const keys[] = { "content", "source", "uid", "gid" };
+    static const char *const keys[] = { "content", "source", "uid", "gid", NULL };
     const char *content = json_get_string(asked, "content"), *mode = json_get_string(asked, "mode");
     if (content && ((text_begins_with(content, "secret:") && !strchr(content, '/')) || specifiers_find_secret(content)))
         key = "secrets";
     json_object *file = json_add_new_object(json_ensure_array(files->service, key));
     files->spec->failed |=
         json_set_string(file, "path", path) | json_set_string(file, "mode", mode ? mode : DEFAULT_MODE);
-    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
-        if (json_get(asked, keys[i]))
-            files->spec->failed |= json_set(file, keys[i], json_ref(json_get(asked, keys[i])));
+    files->spec->failed |= json_take_members(file, asked, keys);
 }
 
 static int32_t add_all(struct files *files, json_object *service, const char *key)
@@ -87,11 +85,9 @@ static int32_t add_all(struct files *files, json_object *service, const char *ke
 
 int32_t plan_files(struct spec *spec, json_object *asked, size_t index, json_object *service)
 {
-    AUTO_JSON json_object *paths = json_object_new_object();
+    AUTO_JSON json_object *paths = json_name_set(json_get(asked, "volumes"), "path");
     struct files files = { .spec = spec, .service = service, .index = index, .paths = paths };
-    json_object *volumes = json_get_array(asked, "volumes");
-    for (size_t i = 0; i < json_count(volumes); i++)
-        spec->failed |= json_set_bool(paths, json_get_string(json_at(volumes, i), "path"), true);
+    spec->failed |= !paths;
     int32_t code = add_all(&files, asked, "files");
     return code ? code : add_all(&files, asked, "secrets");
 }

@@ -45,10 +45,9 @@ static int32_t check_neighbour(struct spec *spec, json_object *service, size_t i
         if (json_get_int(json_at(ports, i), "published", 0) == SERVER_PORT &&
             !strcmp(json_get_string(json_at(ports, i), "protocol"), "tcp"))
             return refuse_clash(spec, index, "ports", "publish another port, or leave server out", "port " PORT "/tcp");
-    for (size_t i = 0; i < json_count(volumes); i++)
-        if (!strcmp(json_get_string(json_at(volumes, i), "name"), SERVER_DATABASE))
-            return refuse_clash(spec, index, "volumes", "give the volume another name, or leave server out",
-                                "the volume " SERVER_DATABASE);
+    if (json_find(volumes, "name", SERVER_DATABASE))
+        return refuse_clash(spec, index, "volumes", "give the volume another name, or leave server out",
+                            "the volume " SERVER_DATABASE);
     return MEMORIES_OK;
 }
 

@@ -20,13 +20,6 @@ struct services {
     int engine_port;
 };
 
-static void copy(struct services *services, json_object *from, json_object *to, const char *key)
-{
-    json_object *value = json_get(from, key);
-    if (value)
-        services->spec->failed |= json_set(to, key, json_ref(value));
-}
-
 static const char *where(struct services *services, size_t index, const char *key)
 {
     return plugin_format(services->spec->call, "config.services[%zu].%s", index, key);
@@ -189,11 +182,11 @@ static void add_health(struct services *services, json_object *service, json_obj
     if (!from)
         return;
     json_object *health = json_set_new_object(service, "health");
-    copy(services, from, health, "command");
+    services->spec->failed |= json_take_members(health, from, (const char *const[]){ "command", NULL });
     services->spec->failed |= json_set_int(health, "interval_s", json_get_int(from, "interval_s", HEALTH_INTERVAL_S));
     services->spec->failed |= json_set_int(health, "timeout_s", json_get_int(from, "timeout_s", HEALTH_TIMEOUT_S));
     services->spec->failed |= json_set_int(health, "retries", json_get_int(from, "retries", HEALTH_RETRIES));
-    copy(services, from, health, "start_period_s");
+    services->spec->failed |= json_take_members(health, from, (const char *const[]){ "start_period_s", NULL });
 }
 
 /* The spec has both `env` and `environment` as `env`, so that no task is replaced for the other word. */
@@ -212,19 +205,17 @@ static int32_t add_environment(struct services *services, json_object *service, 
 
 static int32_t add_asked(struct services *services, json_object *asked, size_t index)
 {
-    static const char *const keys[] = { "name", "image", "image_archive", "command", "env", "user" };
-    static const char *const more[] = { "placement", "resources", "volumes", "arguments", "working_dir" };
+    static const char *const keys[] = { "name", "image", "image_archive", "command", "env", "user", NULL };
+    static const char *const more[] = { "placement", "resources", "volumes", "arguments", "working_dir", NULL };
     const char *mode = json_get_string(asked, "mode");
     json_object *service = json_add_new_object(services->list);
-    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
-        copy(services, asked, service, keys[i]);
+    services->spec->failed |= json_take_members(service, asked, keys);
     add_health(services, service, asked);
     services->spec->failed |= json_set_string(service, "mode", mode ? mode : "replicated");
     if (!mode || strcmp(mode, "global"))
         services->spec->failed |= json_set_int(service, "replicas", json_get_int(asked, "replicas", 1));
     add_ports(services, service, asked);
-    for (size_t i = 0; i < ARRAY_COUNT(more); i++)
-        copy(services, asked, service, more[i]);
+    services->spec->failed |= json_take_members(service, asked, more);
     int32_t code = add_environment(services, service, asked, index);
     return code ? code : plan_files(services->spec, asked, index, service);
 }

@@ -53,7 +53,7 @@ static struct server_health judge_probe(struct swarm *swarm, const struct contai
     const char *headers[ARRAY_COUNT(names) + 1] = { NULL }, *value = run->output;
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         int length = (int)strcspn(value, "\t");
-        headers[i] = swarm_keep(swarm, plugin_format(swarm->call, "%s: %.*s", names[i], length, value));
+        headers[i] = swarm_format(swarm, "%s: %.*s", names[i], length, value);
         value += length + (value[length] == '\t');
     }
     return server_judge(swarm->call, &(struct memories_http_response){ .status = 200, .headers = headers });
@@ -145,30 +145,27 @@ int32_t api_state_ask_database(struct swarm *swarm, struct api_state *state)
 const char *api_state_warning(struct swarm *swarm, const struct api_state *state)
 {
     if (state->missing) /* behind a colon it has advice that is no use in a container */
-        return swarm_keep(swarm,
-                          plugin_format(swarm->call,
-                                        "the server keeps no notes, and answers only /healthz and /v1/info: %.*s; "
-                                        "build its image where HAProxy is installed, and run: memories update %s",
-                                        (int)strcspn(state->missing, ":"), state->missing, swarm->deployment));
+        return swarm_format(swarm,
+                            "the server keeps no notes, and answers only /healthz and /v1/info: %.*s; "
+                            "build its image where HAProxy is installed, and run: memories update %s",
+                            (int)strcspn(state->missing, ":"), state->missing, swarm->deployment);
     if (state->database_health.copy.is_displaced)
-        return swarm_keep(swarm,
-                          plugin_format(swarm->call,
-                                        "the files of " SERVER_DATABASE " were removed or replaced while it ran, "
-                                        "so it takes no writes; make a backup, and then run: memories restart "
-                                        "%s --service " SERVER_DATABASE,
-                                        swarm->deployment));
+        return swarm_format(swarm,
+                            "the files of " SERVER_DATABASE " were removed or replaced while it ran, "
+                            "so it takes no writes; make a backup, and then run: memories restart "
+                            "%s --service " SERVER_DATABASE,
+                            swarm->deployment);
     if (state->database_health.copy.is_absent)
-        return swarm_keep(swarm, plugin_format(swarm->call, SERVER_DATABASE ": %s",
-                                               swarm_keep(swarm, state->database_health.reason)));
+        return swarm_format(swarm, SERVER_DATABASE ": %s", swarm_keep(swarm, state->database_health.reason));
     if (state->late)
-        return swarm_keep(swarm, plugin_format(swarm->call, SERVER_API " on %s is not ready: %s; see: memories logs %s",
-                                               state->late->name, state->why_late, swarm->deployment));
+        return swarm_format(swarm, SERVER_API " on %s is not ready: %s; see: memories logs %s", state->late->name,
+                            state->why_late, swarm->deployment);
     if (!state->alone)
         return NULL;
-    return swarm_keep(swarm, plugin_format(swarm->call,
-                                           SERVER_API " on %s has notes, but no sources and models: %s; see: memories "
-                                                      "logs %s --service " SERVER_WORKER,
-                                           state->alone->name, state->why_alone, swarm->deployment));
+    return swarm_format(swarm,
+                        SERVER_API " on %s has notes, but no sources and models: %s; see: memories "
+                                   "logs %s --service " SERVER_WORKER,
+                        state->alone->name, state->why_alone, swarm->deployment);
 }
 
 /* Engines that start together race: a worker may call a manager before that listens for gossip. */
@@ -178,8 +175,8 @@ static int32_t wait_for_notes(struct swarm *swarm, const struct api_state *state
     int32_t code = swarm_ask_gossip(swarm, state->late, &is_alone);
     const char *why =
         is_alone ? "its engine has not found the other nodes yet, and tries once a minute" : state->why_late;
-    const char *what = plugin_format(swarm->call, "waiting for the notes at " SERVER_API " on %s", state->late->name);
-    swarm_wait_steadily(swarm, swarm_keep(swarm, what), why);
+    const char *what = swarm_format(swarm, "waiting for the notes at " SERVER_API " on %s", state->late->name);
+    swarm_wait_steadily(swarm, what, why);
     return code;
 }
 
@@ -223,10 +220,8 @@ bool api_is_paced(const struct swarm *swarm, json_object *service)
 /* Docker would wait after the last task, too. */
 static int32_t let_go_on(struct swarm *swarm, json_object *listed, size_t former)
 {
-    AUTO_JSON json_object *spec = NULL;
-    const char *number = plugin_format(swarm->call, "%zu", former);
-    if (!number || json_object_deep_copy(service_listed_spec(listed), &spec, NULL) ||
-        json_set_string(json_get_object(spec, "Labels"), LABEL_FORMER, number) ||
+    AUTO_JSON json_object *spec = json_copy(service_listed_spec(listed));
+    if (json_set_string(json_get_object(spec, "Labels"), LABEL_FORMER, swarm_format(swarm, "%zu", former)) ||
         (!former && json_set_int(json_get_object(spec, "UpdateConfig"), "Delay", UPDATE_DELAY_MS * 1000000)))
         return plugin_no_memory(swarm->call);
     int32_t code = service_update(swarm, listed, spec);
@@ -264,7 +259,7 @@ int32_t api_pace(struct swarm *swarm)
         if (!tasks[i].is_former)
             tasks[fresh++] = tasks[i];
     size_t former = count + unplaced - fresh;
-    const char *label = json_get_string(json_get_object(spec, "Labels"), LABEL_FORMER);
+    const char *label = label_in(spec, LABEL_FORMER);
     if (former >= (label ? strtoul(label, NULL, 10) : count + unplaced))
         return MEMORIES_OK;
     struct api_state state = { 0 };

@@ -74,7 +74,7 @@ int copies_report(struct swarm *swarm, const struct api_state *state, json_objec
     struct server_copy primary = state->database_health.copy;
     /* It has gone back, even if not as far as the record knows, or has made up for it by other writes. */
     if (primary.lineage && has_detached(state, primary.lineage))
-        primary.lineage = swarm_keep(swarm, plugin_format(swarm->call, "%s-forked", primary.lineage));
+        primary.lineage = swarm_format(swarm, "%s-forked", primary.lineage);
     int failed = server_add_copy(document, SERVER_DATABASE_NODE, &primary, true);
     for (size_t i = 0; i < state->count; i++)
         if (state->healths[i].copy.lineage)

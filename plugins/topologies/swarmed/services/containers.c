@@ -39,7 +39,7 @@ int32_t containers_find(struct swarm *swarm, const char *service, struct contain
     for (size_t i = 0; listed && i < json_count(swarm->tasks_listed); i++) {
         json_object *task = json_at(swarm->tasks_listed, i);
         const struct swarm_node *node = swarm_node_of(swarm, task);
-        bool runs = task_is_wanted(task) && !strcmp(task_state(task), "running") && container_of(task);
+        bool runs = task_runs(task) && container_of(task);
         if (runs && node && node->info && json_object_equal(json_get(task, "ServiceID"), json_get(listed, "ID")))
             (*list)[(*count)++] =
                 (struct container){ node, container_of(task), task_is_former(listed, task), task_age_ms(swarm, task) };
@@ -50,16 +50,14 @@ int32_t containers_find(struct swarm *swarm, const char *service, struct contain
 
 int32_t containers_stop(struct swarm *swarm, const struct container *containers, size_t count, uint32_t timeout_ms)
 {
-    struct memories_http_request *requests = plugin_allocate(swarm->call, (count + 1) * sizeof *requests);
-    const struct memories_http_response **responses = plugin_allocate(swarm->call, (count + 1) * sizeof *responses);
-    if (!requests || !responses)
-        return plugin_no_memory(swarm->call);
+    struct batch batch = { .swarm = swarm };
     for (size_t i = 0; i < count; i++) {
-        const char *path = plugin_format(swarm->call, "/containers/%s/stop?t=%u", containers[i].id, timeout_ms / 1000);
-        requests[i] = swarm_request(swarm, containers[i].node, "POST", swarm_keep(swarm, path), "{}");
-        requests[i].timeout_ms += timeout_ms;
+        const char *path = swarm_format(swarm, "/containers/%s/stop?t=%u", containers[i].id, timeout_ms / 1000);
+        struct memories_http_request request = swarm_request(swarm, containers[i].node, "POST", path, "{}");
+        request.timeout_ms += timeout_ms;
+        batch_add(&batch, containers[i].node, request);
     }
-    return count ? http_send_all(swarm->call, requests, count, responses) : MEMORIES_OK;
+    return batch_send(&batch);
 }
 
 /* ---- Running a program ---- */
@@ -122,7 +120,7 @@ static const char *first_line(struct swarm *swarm, const struct memories_http_re
         left -= FRAME_HEAD_BYTES + length;
     }
     const char *all = swarm_keep(swarm, buffer_text(&text));
-    return swarm_keep(swarm, plugin_format(swarm->call, "%.*s", (int)strcspn(all, "\r\n"), all));
+    return swarm_format(swarm, "%.*s", (int)strcspn(all, "\r\n"), all);
 }
 
 /* An engine that can't start the program says why in its standard output. It may not know the exit code yet when the
@@ -139,14 +137,14 @@ static void judge(const struct execution *execution, size_t i, const struct memo
     else if (*errors || *output)
         execution->runs[i].problem = *errors ? errors : output;
     else
-        execution->runs[i].problem = swarm_keep(swarm, plugin_format(swarm->call, "exit %lld", (long long)exit_code));
+        execution->runs[i].problem = swarm_format(swarm, "exit %lld", (long long)exit_code);
 }
 
 static struct memories_http_request request_of(const struct execution *execution, size_t i, const char *kind,
                                                const char *id, const char *action, const char *body)
 {
     struct swarm *swarm = execution->swarm;
-    const char *path = swarm_keep(swarm, plugin_format(swarm->call, "/%s/%s/%s", kind, id ? id : "", action));
+    const char *path = swarm_format(swarm, "/%s/%s/%s", kind, id ? id : "", action);
     return swarm_request(swarm, execution->containers[i].node, body ? "POST" : "GET", path, body);
 }
 

@@ -15,9 +15,7 @@ static int add_environment(struct swarm *swarm, json_object *container, json_obj
 {
     json_object *list = json_set_new_array(container, "Env"), *asked = json_get_object(service, "env");
     int failed = json_add_string(list, "MEMORIES_NODE_NAME={{.Node.Hostname}}");
-    if (!asked)
-        return failed;
-    json_object_object_foreach(asked, name, value) {
+    json_each_member(asked, name, value) {
         struct buffer line = plugin_buffer(swarm->call);
         buffer_printf(&line, "%s=", name);
         quote_go_template(&line, json_object_get_string(value));
@@ -26,20 +24,26 @@ static int add_environment(struct swarm *swarm, json_object *container, json_obj
     return failed;
 }
 
+json_object *container_add_mount(json_object *container, const char *type, const char *source, const char *target)
+{
+    json_object *mount = json_add_new_object(json_ensure_array(container, "Mounts"));
+    int failed = !source || !target || json_set_string(mount, "Type", type) ||
+                 json_set_string(mount, "Source", source) || json_set_string(mount, "Target", target);
+    return failed ? NULL : mount;
+}
+
 static int add_mounts(struct swarm *swarm, json_object *container, json_object *service)
 {
     json_object *volumes = json_get_array(service, "volumes");
-    json_object *list = json_count(volumes) ? json_set_new_array(container, "Mounts") : NULL;
     int failed = 0;
     for (size_t i = 0; i < json_count(volumes); i++) {
-        json_object *mount = json_add_new_object(list);
         struct buffer path = plugin_buffer(swarm->call);
         quote_go_template(&path, json_get_string(json_at(volumes, i), "path"));
-        const char *target = buffer_text(&path);
-        failed |= json_set_string(mount, "Type", "volume");
-        failed |= json_set_string(mount, "Source", json_get_string(json_at(volumes, i), "name"));
-        failed |= target ? json_set_string(mount, "Target", target) : MEMORIES_NO_MEMORY;
+        failed |=
+            !container_add_mount(container, "volume", json_get_string(json_at(volumes, i), "name"), buffer_text(&path));
     }
+    if (service_orders_certificates(service))
+        failed |= !container_add_mount(container, "volume", GATEWAY_VOLUME, GATEWAY_STATE);
     return failed;
 }
 
@@ -50,9 +54,7 @@ static int add_health(json_object *container, json_object *service)
         return 0;
     json_object *check = json_set_new_object(container, "Healthcheck");
     json_object *test = json_set_new_array(check, "Test"), *command = json_get_array(health, "command");
-    int failed = json_add_string(test, "CMD");
-    for (size_t i = 0; i < json_count(command); i++)
-        failed |= json_add(test, json_ref(json_at(command, i)));
+    int failed = json_add_string(test, "CMD") || json_add_all(test, command);
     failed |= json_set_int(check, "Interval", json_get_int(health, "interval_s", 5) * 1000000000);
     failed |= json_set_int(check, "Timeout", json_get_int(health, "timeout_s", 3) * 1000000000);
     failed |= json_set_int(check, "Retries", json_get_int(health, "retries", 3));
@@ -99,9 +101,7 @@ static int add_placement(struct swarm *swarm, json_object *task, json_object *se
         failed |= json_add_string(list, plugin_format(swarm->call, "node.hostname==%s", node));
     if (service == gateways_service(swarm))
         failed |= json_add_string(list, "node.labels." LABEL_GATEWAY "==true");
-    for (size_t i = 0; i < json_count(asked); i++)
-        failed |= json_add(list, json_ref(json_at(asked, i)));
-    return failed;
+    return failed | json_add_all(list, asked);
 }
 
 /* A service without "networks" is in that of the services. */
@@ -118,26 +118,19 @@ static int add_networks(struct swarm *swarm, json_object *task, json_object *ser
 
 static int add_task(struct swarm *swarm, json_object *spec, json_object *service, const char *image)
 {
+    static const char *const members[][2] = { { "command", "Command" },   { "arguments", "Args" },
+                                              { "working_dir", "Dir" },   { "user", "User" },
+                                              { "hostname", "Hostname" }, { "labels", "Labels" } };
     json_object *task = json_set_new_object(spec, "TaskTemplate");
     json_object *container = json_set_new_object(task, "ContainerSpec");
     int failed = json_set_string(container, "Image", image);
-    if (json_get(service, "command"))
-        failed |= json_set(container, "Command", json_ref(json_get(service, "command")));
-    if (json_get(service, "arguments"))
-        failed |= json_set(container, "Args", json_ref(json_get(service, "arguments")));
-    if (json_get(service, "working_dir"))
-        failed |= json_set_string(container, "Dir", json_get_string(service, "working_dir"));
-    if (json_get(service, "user"))
-        failed |= json_set_string(container, "User", json_get_string(service, "user"));
-    if (json_get(service, "hostname"))
-        failed |= json_set_string(container, "Hostname", json_get_string(service, "hostname"));
-    if (json_get(service, "labels"))
-        failed |= json_set(container, "Labels", json_ref(json_get(service, "labels")));
+    for (size_t i = 0; i < ARRAY_COUNT(members); i++)
+        if (json_get(service, members[i][0]))
+            failed |= json_set(container, members[i][1], json_ref(json_get(service, members[i][0])));
     if (json_get(service, "stop_timeout_s"))
         failed |= json_set_int(container, "StopGracePeriod", json_get_int(service, "stop_timeout_s", 0) * 1000000000);
     failed |= add_environment(swarm, container, service);
     failed |= add_mounts(swarm, container, service);
-    failed |= gateways_mount_state(service, container);
     failed |= builtin_mount_haproxy(swarm->spec, service, container);
     failed |= files_refer(swarm, service, container);
     failed |= add_health(container, service);
@@ -149,8 +142,7 @@ static int add_task(struct swarm *swarm, json_object *spec, json_object *service
 
 bool service_is_global(json_object *service)
 {
-    const char *mode = json_get_string(service, "mode");
-    return mode && !strcmp(mode, "global");
+    return json_says(service, "mode", "global");
 }
 
 static int add_mode(json_object *spec, json_object *service)
@@ -227,7 +219,7 @@ int32_t definition_make(struct swarm *swarm, json_object *service, json_object *
 /* An empty placement is as good as none. */
 json_object *definition_essence(json_object *spec)
 {
-    const char *text = json_get_string(json_get_object(spec, "Labels"), LABEL_DEFINITION);
+    const char *text = label_in(spec, LABEL_DEFINITION);
     json_object *definition = text ? json_tokener_parse(text) : NULL;
     json_object *task = json_get_object(definition, "TaskTemplate");
     if (!task) {
@@ -258,9 +250,9 @@ bool definition_has_same_tasks(json_object *one, json_object *two)
 int definition_take_from_task(json_object *spec, json_object *task)
 {
     AUTO_JSON json_object *definition = definition_essence(spec);
-    AUTO_JSON json_object *template = NULL;
-    if (json_object_deep_copy(json_get(task, "Spec"), &template, NULL) || !json_ensure_object(template, "Placement") ||
-        json_set(spec, "TaskTemplate", json_ref(template)) || json_set(definition, "TaskTemplate", json_ref(template)))
+    AUTO_JSON json_object *template = json_copy(json_get(task, "Spec"));
+    if (!json_ensure_object(template, "Placement") || json_set(spec, "TaskTemplate", json_ref(template)) ||
+        json_set(definition, "TaskTemplate", json_ref(template)))
         return MEMORIES_NO_MEMORY;
     const char *text = json_object_to_json_string_ext(definition, JSON_C_TO_STRING_PLAIN);
     return text ? json_set_string(json_get_object(spec, "Labels"), LABEL_DEFINITION, text) : MEMORIES_NO_MEMORY;

@@ -50,18 +50,14 @@ int services_count_endings(struct swarm *swarm, json_object *services)
     if (!failing || !until_ms)
         return failing ? 0 : MEMORIES_NO_MEMORY;
     /* An engine answers only when its clock has passed `until`. */
-    const char *path = plugin_format(swarm->call, "/events?since=1&until=%lld.%03d&filters=%s",
-                                     (long long)(until_ms / 1000), (int)(until_ms % 1000), ONLY_ENDINGS);
-    struct memories_http_request *requests = plugin_allocate(swarm->call, swarm->count * sizeof *requests);
-    const struct memories_http_response **responses = plugin_allocate(swarm->call, swarm->count * sizeof *responses);
-    if (!path || !requests || !responses)
-        return MEMORIES_NO_MEMORY;
-    size_t count = 0;
+    const char *path = swarm_format(swarm, "/events?since=1&until=%lld.%03d&filters=%s", (long long)(until_ms / 1000),
+                                    (int)(until_ms % 1000), ONLY_ENDINGS);
+    struct batch batch = { .swarm = swarm };
     for (size_t i = 0; i < swarm->count; i++)
         if (swarm->nodes[i].info)
-            requests[count++] = swarm_request(swarm, &swarm->nodes[i], "GET", path, NULL);
-    int failed = count ? http_send_all(swarm->call, requests, count, responses) : 0;
-    for (size_t i = 0; !failed && i < count; i++)
-        failed = responses[i]->status == 200 ? count_endings(failing, responses[i]->body) : 0;
+            batch_ask(&batch, &swarm->nodes[i], "GET", path);
+    int failed = batch_send(&batch);
+    for (size_t i = 0; !failed && i < batch.count; i++)
+        failed = batch.responses[i]->status == 200 ? count_endings(failing, batch.responses[i]->body) : 0;
     return failed;
 }

@@ -156,15 +156,13 @@ static int32_t mark_swarm(struct swarm *swarm)
 static int32_t list_objects(struct swarm *swarm, const struct kind *kind, json_object **objects)
 {
     /* {"label":["memories.deployment=ID"]} */
-    const char *path = plugin_format(swarm->call, "%s?filters=%%7B%%22label%%22%%3A%%5B%%22%s%%3D%s%%22%%5D%%7D",
-                                     kind->path, LABEL_DEPLOYMENT, swarm->deployment);
-    const struct memories_http_request request =
-        swarm_request(swarm, swarm->manager, "GET", swarm_keep(swarm, path), NULL);
+    const char *path = swarm_format(swarm, "%s?filters=%%7B%%22label%%22%%3A%%5B%%22%s%%3D%s%%22%%5D%%7D", kind->path,
+                                    LABEL_DEPLOYMENT, swarm->deployment);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
+    int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "GET", path, NULL), &response);
     if (code)
         return code;
-    AUTO_JSON json_object *list = response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    AUTO_JSON json_object *list = swarm_document(response);
     if (json_object_is_type(list, json_type_array))
         *objects = STEAL(list);
     else
@@ -207,9 +205,8 @@ static int32_t create_object(struct swarm *swarm, const struct kind *kind, const
         json_set_string(json_set_new_object(body, "Labels"), LABEL_DEPLOYMENT, swarm->deployment) ||
         json_set_string(body, "Data", data))
         return plugin_no_memory(swarm->call);
-    const struct memories_http_request request = swarm_post(swarm, swarm->manager, path, body);
     const struct memories_http_response *response;
-    code = swarm_send(swarm, &request, &response);
+    code = swarm_send(swarm, swarm_post(swarm, swarm->manager, path, body), &response);
     if (code)
         return code;
     AUTO_JSON json_object *answer = swarm_accepted(response) ? json_tokener_parse(response->body) : NULL;
@@ -259,10 +256,8 @@ static bool is_used(const struct swarm *swarm, const struct kind *kind, const ch
 {
     for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
         json_object *container = service_container(service_listed_spec(json_at(swarm->services_listed, i)));
-        json_object *references = json_get_array(container, kind->list);
-        for (size_t k = 0; k < json_count(references); k++)
-            if (text_equals(json_get_string(json_at(references, k), kind->id), id))
-                return true;
+        if (json_find(json_get(container, kind->list), kind->id, id))
+            return true;
     }
     return false;
 }
@@ -275,11 +270,10 @@ static int32_t sweep_kind(struct swarm *swarm, const struct kind *kind)
         const char *id = json_get_string(json_at(objects, i), "ID");
         if (!id || is_used(swarm, kind, id))
             continue;
-        const char *path = swarm_keep(swarm, plugin_format(swarm->call, "%s/%s", kind->path, id));
-        const struct memories_http_request request = swarm_request(swarm, swarm->manager, "DELETE", path, NULL);
+        const char *path = swarm_format(swarm, "%s/%s", kind->path, id);
         const struct memories_http_response *response;
-        code = swarm_send(swarm, &request, &response);
-        if (!code && !swarm_accepted(response) && response->status != 404)
+        code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "DELETE", path, NULL), &response);
+        if (!code && !swarm_removed(response))
             swarm_wait(swarm, "deleting former %s: %s", kind->key, http_problem(swarm->call, response));
     }
     return code;
@@ -287,7 +281,7 @@ static int32_t sweep_kind(struct swarm *swarm, const struct kind *kind)
 
 int32_t files_sweep(struct swarm *swarm)
 {
-    json_object *cluster = json_get_object(json_get_object(swarm->manager->info, "Swarm"), "Cluster");
+    json_object *cluster = swarm_cluster(swarm);
     if (cluster && !json_get(labels_of(cluster), LABEL_FILES))
         return MEMORIES_OK;
     int32_t code = MEMORIES_OK;

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/swarmed.h"
@@ -60,7 +61,7 @@ struct output {
 /* "web.1" of "web.1.k3v9…", as `docker service ps` has it. */
 static void send_header(struct reading *reading, const struct swarm_node *node, json_object *container)
 {
-    const char *task = json_get_string(json_get_object(container, "Labels"), TASK_LABEL);
+    const char *task = label_in(container, TASK_LABEL);
     const char *last_dot = task ? strrchr(task, '.') : NULL;
     char header[300];
     int length = snprintf(header, sizeof header, "==> %.*s <==\n", last_dot ? (int)(last_dot - task) % 256 : 9,
@@ -133,14 +134,10 @@ static size_t take_frames(struct output *output, const char *bytes, size_t count
 static int32_t on_body(void *user_data, const char *bytes, size_t count)
 {
     struct output *output = user_data;
-    if (output->count + count > output->capacity) {
-        size_t capacity = (output->count + count) * 2;
-        char *more = capacity <= 2 * (size_t)LOG_BYTES_MAX + count ? realloc(output->bytes, capacity) : NULL;
-        output->reading->failed |= !more;
-        if (!more)
-            return 1;
-        output->bytes = more;
-        output->capacity = capacity;
+    if (output->count > LOG_BYTES_MAX + FRAME_HEAD_BYTES ||
+        !ARRAY_RESERVE(output->bytes, output->capacity, output->count + count + 1)) {
+        output->reading->failed = true;
+        return 1;
     }
     memcpy(output->bytes + output->count, bytes, count);
     output->count += count;
@@ -198,7 +195,7 @@ static int32_t read_output(struct output *output, const char *id, bool has_all,
     struct memories_http_request request = log_request(reading, output->node, id, has_all);
     request.on_body = on_body;
     request.user_data = output;
-    int32_t code = swarm_send(reading->swarm, &request, response);
+    int32_t code = swarm_send(reading->swarm, request, response);
     if (!code && (*response)->status == 200 && (*response)->body_bytes) /* an earlier core gives it as a whole */
         on_body(output, (*response)->body, (*response)->body_bytes);
     output->count = 0;
@@ -238,7 +235,7 @@ static int32_t read_container(struct reading *reading, const struct swarm_node *
 /* Whether the container is a task of the service that is asked for. */
 static bool is_wanted(const struct reading *reading, json_object *container)
 {
-    const char *service = json_get_string(json_get_object(container, "Labels"), SERVICE_LABEL);
+    const char *service = label_in(container, SERVICE_LABEL);
     size_t length = reading->service ? strcspn(reading->service, ".") : 0;
     return !reading->service || !service || !strncmp(service, reading->service, length);
 }
@@ -315,10 +312,8 @@ static int32_t read_nodes(struct reading *reading)
             reading->is_partial = true;
             continue;
         }
-        struct memories_http_request request = swarm_request(swarm, node, "GET", path, NULL);
-        code = swarm_send(swarm, &request, &response);
-        AUTO_JSON json_object *containers =
-            !code && response->status == 200 ? json_tokener_parse(response->body) : NULL;
+        code = swarm_send(swarm, swarm_request(swarm, node, "GET", path, NULL), &response);
+        AUTO_JSON json_object *containers = code ? NULL : swarm_document(response);
         reading->is_partial |= !containers;
         if (reading->wants_one_task)
             reading->failed |= json_object_array_put_idx(lists, i, json_ref(containers));

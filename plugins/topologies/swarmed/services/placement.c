@@ -81,9 +81,7 @@ static const char *label_of(json_object *holder, const struct constraint *constr
 {
     json_object *labels = json_get_object(holder, "Labels");
     size_t length = constraint->key_length - strlen(prefix);
-    if (!labels)
-        return "";
-    json_object_object_foreach(labels, name, value) {
+    json_each_member(labels, name, value) {
         if (strlen(name) == length && !strncmp(name, constraint->key + strlen(prefix), length))
             return json_object_get_string(value);
     }

@@ -92,7 +92,7 @@ int registry_label(struct swarm *swarm, json_object *service, json_object *label
 
 static const char *fingerprint_of(json_object *definition)
 {
-    return json_get_string(json_get_object(definition, "Labels"), LABEL_LOGIN);
+    return label_in(definition, LABEL_LOGIN);
 }
 
 void registry_add_login(struct swarm *swarm, json_object *service, struct memories_http_request *request)
@@ -137,9 +137,8 @@ int32_t registry_try_login(struct swarm *swarm, json_object *listed, json_object
     const char *text = login_text(swarm, service);
     if (!text)
         return plugin_no_memory(swarm->call);
-    const struct memories_http_request request = swarm_request(swarm, swarm->manager, "POST", "/auth", text);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
+    int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "POST", "/auth", text), &response);
     if (code || !is_refusal(response, swarm_keep(swarm, http_problem(swarm->call, response))))
         return code;
     return plugin_fail(swarm->call, MEMORIES_FAILED, name,

@@ -16,14 +16,9 @@
 #define NETWORK_MS 30000
 
 /* Docker can't change a network that is there. The other kind has another name, to which each service moves. */
-static bool is_encrypted(const struct swarm *swarm)
-{
-    return json_get_bool(json_get_object(swarm->spec, "swarm"), "encrypted", false);
-}
-
 const char *services_network(const struct swarm *swarm)
 {
-    return is_encrypted(swarm) ? ENCRYPTED_NETWORK : SERVICE_NETWORK;
+    return swarm_is_encrypted(swarm) ? ENCRYPTED_NETWORK : SERVICE_NETWORK;
 }
 
 /* ---- existing services ---- */
@@ -33,25 +28,27 @@ json_object *service_listed_spec(json_object *listed)
     return json_get_object(listed, "Spec");
 }
 
-static const char *label_of(json_object *spec, const char *label)
+const char *service_name(json_object *listed)
 {
-    return json_get_string(json_get_object(spec, "Labels"), label);
+    return json_get_string(service_listed_spec(listed), "Name");
 }
 
 json_object *service_listed(const struct swarm *swarm, const char *name)
 {
-    for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
-        json_object *listed = json_at(swarm->services_listed, i);
-        const char *found = json_get_string(service_listed_spec(listed), "Name");
-        if (found && !strcmp(found, name))
-            return listed;
-    }
+    for (size_t i = 0; i < json_count(swarm->services_listed); i++)
+        if (text_equals(service_name(json_at(swarm->services_listed, i)), name))
+            return json_at(swarm->services_listed, i);
     return NULL;
 }
 
 int64_t service_replicas(json_object *spec)
 {
     return json_get_int(json_get_object(json_get_object(spec, "Mode"), "Replicated"), "Replicas", -1);
+}
+
+int service_set_replicas(json_object *spec, int64_t replicas)
+{
+    return json_set_int(json_get_object(json_get_object(spec, "Mode"), "Replicated"), "Replicas", replicas);
 }
 
 json_object *service_container(json_object *spec)
@@ -78,8 +75,7 @@ bool service_has_volumes(json_object *spec)
 const char *service_restart_at(const struct swarm *swarm, const char *name)
 {
     json_object *restart = json_get_object(swarm->request, "restart");
-    const char *service = json_get_string(restart, "service");
-    return service && !strcmp(service, name) ? json_get_string(restart, "at") : NULL;
+    return json_says(restart, "service", name) ? json_get_string(restart, "at") : NULL;
 }
 
 int64_t service_restarts(json_object *task_spec)
@@ -97,7 +93,7 @@ static bool is_same(const char *one, const char *two)
 static int count_restarts(struct swarm *swarm, json_object *listed, json_object *spec)
 {
     json_object *former = service_listed_spec(listed);
-    const char *counted = label_of(former, LABEL_RESTART);
+    const char *counted = label_in(former, LABEL_RESTART);
     const char *asked = service_restart_at(swarm, json_get_string(spec, "Name"));
     bool is_due = asked && !is_same(asked, counted);
     int64_t restarts = service_restarts(json_get_object(former, "TaskTemplate")) + is_due;
@@ -112,37 +108,26 @@ static int count_restarts(struct swarm *swarm, json_object *listed, json_object 
 static bool is_as_wanted(json_object *listed, json_object *wanted)
 {
     return definition_is_same(service_listed_spec(listed), wanted) &&
-           !label_of(service_listed_spec(listed), LABEL_RECREATED) &&
-           is_same(label_of(service_listed_spec(listed), LABEL_RESTART), label_of(wanted, LABEL_RESTART)) &&
-           is_same(label_of(service_listed_spec(listed), LABEL_LOGIN), label_of(wanted, LABEL_LOGIN)) &&
+           !label_in(service_listed_spec(listed), LABEL_RECREATED) &&
+           is_same(label_in(service_listed_spec(listed), LABEL_RESTART), label_in(wanted, LABEL_RESTART)) &&
+           is_same(label_in(service_listed_spec(listed), LABEL_LOGIN), label_in(wanted, LABEL_LOGIN)) &&
            (pace_is_on(listed) || service_replicas(service_listed_spec(listed)) == service_replicas(wanted));
 }
 
 bool service_is_ours(const struct swarm *swarm, json_object *listed)
 {
-    const char *owner = label_of(service_listed_spec(listed), LABEL_DEPLOYMENT);
-    return owner && !strcmp(owner, swarm->deployment);
+    return text_equals(label_in(service_listed_spec(listed), LABEL_DEPLOYMENT), swarm->deployment);
 }
 
 /* ---- making it so ---- */
 
-static const char *update_path(struct swarm *swarm, json_object *listed)
-{
-    return plugin_format(swarm->call, "/services/%s/update?version=%lld", json_get_string(listed, "ID"),
-                         (long long)json_get_int(json_get_object(listed, "Version"), "Index", 0));
-}
-
 int32_t service_update(struct swarm *swarm, json_object *listed, json_object *spec)
 {
-    const char *path = update_path(swarm, listed);
-    if (!path)
-        return plugin_no_memory(swarm->call);
-    const struct memories_http_request request = swarm_post(swarm, swarm->manager, path, spec);
+    const char *path = swarm_update_path(swarm, "services", listed);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
+    int32_t code = swarm_send(swarm, swarm_post(swarm, swarm->manager, path, spec), &response);
     if (!code && !swarm_accepted(response))
-        swarm_wait(swarm, "updating %s: %s", json_get_string(service_listed_spec(listed), "Name"),
-                   http_problem(swarm->call, response));
+        swarm_wait(swarm, "updating %s: %s", service_name(listed), http_problem(swarm->call, response));
     return code;
 }
 
@@ -153,7 +138,7 @@ static int add_mtu(struct swarm *swarm, json_object *body)
     if (mtu >= ETHERNET_MTU)
         return 0;
     return json_set_string(json_ensure_object(body, "Options"), "com.docker.network.driver.mtu",
-                           swarm_keep(swarm, plugin_format(swarm->call, "%lld", (long long)mtu)));
+                           swarm_format(swarm, "%lld", (long long)mtu));
 }
 
 static bool is_network_wanted(const struct swarm *swarm, const char *name)
@@ -179,19 +164,16 @@ static int describe_network(const char *name, json_object *body)
 /* A network is made once, and never changed. */
 static int32_t ensure_network(struct swarm *swarm, const char *name)
 {
-    const char *path = swarm_keep(swarm, plugin_format(swarm->call, "/networks/%s?scope=swarm", name));
-    const struct memories_http_request look = swarm_request(swarm, swarm->manager, "GET", path, NULL);
+    const char *path = swarm_format(swarm, "/networks/%s?scope=swarm", name);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &look, &response);
+    int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "GET", path, NULL), &response);
     if (code || response->status == 200)
         return code;
     AUTO_JSON json_object *body = json_object_new_object();
     int failed = json_set_string(body, "Name", name) | json_set_bool(body, "CheckDuplicate", true);
     failed |= json_set_string(json_set_new_object(body, "Labels"), LABEL_DEPLOYMENT, swarm->deployment);
     failed |= describe_network(name, body) | add_mtu(swarm, body);
-    const struct memories_http_request make =
-        swarm_post(swarm, swarm->manager, "/networks/create", failed ? NULL : body);
-    code = swarm_send(swarm, &make, &response);
+    code = swarm_send(swarm, swarm_post(swarm, swarm->manager, "/networks/create", failed ? NULL : body), &response);
     if (!code && !swarm_accepted(response) && response->status != 409)
         swarm_wait(swarm, "making the services' network: %s", http_problem(swarm->call, response));
     return code;
@@ -205,12 +187,12 @@ struct change {
 static int32_t note_changes(struct swarm *swarm, struct change *changes, size_t *count)
 {
     json_object *services = json_get_array(swarm->spec, "services");
-    AUTO_JSON json_object *wanted = json_object_new_object();
+    AUTO_JSON json_object *wanted = json_name_set(services, "name");
+    if (!wanted)
+        return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < json_count(services); i++) {
         const char *name = json_get_string(json_at(services, i), "name");
         json_object *listed = service_listed(swarm, name), *spec = NULL;
-        if (json_set_bool(wanted, name, true))
-            return plugin_no_memory(swarm->call);
         if (listed && !service_is_ours(swarm, listed))
             return plugin_fail(swarm->call, MEMORIES_CONFLICT, name,
                                "remove that service, or give this one another name",
@@ -229,7 +211,7 @@ static int32_t note_changes(struct swarm *swarm, struct change *changes, size_t 
     }
     for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
         json_object *listed = json_at(swarm->services_listed, i);
-        if (service_is_ours(swarm, listed) && !json_get(wanted, json_get_string(service_listed_spec(listed), "Name")))
+        if (service_is_ours(swarm, listed) && !json_get(wanted, service_name(listed)))
             changes[(*count)++] = (struct change){ listed, NULL };
     }
     return MEMORIES_OK;
@@ -238,24 +220,22 @@ static int32_t note_changes(struct swarm *swarm, struct change *changes, size_t 
 static struct memories_http_request change_request(struct swarm *swarm, const struct change *change)
 {
     if (change->spec) {
-        const char *path = change->listed ? swarm_keep(swarm, update_path(swarm, change->listed)) : "/services/create";
+        const char *path = change->listed ? swarm_update_path(swarm, "services", change->listed) : "/services/create";
         struct memories_http_request request = swarm_post(swarm, swarm->manager, path, change->spec);
         registry_add_header(swarm, change->listed, change->spec, &request);
         return request;
     }
-    const char *path = plugin_format(swarm->call, "/services/%s", json_get_string(change->listed, "ID"));
-    return swarm_request(swarm, swarm->manager, "DELETE", swarm_keep(swarm, path), NULL);
+    const char *path = swarm_format(swarm, "/services/%s", json_get_string(change->listed, "ID"));
+    return swarm_request(swarm, swarm->manager, "DELETE", path, NULL);
 }
 
 static int32_t send_changes(struct swarm *swarm, const struct change *changes, size_t count)
 {
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, count * sizeof *requests);
-    const struct memories_http_response **responses = plugin_host->allocate(swarm->call, count * sizeof *responses);
-    if (!requests || !responses)
-        return plugin_no_memory(swarm->call);
+    struct batch batch = { .swarm = swarm };
     for (size_t i = 0; i < count; i++)
-        requests[i] = change_request(swarm, &changes[i]);
-    int32_t code = http_send_all(swarm->call, requests, count, responses);
+        batch_add(&batch, NULL, change_request(swarm, &changes[i]));
+    int32_t code = batch_send(&batch);
+    const struct memories_http_response **responses = batch.responses;
     for (size_t i = 0; !code && i < count; i++) {
         const char *name =
             json_get_string(changes[i].spec ? changes[i].spec : service_listed_spec(changes[i].listed), "Name");
@@ -314,7 +294,7 @@ static int32_t free_volumes(struct swarm *swarm, const struct change *changes, s
     for (size_t i = 0; i < count; i++) {
         mounts |= service_has_volumes(changes[i].spec);
         creates |= service_has_volumes(changes[i].spec) &&
-                   (!changes[i].listed || label_of(service_listed_spec(changes[i].listed), LABEL_RECREATED));
+                   (!changes[i].listed || label_in(service_listed_spec(changes[i].listed), LABEL_RECREATED));
     }
     int32_t code = mounts ? volumes_await_removed(swarm) : MEMORIES_OK;
     if (!code && !swarm->waiting && creates)
@@ -464,7 +444,7 @@ static const char *former_network(const struct swarm *swarm)
 {
     for (size_t i = 0; i < json_count(swarm->networks_listed); i++) {
         json_object *network = json_at(swarm->networks_listed, i);
-        const char *name = json_get_string(network, "Name"), *owner = label_of(network, LABEL_DEPLOYMENT);
+        const char *name = json_get_string(network, "Name"), *owner = label_in(network, LABEL_DEPLOYMENT);
         if (name && text_equals(owner, swarm->deployment) && !is_network_wanted(swarm, name))
             return json_get_string(network, "Id");
     }
@@ -477,11 +457,10 @@ int32_t services_leave_network(struct swarm *swarm)
     const char *id = former_network(swarm);
     if (!id)
         return MEMORIES_OK;
-    const char *path = swarm_keep(swarm, plugin_format(swarm->call, "/networks/%s", id));
-    const struct memories_http_request request = swarm_request(swarm, swarm->manager, "DELETE", path, NULL);
+    const char *path = swarm_format(swarm, "/networks/%s", id);
     const struct memories_http_response *response;
-    int32_t code = swarm_send(swarm, &request, &response);
-    if (code || swarm_accepted(response) || response->status == 404)
+    int32_t code = swarm_send(swarm, swarm_request(swarm, swarm->manager, "DELETE", path, NULL), &response);
+    if (code || swarm_removed(response))
         return code;
     swarm_wait(swarm, "the services' former network is still in use");
     if (swarm_waits_for_ms(swarm) >= NETWORK_MS)

@@ -70,10 +70,14 @@ bool service_is_global(json_object *service);
 /* For a service in Docker's list: its definition in Docker's format, and the replicas in that; -1: it has no fixed
  * number. */
 json_object *service_listed_spec(json_object *listed);
+const char *service_name(json_object *listed);
 int64_t service_replicas(json_object *spec);
+int service_set_replicas(json_object *spec, int64_t replicas);
 json_object *service_container(json_object *spec);
 /* The mounts of a ContainerSpec that may have data: none of a gateway. Borrowed; may be NULL. */
 json_object *container_data_mounts(json_object *container);
+/* Adds a mount to a ContainerSpec or a HostConfig. Borrowed; NULL without memory. */
+json_object *container_add_mount(json_object *container, const char *type, const char *source, const char *target);
 bool service_has_volumes(json_object *spec);
 /* Whether a listed service is of this deployment, and not of a stranger. */
 bool service_is_ours(const struct swarm *swarm, json_object *listed);
@@ -82,6 +86,8 @@ int32_t service_update(struct swarm *swarm, json_object *listed, json_object *sp
 
 /* task.c: one of Docker's list. Its state: new, pending, …, running, failed, … */
 const char *task_state(json_object *task);
+/* It is wanted, and runs. */
+bool task_runs(json_object *task);
 /* Docker wants it to run, or to come to run. */
 bool task_is_wanted(json_object *task);
 /* It was told to end, and has not yet. */

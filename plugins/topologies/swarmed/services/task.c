@@ -1,8 +1,8 @@
 /* task.c - what Docker's list tells of one task */
 #include <string.h>
-#include <time.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/topologies/swarmed/services/services.h"
@@ -15,29 +15,24 @@ const char *task_state(json_object *task)
 
 bool task_is_wanted(json_object *task)
 {
-    const char *wanted = json_get_string(task, "DesiredState");
-    return wanted && !strcmp(wanted, "running");
+    return json_says(task, "DesiredState", "running");
+}
+
+bool task_runs(json_object *task)
+{
+    return task_is_wanted(task) && !strcmp(task_state(task), "running");
 }
 
 bool task_has_ended(json_object *task)
 {
     static const char *const ends[] = { "complete", "shutdown", "failed", "rejected", "remove", "orphaned" };
-    for (size_t i = 0; i < ARRAY_COUNT(ends); i++)
-        if (!strcmp(task_state(task), ends[i]))
-            return true;
-    return false;
+    return text_is_among(task_state(task), ends, ARRAY_COUNT(ends));
 }
 
 int64_t swarm_time_ms(const char *text)
 {
-    struct tm parts = { 0 };
-    const char *rest = text ? strptime(text, "%Y-%m-%dT%H:%M:%S", &parts) : NULL;
-    if (!rest)
-        return 0;
-    int64_t ms = 0, unit = 100;
-    for (rest += *rest == '.'; *rest >= '0' && *rest <= '9'; rest++, unit /= 10)
-        ms += unit * (*rest - '0');
-    return (int64_t)timegm(&parts) * 1000 + ms;
+    int64_t ms;
+    return text && !clock_parse(text, &ms) ? ms : 0;
 }
 
 const char *task_problem(json_object *task)

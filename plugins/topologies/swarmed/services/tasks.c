@@ -45,10 +45,7 @@ struct tally {
 static bool is_trouble(const char *state)
 {
     static const char *const states[] = { "failed", "rejected", "orphaned" };
-    for (size_t i = 0; i < ARRAY_COUNT(states); i++)
-        if (!strcmp(state, states[i]))
-            return true;
-    return false;
+    return text_is_among(state, states, ARRAY_COUNT(states));
 }
 
 static bool is_gateway(const struct swarm *swarm, const struct tally *tally)
@@ -80,10 +77,9 @@ static int add_container(const struct tally *tally, json_object *task, const str
 /* Docker lists tasks in no order, and keeps some that failed long ago: what the latest one said counts. */
 static void note_problem(struct tally *tally, json_object *task, const char *at)
 {
-    json_object *status = json_get_object(task, "Status");
-    const char *said = json_get_string(status, "Err");
-    int64_t since_ms = swarm_time_ms(json_get_string(status, "Timestamp"));
-    if (!said || !*said || (tally->problem && since_ms < tally->problem_ms))
+    const char *said = task_problem(task);
+    int64_t since_ms = swarm_time_ms(json_get_string(json_get_object(task, "Status"), "Timestamp"));
+    if (!said || (tally->problem && since_ms < tally->problem_ms))
         return;
     tally->problem = said;
     tally->problem_ms = since_ms;
@@ -120,8 +116,7 @@ static bool was_short_run(json_object *task)
 static int64_t count_steady(const struct tally *tally)
 {
     int64_t steady = tally->running;
-    json_object_object_foreach(tally->young, place, unused) {
-        (void)unused;
+    json_each_member(tally->young, place, unused) {
         steady -= json_get(tally->short_runs, place) != NULL;
     }
     return steady;
@@ -136,12 +131,11 @@ static int count_task(struct swarm *swarm, struct tally *tally, json_object *tas
         return was_short_run(task) ? note_place(swarm, tally->short_runs, task) : 0;
     }
     if (task_is_wanted(task) && !strcmp(state, "pending")) {
-        const char *said = json_get_string(json_get_object(task, "Status"), "Err");
-        tally->is_pending |= said && *said; /* "no suitable node (…)" */
+        tally->is_pending |= task_problem(task) != NULL; /* "no suitable node (…)" */
         note_problem(tally, task, NULL);
     }
     tally->has_completed |= !strcmp(state, "complete") && !task_is_former(tally->listed, task);
-    if (!task_is_wanted(task) || strcmp(state, "running"))
+    if (!task_runs(task))
         return 0;
     tally->running++;
     tally->is_former |= task_is_former(tally->listed, task);
@@ -196,8 +190,7 @@ static void tallies_free(struct tally *tallies, size_t count)
 
 static const char *name_of(const struct tally *tally)
 {
-    return tally->listed ? json_get_string(service_listed_spec(tally->listed), "Name")
-                         : json_get_string(tally->service, "name");
+    return tally->listed ? service_name(tally->listed) : json_get_string(tally->service, "name");
 }
 
 const char *service_update_state(json_object *listed)
@@ -258,7 +251,7 @@ static struct tally *count_tasks(struct swarm *swarm, size_t *count)
     *count = 0;
     for (size_t i = 0; tallies && i < json_count(swarm->services_listed); i++) {
         json_object *listed = json_at(swarm->services_listed, i);
-        json_object *service = service_of_spec(swarm, json_get_string(service_listed_spec(listed), "Name"));
+        json_object *service = service_of_spec(swarm, service_name(listed));
         failed |= open_tally(swarm, &tallies[(*count)++], listed, service);
         failed |= json_set_int(services, json_get_string(listed, "ID"), (int64_t)i);
     }
@@ -355,9 +348,7 @@ static int32_t nudge(struct swarm *swarm, const struct tally *tally)
     bool was_just_updated = unchanged_for_ms(swarm, tally) < OVERLOOKED_MS;
     if (swarm->elapsed_ms < OVERLOOKED_MS || (tally->running ? was_updated_now(swarm, tally) : was_just_updated))
         return MEMORIES_OK;
-    AUTO_JSON json_object *spec = NULL;
-    if (json_object_deep_copy(service_listed_spec(tally->listed), &spec, NULL))
-        return plugin_no_memory(swarm->call);
+    AUTO_JSON json_object *spec = json_copy(service_listed_spec(tally->listed));
     json_object *task = json_get_object(spec, "TaskTemplate");
     if (json_set_int(task, "ForceUpdate", json_get_int(task, "ForceUpdate", 0) + 1))
         return plugin_no_memory(swarm->call);
@@ -486,8 +477,7 @@ static const char *judge(struct swarm *swarm, const struct tally *tally)
         return "running";
     if (!tally->troubled && !problem_of(tally))
         return "starting";
-    return swarm_keep(swarm, plugin_format(swarm->call, "degraded (%lld of %lld)", (long long)count_steady(tally),
-                                           (long long)tally->wanted));
+    return swarm_format(swarm, "degraded (%lld of %lld)", (long long)count_steady(tally), (long long)tally->wanted);
 }
 
 static int by_name(const void *a, const void *b)

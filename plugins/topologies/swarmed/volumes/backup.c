@@ -27,17 +27,15 @@
 static int32_t find_existing(struct swarm *swarm, json_object *places, struct volume_access *list, size_t *count)
 {
     size_t most = 0, at = 0;
-    json_object_object_foreach(places, one, its_nodes) {
-        (void)one;
+    json_each_member(places, one, its_nodes) {
         most += (size_t)json_object_object_length(its_nodes);
     }
     struct volume_place *asked = plugin_host->allocate(swarm->call, (most + 1) * sizeof *asked);
     AUTO_JSON json_object *told = NULL;
     if (!asked)
         return plugin_no_memory(swarm->call);
-    json_object_object_foreach(places, volume, nodes) {
+    json_each_member(places, volume, nodes) {
         json_object_object_foreach(nodes, name, value) {
-            (void)value;
             const struct swarm_node *node = swarm_find(swarm, name);
             if (!node)
                 return plugin_fail(swarm->call, MEMORIES_CONFLICT, name,
@@ -93,8 +91,8 @@ static int32_t save_directory(struct swarm *swarm, struct saving *saving, const 
                               const char *directory)
 {
     const struct swarm_node *node = container->node;
-    const char *path = plugin_format(swarm->call, "/containers/%s/archive?path=%s", container->id, directory);
-    struct memories_http_request request = swarm_request(swarm, node, "GET", swarm_keep(swarm, path), NULL);
+    const char *path = swarm_format(swarm, "/containers/%s/archive?path=%s", container->id, directory);
+    struct memories_http_request request = swarm_request(swarm, node, "GET", path, NULL);
     const struct memories_http_response *response;
     request.timeout_ms = SILENCE_MS;
     request.max_response_bytes = WHOLE_BYTES_MAX;
@@ -102,7 +100,7 @@ static int32_t save_directory(struct swarm *swarm, struct saving *saving, const 
     request.user_data = saving;
     saving->reader =
         tar_reader_new(&(struct tar_listener){ .on_member = on_member, .on_blocks = on_blocks, .user_data = saving });
-    int32_t code = saving->reader ? swarm_send(swarm, &request, &response) : plugin_no_memory(swarm->call);
+    int32_t code = saving->reader ? swarm_send(swarm, request, &response) : plugin_no_memory(swarm->call);
     const char *refused = saving->reader ? tar_reader_problem(saving->reader) : NULL;
     bool is_whole = saving->reader && tar_reader_is_whole(saving->reader);
     tar_reader_free(saving->reader);
@@ -126,7 +124,7 @@ static int32_t save(struct swarm *swarm, const struct volume_access *list, size_
         contents_open(&saving.contents) ? volume_access_open(swarm, list, count, false) : plugin_no_memory(swarm->call);
     for (size_t i = 0; !code && i < count; i++)
         code = save_directory(swarm, &saving, &(struct container){ .node = list[i].node, .id = VOLUME_CONTAINER },
-                              swarm_keep(swarm, plugin_format(swarm->call, "/%s", list[i].node->name)));
+                              swarm_format(swarm, "/%s", list[i].node->name));
     contents_close(&saving.contents);
     int32_t closed = volume_access_close(swarm, list, count);
     return code ? code : closed;
@@ -169,7 +167,7 @@ static int32_t find_snapshot(struct swarm *swarm, struct volume_access *access)
     if (!code && !place)
         return plugin_fail(swarm->call, MEMORIES_FAILED, access->node->name, "run the command again",
                            "%s does not tell where its volume " SERVER_DATABASE " is", access->node->name);
-    access->part = code ? NULL : swarm_keep(swarm, plugin_format(swarm->call, "%s/" NOTES_SNAPSHOT, place));
+    access->part = code ? NULL : swarm_format(swarm, "%s/" NOTES_SNAPSHOT, place);
     return code;
 }
 
@@ -195,10 +193,9 @@ static int32_t save_copy(struct swarm *swarm, const struct container *task, stru
 {
     struct saving saving = { .call = swarm->call };
     notes->are_saved = true;
-    notes->warning = swarm_keep(swarm, plugin_format(swarm->call,
-                                                     "the notes are those of " SERVER_API
-                                                     " on %s, since " SERVER_DATABASE " does not give them",
-                                                     task->node->name));
+    notes->warning =
+        swarm_format(swarm, "the notes are those of " SERVER_API " on %s, since " SERVER_DATABASE " does not give them",
+                     task->node->name);
     int32_t code =
         contents_open(&saving.contents) ? notes_take_copy(swarm, task, &notes->count) : plugin_no_memory(swarm->call);
     if (!code)

@@ -18,7 +18,7 @@
 /* For how long an engine may take nothing while it writes. */
 #define SILENCE_MS 300000
 
-struct restoration {
+struct restore {
     struct memories_call *call;
     json_object *request;
     const char *deployment;
@@ -27,13 +27,13 @@ struct restoration {
     bool tells;          /* what is left out */
 };
 
-static void restoration_close(struct restoration *restoration)
+static void restore_close(struct restore *restore)
 {
-    contents_close(&restoration->contents);
-    json_object_put(restoration->places);
-    json_object_put(restoration->request);
+    contents_close(&restore->contents);
+    json_object_put(restore->places);
+    json_object_put(restore->request);
 }
-#define AUTO_RESTORATION __attribute__((cleanup(restoration_close)))
+#define AUTO_RESTORE __attribute__((cleanup(restore_close)))
 
 /* ---- Which volume goes where ---- */
 
@@ -50,10 +50,10 @@ static json_object *copies_by_volume(const struct contents *contents)
     return STEAL(by_volume);
 }
 
-static int32_t refuse_homeless(const struct restoration *restoration, const char *volume, json_object *copies)
+static int32_t refuse_homeless(const struct restore *restore, const char *volume, json_object *copies)
 {
     return plugin_fail(
-        restoration->call, MEMORIES_CONFLICT, volume,
+        restore->call, MEMORIES_CONFLICT, volume,
         "bind the service that has the volume to one node in the configuration (placement: {node: NAME}), "
         "or have as many nodes as there were",
         "the backup has volume %s of %zu node%s, such as %s, and the services want it elsewhere", volume,
@@ -61,14 +61,14 @@ static int32_t refuse_homeless(const struct restoration *restoration, const char
 }
 
 /* Gives the copies of one volume their member "to". */
-static int32_t place_volume(const struct restoration *restoration, const char *volume, json_object *copies)
+static int32_t place_volume(const struct restore *restore, const char *volume, json_object *copies)
 {
-    json_object *nodes = json_get_object(restoration->places, volume);
+    json_object *nodes = json_get_object(restore->places, volume);
     size_t placed = 0;
     int failed = 0;
     if (!nodes) {
-        if (restoration->tells)
-            plugin_log(restoration->call, MEMORIES_LOG_WARNING,
+        if (restore->tells)
+            plugin_log(restore->call, MEMORIES_LOG_WARNING,
                        "volume %s of the backup is left out: no service of the configuration has it", volume);
         return MEMORIES_OK;
     }
@@ -86,65 +86,65 @@ static int32_t place_volume(const struct restoration *restoration, const char *v
         placed = 1;
     }
     if (failed)
-        return plugin_no_memory(restoration->call);
+        return plugin_no_memory(restore->call);
     if (!placed)
-        return refuse_homeless(restoration, volume, copies);
-    if (placed < json_count(copies) && restoration->tells)
-        plugin_log(restoration->call, MEMORIES_LOG_WARNING,
+        return refuse_homeless(restore, volume, copies);
+    if (placed < json_count(copies) && restore->tells)
+        plugin_log(restore->call, MEMORIES_LOG_WARNING,
                    "%zu of %zu copies of volume %s are left out: the services are not on their nodes",
                    json_count(copies) - placed, json_count(copies), volume);
     return MEMORIES_OK;
 }
 
-static int32_t place_all(const struct restoration *restoration)
+static int32_t place_all(const struct restore *restore)
 {
-    AUTO_JSON json_object *by_volume = copies_by_volume(&restoration->contents);
+    AUTO_JSON json_object *by_volume = copies_by_volume(&restore->contents);
     size_t known = 0;
     if (!by_volume)
-        return plugin_no_memory(restoration->call);
+        return plugin_no_memory(restore->call);
     json_object_object_foreach(by_volume, volume, copies) {
-        int32_t code = place_volume(restoration, volume, copies);
+        int32_t code = place_volume(restore, volume, copies);
         if (code)
             return code;
-        known += json_get(restoration->places, volume) != NULL;
+        known += json_get(restore->places, volume) != NULL;
     }
     if (known || !json_object_object_length(by_volume))
         return MEMORIES_OK;
-    return plugin_fail(restoration->call, MEMORIES_CONFLICT, NULL,
+    return plugin_fail(restore->call, MEMORIES_CONFLICT, NULL,
                        "give the services their volumes in the configuration, or take the backup's: memories deploy "
                        "--from FILE --name NEW",
                        "no service of the configuration has one of the backup's volumes");
 }
 
 /* member: that of the request which names the file. */
-static int32_t read_request(struct restoration *restoration, const char *text, const char *member)
+static int32_t read_request(struct restore *restore, const char *text, const char *member)
 {
-    struct memories_call *call = restoration->call;
-    restoration->request = plugin_parse(call, text, "request of restore");
-    if (!restoration->request)
+    struct memories_call *call = restore->call;
+    restore->request = plugin_parse(call, text, "request of restore");
+    if (!restore->request)
         return MEMORIES_INTERNAL;
-    json_object *spec = json_get_object(restoration->request, "spec");
-    const char *file = json_get_string(restoration->request, member);
-    restoration->deployment = json_get_string(restoration->request, "deployment");
-    restoration->tells = json_get_bool(restoration->request, "check", false);
-    if (!file || !restoration->deployment)
+    json_object *spec = json_get_object(restore->request, "spec");
+    const char *file = json_get_string(restore->request, member);
+    restore->deployment = json_get_string(restore->request, "deployment");
+    restore->tells = json_get_bool(restore->request, "check", false);
+    if (!file || !restore->deployment)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has no file or no deployment");
-    if (!contents_open(&restoration->contents))
+    if (!contents_open(&restore->contents))
         return plugin_no_memory(call);
-    int32_t code = contents_read(&restoration->contents, call, file, json_get_int(restoration->request, "offset", 0));
+    int32_t code = contents_read(&restore->contents, call, file, json_get_int(restore->request, "offset", 0));
     if (!code)
-        code = volumes_find(call, restoration->deployment, spec, &restoration->places);
-    return code ? code : place_all(restoration);
+        code = volumes_find(call, restore->deployment, spec, &restore->places);
+    return code ? code : place_all(restore);
 }
 
 /* ---- Volumes that have to stay as they are ---- */
 
-/* A restoration, and the check before it, fail for a volume whose content is kept outside of its engine. When a
- * restoration is undone, such volumes were not changed, so their member "to" is removed. Engines that do not answer are
+/* A restore, and the check before it, fail for a volume whose content is kept outside of its engine. When a
+ * restore is undone, such volumes were not changed, so their member "to" is removed. Engines that do not answer are
  * skipped. */
-static int32_t judge_volumes(struct swarm *swarm, const struct restoration *restoration, bool is_undone)
+static int32_t judge_volumes(struct swarm *swarm, const struct restore *restore, bool is_undone)
 {
-    json_object *copies = restoration->contents.copies;
+    json_object *copies = restore->contents.copies;
     struct volume_place *places = plugin_host->allocate(swarm->call, (json_count(copies) + 1) * sizeof *places);
     json_object **asked = plugin_host->allocate(swarm->call, (json_count(copies) + 1) * sizeof *asked);
     AUTO_JSON json_object *told = NULL;
@@ -176,8 +176,8 @@ static const char *place_of(struct swarm *swarm, json_object *copy)
     return to ? plugin_format(swarm->call, "%s/%s", to, json_get_string(copy, "volume")) : "";
 }
 
-/* Former data come back only into the volumes that the restoration has changed. */
-static int32_t leave_others(struct swarm *swarm, const struct restoration *former, const struct restoration *undone)
+/* Former data come back only into the volumes that the restore has changed. */
+static int32_t leave_others(struct swarm *swarm, const struct restore *former, const struct restore *undone)
 {
     AUTO_JSON json_object *touched = json_object_new_object();
     for (size_t i = 0; i < json_count(undone->contents.copies); i++) {
@@ -225,51 +225,48 @@ static int64_t next_body(void *user_data, char *bytes, size_t room)
 
 /* The round-th volume of each node; *count: how many there were. An engine takes one archive for a container after the
  * other: the next ones would wait in silence for as long as the first takes. */
-static int32_t fill_round(struct swarm *swarm, const struct restoration *restoration, int file, size_t round,
-                          size_t *count)
+static int32_t fill_round(struct swarm *swarm, const struct restore *restore, int file, size_t round, size_t *count)
 {
     static const char *const tar[] = { "Content-Type: application/x-tar", NULL };
-    json_object *copies = restoration->contents.copies;
-    size_t most = json_count(copies), at = 0;
-    off_t offset = (off_t)json_get_int(restoration->request, "offset", 0);
+    json_object *copies = restore->contents.copies;
+    size_t most = json_count(copies);
+    off_t offset = (off_t)json_get_int(restore->request, "offset", 0);
     size_t *seen = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *seen);
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, (most + 1) * sizeof *requests);
-    const struct swarm_node **nodes = plugin_host->allocate(swarm->call, (most + 1) * sizeof *nodes);
+    struct batch batch = { .swarm = swarm, .timeout_ms = SILENCE_MS };
     struct part *parts = plugin_host->allocate(swarm->call, (most + 1) * sizeof *parts);
-    if (!seen || !requests || !nodes || !parts)
+    if (!seen || !parts)
         return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < most; i++) {
         json_object *copy = json_at(copies, i);
         const struct swarm_node *node = swarm_find(swarm, json_get_string(copy, "to"));
         if (!node || seen[node - swarm->nodes]++ != round)
             continue;
-        nodes[at] = node;
-        parts[at] = (struct part){ file, offset + (off_t)json_get_int(copy, "at", 0),
-                                   offset + (off_t)json_get_int(copy, "end", 0), TAR_END_BYTES };
-        requests[at] = swarm_request(swarm, node, "PUT", "/containers/" VOLUME_CONTAINER "/archive?path=/", NULL);
-        requests[at].headers = tar;
-        requests[at].timeout_ms = SILENCE_MS;
-        requests[at].next_body = next_body;
-        requests[at].user_data = &parts[at];
-        at++;
+        parts[i] = (struct part){ file, offset + (off_t)json_get_int(copy, "at", 0),
+                                  offset + (off_t)json_get_int(copy, "end", 0), TAR_END_BYTES };
+        struct memories_http_request request =
+            swarm_request(swarm, node, "PUT", "/containers/" VOLUME_CONTAINER "/archive?path=/", NULL);
+        request.headers = tar;
+        request.next_body = next_body;
+        request.user_data = &parts[i];
+        batch_add(&batch, node, request);
     }
-    *count = at;
-    return volume_send(swarm, requests, nodes, at, "take the content of a volume", false);
+    *count = batch.count;
+    return volume_send(&batch, "take the content of a volume", false);
 }
 
-static int32_t fill(struct swarm *swarm, const struct restoration *restoration, int file)
+static int32_t fill(struct swarm *swarm, const struct restore *restore, int file)
 {
     int32_t code = MEMORIES_OK;
     size_t count = 1;
     for (size_t round = 0; !code && count; round++)
-        code = fill_round(swarm, restoration, file, round, &count);
+        code = fill_round(swarm, restore, file, round, &count);
     return code;
 }
 
 /* Groups the volumes by node. */
-static int32_t list_access(struct swarm *swarm, const struct restoration *restoration, struct volume_access *list)
+static int32_t list_access(struct swarm *swarm, const struct restore *restore, struct volume_access *list)
 {
-    json_object *copies = restoration->contents.copies;
+    json_object *copies = restore->contents.copies;
     for (size_t i = 0; i < json_count(copies); i++) {
         json_object *copy = json_at(copies, i);
         const char *to = json_get_string(copy, "to"), *volume = json_get_string(copy, "volume");
@@ -290,14 +287,14 @@ static int32_t list_access(struct swarm *swarm, const struct restoration *restor
 }
 
 /* undone: data that did not work, and are to be in no volume any more; without copies: none. */
-static int32_t put_back(struct swarm *swarm, const struct restoration *restoration, const struct restoration *undone)
+static int32_t put_back(struct swarm *swarm, const struct restore *restore, const struct restore *undone)
 {
-    AUTO_FD int file = open(json_get_string(restoration->request, "file"), O_RDONLY | O_CLOEXEC);
+    AUTO_FD int file = open(json_get_string(restore->request, "file"), O_RDONLY | O_CLOEXEC);
     struct volume_access *list = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *list);
     size_t count = 0;
     if (file < 0)
         return plugin_fail_errno(swarm->call, errno, NULL, NULL, "can't read the backup's data");
-    int32_t code = list ? list_access(swarm, restoration, list) : plugin_no_memory(swarm->call);
+    int32_t code = list ? list_access(swarm, restore, list) : plugin_no_memory(swarm->call);
     if (!code)
         code = list_access(swarm, undone, list);
     if (list)
@@ -305,7 +302,7 @@ static int32_t put_back(struct swarm *swarm, const struct restoration *restorati
     if (!code && count) {
         code = volume_access_open(swarm, list, count, true);
         if (!code)
-            code = fill(swarm, restoration, file);
+            code = fill(swarm, restore, file);
         int32_t closed = volume_access_close(swarm, list, count);
         code = code ? code : closed;
     }
@@ -314,9 +311,9 @@ static int32_t put_back(struct swarm *swarm, const struct restoration *restorati
     return code;
 }
 
-static int32_t undo(struct swarm *swarm, const struct restoration *former, const char *request)
+static int32_t undo(struct swarm *swarm, const struct restore *former, const char *request)
 {
-    AUTO_RESTORATION struct restoration undone = { .call = swarm->call };
+    AUTO_RESTORE struct restore undone = { .call = swarm->call };
     int32_t code = read_request(&undone, request, "undone");
     if (!code)
         code = judge_volumes(swarm, &undone, true);
@@ -327,18 +324,18 @@ static int32_t undo(struct swarm *swarm, const struct restoration *former, const
 
 int32_t swarmed_restore(struct memories_call *call, const char *request)
 {
-    AUTO_RESTORATION struct restoration restoration = { .call = call };
+    AUTO_RESTORE struct restore restore = { .call = call };
     AUTO_SWARM struct swarm swarm = { .call = call };
-    int32_t code = read_request(&restoration, request, "file");
-    bool has_nodes = json_count(json_get_array(restoration.request, "nodes"));
-    if (!code && (has_nodes || !restoration.tells))
+    int32_t code = read_request(&restore, request, "file");
+    bool has_nodes = json_count(json_get_array(restore.request, "nodes"));
+    if (!code && (has_nodes || !restore.tells))
         code = swarm_open(&swarm, call, request);
-    if (!code && json_get_string(restoration.request, "undone"))
-        code = undo(&swarm, &restoration, request);
-    else if (!code && restoration.tells)
-        code = has_nodes ? judge_volumes(&swarm, &restoration, false) : MEMORIES_OK;
+    if (!code && json_get_string(restore.request, "undone"))
+        code = undo(&swarm, &restore, request);
+    else if (!code && restore.tells)
+        code = has_nodes ? judge_volumes(&swarm, &restore, false) : MEMORIES_OK;
     else if (!code)
-        code = put_back(&swarm, &restoration, &(struct restoration){ .call = call });
+        code = put_back(&swarm, &restore, &(struct restore){ .call = call });
     if (code)
         return code;
     return swarm.out_of_memory ? plugin_no_memory(call) : plugin_result(call, json_object_new_object());

@@ -10,6 +10,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/tar.h"
+#include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 #include "sdk/kit/http.h"
 
@@ -18,25 +19,20 @@
 #define SWEEP_MS 30000
 
 /* The engine creates a container's working directory. */
-static int add_directory(struct swarm *swarm, const struct volume_access *access, json_object *body,
-                         json_object *mounts)
+static int add_directory(struct swarm *swarm, const struct volume_access *access, json_object *body, json_object *host)
 {
     int failed = json_set_string(body, "WorkingDir", access->directory);
     if (!access->part)
         return failed;
     const char *target = plugin_format(swarm->call, "%s%s", access->directory, strrchr(access->part, '/'));
-    json_object *mount = json_add_new_object(mounts);
-    return failed || !target || json_set_string(mount, "Type", "bind") ||
-           json_set_string(mount, "Source", access->part) || json_set_string(mount, "Target", target);
+    return failed || !container_add_mount(host, "bind", access->part, target);
 }
 
-static int add_volumes(const struct volume_access *access, json_object *mounts)
+static int add_volumes(const struct volume_access *access, json_object *host)
 {
     int failed = 0;
     json_object_object_foreach(access->volumes, path, volume) {
-        json_object *mount = json_add_new_object(mounts);
-        failed |= json_set_string(mount, "Type", "volume") | json_set_string(mount, "Target", path);
-        failed |= json_set(mount, "Source", json_ref(volume));
+        json_object *mount = container_add_mount(host, "volume", json_object_get_string(volume), path);
         json_object *options = json_set_new_object(mount, "VolumeOptions");
         failed |= json_set_bool(options, "NoCopy", true) | volume_add_lineage(options);
     }
@@ -50,31 +46,30 @@ static json_object *container_of(struct swarm *swarm, const struct volume_access
     failed |= json_add_string(json_set_new_array(body, "Cmd"), "it never runs");
     failed |= json_set_string(json_set_new_object(body, "Labels"), LABEL_DEPLOYMENT, swarm->deployment);
     json_object *host = json_set_new_object(body, "HostConfig");
-    json_object *mounts = json_set_new_array(host, "Mounts");
-    failed |= json_set_string(host, "NetworkMode", "none");
-    failed |= access->directory ? add_directory(swarm, access, body, mounts) : add_volumes(access, mounts);
+    failed |= !json_set_new_array(host, "Mounts") || json_set_string(host, "NetworkMode", "none");
+    failed |= access->directory ? add_directory(swarm, access, body, host) : add_volumes(access, host);
     return failed ? NULL : STEAL(body);
 }
 
-int32_t volume_send(struct swarm *swarm, const struct memories_http_request *requests,
-                    const struct swarm_node *const *nodes, size_t count, const char *what, bool may_lack)
+int32_t volume_send(struct batch *batch, const char *what, bool may_lack)
 {
-    const struct memories_http_response **responses =
-        plugin_host->allocate(swarm->call, (count + 1) * sizeof *responses);
-    int32_t code = responses ? http_send_all(swarm->call, requests, count, responses) : plugin_no_memory(swarm->call);
-    for (size_t i = 0; !code && i < count; i++) {
-        if (swarm_accepted(responses[i]) || (may_lack && responses[i]->status == 404))
+    struct swarm *swarm = batch->swarm;
+    int32_t code = batch_send(batch);
+    for (size_t i = 0; !code && i < batch->count; i++) {
+        const struct memories_http_response *response = batch->responses[i];
+        if (may_lack ? swarm_removed(response) : swarm_accepted(response))
             continue;
-        bool is_used = responses[i]->status == 409, is_silent = responses[i]->status == 0;
+        const char *name = batch->nodes[i]->name;
+        bool is_used = response->status == 409, is_silent = response->status == 0;
         return plugin_fail(swarm->call,
                            is_used     ? MEMORIES_CONFLICT
                            : is_silent ? MEMORIES_TRANSIENT
                                        : MEMORIES_FAILED,
-                           nodes[i]->name,
+                           name,
                            is_used     ? "remove containers on that node that are not of the deployment's services"
                            : is_silent ? "run the command again"
                                        : "look for a full disk on that node, and run the command again",
-                           "%s can't %s: %s", nodes[i]->name, what, http_problem(swarm->call, responses[i]));
+                           "%s can't %s: %s", name, what, http_problem(swarm->call, response));
     }
     return code;
 }
@@ -94,10 +89,11 @@ size_t volume_access_pack(struct swarm *swarm, struct volume_access *list)
 enum step { MAKE_IMAGE, MAKE_CONTAINER, REMOVE_CONTAINER, REMOVE_IMAGE };
 
 static struct memories_http_request step_request(struct swarm *swarm, enum step step,
-                                                 const struct volume_access *access, json_object *body)
+                                                 const struct volume_access *access)
 {
     static const char nothing[TAR_END_BYTES] = { 0 };
     static const char *const tar[] = { "Content-Type: application/x-tar", NULL };
+    AUTO_JSON json_object *body = step == MAKE_CONTAINER ? container_of(swarm, access) : NULL;
     struct memories_http_request request = { 0 };
     switch (step) {
     case MAKE_IMAGE:
@@ -122,20 +118,10 @@ static struct memories_http_request step_request(struct swarm *swarm, enum step 
 static int32_t take_step(struct swarm *swarm, enum step step, const char *what, const struct volume_access *list,
                          size_t count)
 {
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, (count + 1) * sizeof *requests);
-    const struct swarm_node **nodes = plugin_host->allocate(swarm->call, (count + 1) * sizeof *nodes);
-    json_object **bodies = plugin_host->allocate(swarm->call, (count + 1) * sizeof *bodies);
-    if (!requests || !nodes || !bodies)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < count; i++) {
-        bodies[i] = step == MAKE_CONTAINER ? container_of(swarm, &list[i]) : NULL;
-        nodes[i] = list[i].node;
-        requests[i] = step_request(swarm, step, &list[i], bodies[i]);
-    }
-    int32_t code = volume_send(swarm, requests, nodes, count, what, step != MAKE_IMAGE && step != MAKE_CONTAINER);
+    struct batch batch = { .swarm = swarm };
     for (size_t i = 0; i < count; i++)
-        json_object_put(bodies[i]);
-    return code;
+        batch_add(&batch, list[i].node, step_request(swarm, step, &list[i]));
+    return volume_send(&batch, what, step != MAKE_IMAGE && step != MAKE_CONTAINER);
 }
 
 int32_t volume_access_open(struct swarm *swarm, const struct volume_access *list, size_t count, bool empties)
@@ -158,24 +144,15 @@ int32_t volume_access_close(struct swarm *swarm, const struct volume_access *lis
 
 static int32_t sweep(struct swarm *swarm, enum step step)
 {
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *requests);
-    const struct memories_http_response **responses =
-        plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *responses);
-    const struct swarm_node **nodes = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *nodes);
-    size_t count = 0;
-    if (!requests || !responses || !nodes)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < swarm->count; i++) {
-        if (!swarm->nodes[i].role || !swarm->nodes[i].swarm_state)
-            continue;
-        nodes[count] = &swarm->nodes[i];
-        requests[count++] = step_request(swarm, step, &(struct volume_access){ .node = &swarm->nodes[i] }, NULL);
-    }
-    int32_t code = http_send_all(swarm->call, requests, count, responses);
-    for (size_t i = 0; !code && !swarm->waiting && i < count; i++)
-        if (!swarm_accepted(responses[i]) && responses[i]->status != 404)
-            swarm_wait(swarm, "removing what a backup has left on %s: %s", nodes[i]->name,
-                       http_problem(swarm->call, responses[i]));
+    struct batch batch = { .swarm = swarm };
+    for (const struct swarm_node *node = swarm->nodes; node < swarm->nodes + swarm->count; node++)
+        if (node->role && node->swarm_state)
+            batch_add(&batch, node, step_request(swarm, step, &(struct volume_access){ .node = node }));
+    int32_t code = batch_send(&batch);
+    for (size_t i = 0; !code && !swarm->waiting && i < batch.count; i++)
+        if (!swarm_removed(batch.responses[i]))
+            swarm_wait(swarm, "removing what a backup has left on %s: %s", batch.nodes[i]->name,
+                       http_problem(swarm->call, batch.responses[i]));
     return code;
 }
 

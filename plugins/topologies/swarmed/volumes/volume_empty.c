@@ -11,24 +11,19 @@
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 #include "sdk/kit/http.h"
 
-#define KEEPER VOLUME_CONTAINER ".kept"
+#define NOTE_VOLUME VOLUME_CONTAINER ".kept"
 #define KEPT_LABEL "memories.volumes"
 
 int32_t volume_ask(struct swarm *swarm, const struct volume_place *places, size_t count, json_object **told)
 {
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, (count + 1) * sizeof *requests);
-    const struct memories_http_response **responses =
-        plugin_host->allocate(swarm->call, (count + 1) * sizeof *responses);
+    struct batch batch = { .swarm = swarm };
+    for (size_t i = 0; i < count; i++)
+        batch_ask(&batch, places[i].node, "GET", swarm_format(swarm, "/volumes/%s", places[i].volume));
     AUTO_JSON json_object *list = json_object_new_array();
-    if (!requests || !responses || !list)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < count; i++) {
-        const char *path = plugin_format(swarm->call, "/volumes/%s", places[i].volume);
-        requests[i] = swarm_request(swarm, places[i].node, "GET", swarm_keep(swarm, path), NULL);
-    }
-    int32_t code = http_send_all(swarm->call, requests, count, responses);
+    int32_t code = list ? batch_send(&batch) : plugin_no_memory(swarm->call);
+    const struct memories_http_response **responses = batch.responses;
     for (size_t i = 0; !code && i < count; i++) {
-        json_object *volume = responses[i]->status == 200 ? json_tokener_parse(responses[i]->body) : NULL;
+        json_object *volume = swarm_document(responses[i]);
         if (!volume && responses[i]->status != 404)
             return plugin_fail(swarm->call, MEMORIES_TRANSIENT, places[i].node->name, "run the command again",
                                "%s does not tell of volume %s: %s", places[i].node->name, places[i].volume,
@@ -50,10 +45,8 @@ static const char *device_of(json_object *volume)
 /* Docker's driver "local" also mounts directories, disks and shares; removing such a volume leaves their content. */
 bool volume_is_foreign(json_object *volume)
 {
-    const char *driver = json_get_string(volume, "Driver");
-    const char *type = json_get_string(json_get_object(volume, "Options"), "type");
-    bool is_in_memory = type && !strcmp(type, "tmpfs");
-    return volume && (!driver || strcmp(driver, "local") != 0 || (device_of(volume) && !is_in_memory));
+    bool is_in_memory = json_says(json_get(volume, "Options"), "type", "tmpfs");
+    return volume && (!json_says(volume, "Driver", "local") || (device_of(volume) && !is_in_memory));
 }
 
 int32_t volume_refuse_foreign(struct swarm *swarm, const struct volume_place *place, json_object *volume)
@@ -61,13 +54,12 @@ int32_t volume_refuse_foreign(struct swarm *swarm, const struct volume_place *pl
     if (!volume_is_foreign(volume))
         return MEMORIES_OK;
     const char *device = device_of(volume), *driver = json_get_string(volume, "Driver");
-    const char *keeper =
-        device ? device : swarm_keep(swarm, plugin_format(swarm->call, "driver %s", driver ? driver : "?"));
+    const char *holder = device ? device : swarm_format(swarm, "driver %s", driver ? driver : "?");
     return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, place->node->name,
                        "take that volume out of the configuration, restore the others, and restore its content with "
                        "the tools of what keeps it",
                        "volume %s on %s can't be restored: its content is kept by %s, not by the node's engine",
-                       place->volume, place->node->name, keeper);
+                       place->volume, place->node->name, holder);
 }
 
 /* ---- Removing them, and creating them again ---- */
@@ -78,75 +70,37 @@ struct kept {
     json_object *volumes; /* {name: the body of the request that creates it}; owned */
 };
 
-/* Requests that are sent at once. */
-struct batch {
-    struct memories_http_request *requests;
-    const struct swarm_node **nodes;
-    size_t count;
-};
-
-static bool has_room(struct swarm *swarm, struct batch *batch, size_t most)
-{
-    *batch = (struct batch){ .requests = plugin_host->allocate(swarm->call, (most + 1) * sizeof *batch->requests),
-                             .nodes = plugin_host->allocate(swarm->call, (most + 1) * sizeof *batch->nodes) };
-    return batch->requests && batch->nodes;
-}
-
-static void add_request(struct batch *batch, const struct swarm_node *node, struct memories_http_request request)
-{
-    request.timeout_ms = VOLUME_TIMEOUT_MS;
-    batch->nodes[batch->count] = node;
-    batch->requests[batch->count++] = request;
-}
-
-static struct memories_http_request removal(struct swarm *swarm, const struct swarm_node *node, const char *volume)
-{
-    const char *path = plugin_format(swarm->call, "/volumes/%s", volume);
-    return swarm_request(swarm, node, "DELETE", swarm_keep(swarm, path), NULL);
-}
-
 /* Volumes that exist stay as they are. */
 static int32_t create_again(struct swarm *swarm, const struct kept *kept, size_t count)
 {
-    struct batch creations, removals;
-    size_t most = 0;
-    for (size_t i = 0; i < count; i++)
-        most += (size_t)json_object_object_length(kept[i].volumes);
-    if (!has_room(swarm, &creations, most) || !has_room(swarm, &removals, count))
-        return plugin_no_memory(swarm->call);
+    struct batch creations = { .swarm = swarm, .timeout_ms = VOLUME_TIMEOUT_MS }, removals = creations;
     for (size_t i = 0; i < count; i++) {
-        json_object_object_foreach(kept[i].volumes, name, body) {
-            (void)name;
-            add_request(&creations, kept[i].node, swarm_post(swarm, kept[i].node, "/volumes/create", body));
+        json_each_member(kept[i].volumes, name, body) {
+            batch_add(&creations, kept[i].node, swarm_post(swarm, kept[i].node, "/volumes/create", body));
         }
         if (json_object_object_length(kept[i].volumes))
-            add_request(&removals, kept[i].node, removal(swarm, kept[i].node, KEEPER));
+            batch_ask(&removals, kept[i].node, "DELETE", "/volumes/" NOTE_VOLUME);
     }
-    int32_t code = volume_send(swarm, creations.requests, creations.nodes, creations.count, "create a volume", false);
-    if (!code)
-        code = volume_send(swarm, removals.requests, removals.nodes, removals.count,
-                           "remove the note of what its volumes were", true);
-    return code;
+    int32_t code = volume_send(&creations, "create a volume", false);
+    return code ? code : volume_send(&removals, "remove the note of what its volumes were", true);
 }
 
 /* Before anything is removed. */
 static int32_t write_down(struct swarm *swarm, const struct kept *kept, size_t count)
 {
-    struct batch batch;
-    AUTO_JSON json_object *bodies = json_object_new_array();
-    if (!has_room(swarm, &batch, count))
-        return plugin_no_memory(swarm->call);
+    struct batch batch = { .swarm = swarm, .timeout_ms = VOLUME_TIMEOUT_MS };
     for (size_t i = 0; i < count; i++) {
         if (!json_object_object_length(kept[i].volumes))
             continue;
-        json_object *body = json_add_new_object(bodies), *labels = json_set_new_object(body, "Labels");
+        AUTO_JSON json_object *body = json_object_new_object();
+        json_object *labels = json_set_new_object(body, "Labels");
         const char *text = json_object_to_json_string_ext(kept[i].volumes, JSON_C_TO_STRING_PLAIN);
-        if (!text || json_set_string(body, "Name", KEEPER) || json_set_string(labels, KEPT_LABEL, text) ||
+        if (!text || json_set_string(body, "Name", NOTE_VOLUME) || json_set_string(labels, KEPT_LABEL, text) ||
             json_set_string(labels, LABEL_DEPLOYMENT, swarm->deployment))
             return plugin_no_memory(swarm->call);
-        add_request(&batch, kept[i].node, swarm_post(swarm, kept[i].node, "/volumes/create", body));
+        batch_add(&batch, kept[i].node, swarm_post(swarm, kept[i].node, "/volumes/create", body));
     }
-    return volume_send(swarm, batch.requests, batch.nodes, batch.count, "note what its volumes are", false);
+    return volume_send(&batch, "note what its volumes are", false);
 }
 
 /* The body of the request that creates such a volume. */
@@ -171,10 +125,10 @@ static int32_t finish_earlier(struct swarm *swarm, struct kept *kept, size_t cou
     if (!places)
         return plugin_no_memory(swarm->call);
     for (size_t i = 0; i < count; i++)
-        places[i] = (struct volume_place){ kept[i].node, KEEPER };
+        places[i] = (struct volume_place){ kept[i].node, NOTE_VOLUME };
     int32_t code = volume_ask(swarm, places, count, &told);
     for (size_t i = 0; !code && i < count; i++) {
-        const char *text = json_get_string(json_get_object(json_at(told, i), "Labels"), KEPT_LABEL);
+        const char *text = label_in(json_at(told, i), KEPT_LABEL);
         json_object *volumes = text ? json_tokener_parse(text) : json_object_new_object();
         if (!json_object_is_type(volumes, json_type_object)) {
             json_object_put(volumes);
@@ -190,10 +144,9 @@ static int32_t finish_earlier(struct swarm *swarm, struct kept *kept, size_t cou
 static size_t find_places(const struct volume_access *access, struct volume_place *places)
 {
     size_t count = 0;
-    json_object_object_foreach(access->volumes, path, name) {
+    json_each_member(access->volumes, path, name) {
         const char *volume = json_object_get_string(name);
         size_t i = 0;
-        (void)path;
         while (i < count && strcmp(places[i].volume, volume) != 0)
             i++;
         places[i] = (struct volume_place){ access->node, volume };
@@ -205,10 +158,8 @@ static size_t find_places(const struct volume_access *access, struct volume_plac
 static int32_t renew(struct swarm *swarm, struct kept *kept, size_t count, const struct volume_place *places,
                      size_t volumes)
 {
-    struct batch batch;
+    struct batch batch = { .swarm = swarm, .timeout_ms = VOLUME_TIMEOUT_MS };
     AUTO_JSON json_object *told = NULL;
-    if (!has_room(swarm, &batch, volumes))
-        return plugin_no_memory(swarm->call);
     int32_t code = volume_ask(swarm, places, volumes, &told);
     struct kept *of_node = kept;
     for (size_t i = 0; !code && i < volumes; i++) {
@@ -219,12 +170,12 @@ static int32_t renew(struct swarm *swarm, struct kept *kept, size_t count, const
         code = volume_refuse_foreign(swarm, &places[i], json_at(told, i));
         if (!code && keep(of_node->volumes, places[i].volume, json_at(told, i)))
             code = plugin_no_memory(swarm->call);
-        add_request(&batch, places[i].node, removal(swarm, places[i].node, places[i].volume));
+        batch_ask(&batch, places[i].node, "DELETE", swarm_format(swarm, "/volumes/%s", places[i].volume));
     }
     if (!code)
         code = write_down(swarm, kept, count);
     if (!code)
-        code = volume_send(swarm, batch.requests, batch.nodes, batch.count, "remove what is in a volume", true);
+        code = volume_send(&batch, "remove what is in a volume", true);
     return code ? code : create_again(swarm, kept, count);
 }
 

@@ -21,9 +21,6 @@ struct places {
     json_object *found; /* owned; it has the volumes' names */
     struct volume_place *items;
     size_t count;
-    /* Room for one request each */
-    struct memories_http_request *requests;
-    const struct memories_http_response **responses;
 };
 
 static void places_close(struct places *places)
@@ -38,14 +35,11 @@ static int32_t find_places(struct swarm *swarm, struct places *places)
     *places = (struct places){ .found = volumes_find_own(swarm) };
     if (!places->found)
         return plugin_no_memory(swarm->call);
-    json_object_object_foreach(places->found, one, its_nodes) {
-        (void)one;
+    json_each_member(places->found, one, its_nodes) {
         most += (size_t)json_object_object_length(its_nodes);
     }
     places->items = plugin_allocate(swarm->call, most * sizeof *places->items);
-    places->requests = plugin_allocate(swarm->call, most * sizeof *places->requests);
-    places->responses = plugin_allocate(swarm->call, most * sizeof *places->responses);
-    if (!places->items || !places->requests || !places->responses)
+    if (!places->items)
         return plugin_no_memory(swarm->call);
     json_object_object_foreach(places->found, volume, nodes)
         for (size_t i = 0; i < swarm->count; i++)
@@ -56,7 +50,7 @@ static int32_t find_places(struct swarm *swarm, struct places *places)
 
 static const char *set_name(struct swarm *swarm, const struct volume_place *place)
 {
-    return swarm_keep(swarm, plugin_format(swarm->call, "%s/%s", place->node->name, place->volume));
+    return swarm_format(swarm, "%s/%s", place->node->name, place->volume);
 }
 
 static json_object *recorded(struct swarm *swarm, const struct volume_place *place)
@@ -80,19 +74,18 @@ int volume_add_lineage(json_object *options)
 int32_t volumes_begin(struct swarm *swarm)
 {
     AUTO_PLACES struct places places;
-    AUTO_JSON json_object *bodies = json_object_new_array();
-    size_t count = 0;
+    struct batch batch = { .swarm = swarm };
     int32_t code = find_places(swarm, &places);
     for (size_t i = 0; !code && i < places.count; i++) {
         const struct volume_place *place = &places.items[i];
         if (json_get(recorded(swarm, place), "lineage") || !place->node->swarm_state)
             continue;
-        json_object *body = json_add_new_object(bodies);
+        AUTO_JSON json_object *body = json_object_new_object();
         if (json_set_string(body, "Name", place->volume) || volume_add_lineage(body))
             return plugin_no_memory(swarm->call);
-        places.requests[count++] = swarm_post(swarm, place->node, "/volumes/create", body);
+        batch_add(&batch, place->node, swarm_post(swarm, place->node, "/volumes/create", body));
     }
-    return code || !count ? code : http_send_all(swarm->call, places.requests, count, places.responses);
+    return code ? code : batch_send(&batch);
 }
 
 /* ---- Telling ---- */
@@ -102,13 +95,13 @@ int32_t volumes_begin(struct swarm *swarm)
 static int add_set(struct swarm *swarm, const struct volume_place *place, const struct memories_http_response *response,
                    json_object *document)
 {
-    AUTO_JSON json_object *volume = response && response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    AUTO_JSON json_object *volume = swarm_document(response);
     if (!recorded(swarm, place) && (!volume || volume_is_foreign(volume)))
         return 0;
     json_object *set = json_set_new_object(json_ensure_object(document, "data"), set_name(swarm, place));
     json_object *copy = json_add_new_object(json_set_new_array(set, "copies"));
     int failed = json_set_string(copy, "node", place->node->name) | json_set_bool(copy, "current", true);
-    const char *label = json_get_string(json_get_object(volume, "Labels"), LABEL_LINEAGE);
+    const char *label = label_in(volume, LABEL_LINEAGE);
     if (volume)
         return failed | json_set_string(copy, "lineage", label ? label : WITHOUT_LABEL);
     return response && response->status == 404 ? failed | json_set(copy, "lineage", NULL) : failed;
@@ -117,20 +110,17 @@ static int add_set(struct swarm *swarm, const struct volume_place *place, const 
 int32_t volumes_report(struct swarm *swarm, json_object *document)
 {
     AUTO_PLACES struct places places;
-    size_t asked = 0, taken = 0;
+    struct batch batch = { .swarm = swarm };
+    size_t taken = 0;
     int32_t code = find_places(swarm, &places);
+    for (size_t i = 0; !code && i < places.count; i++)
+        if (places.items[i].node->swarm_state)
+            batch_ask(&batch, places.items[i].node, "GET", swarm_format(swarm, "/volumes/%s", places.items[i].volume));
+    if (!code)
+        code = batch_send(&batch);
     for (size_t i = 0; !code && i < places.count; i++) {
         const struct volume_place *place = &places.items[i];
-        if (!place->node->swarm_state)
-            continue;
-        const char *path = swarm_keep(swarm, plugin_format(swarm->call, "/volumes/%s", place->volume));
-        places.requests[asked++] = swarm_request(swarm, place->node, "GET", path, NULL);
-    }
-    if (!code && asked)
-        code = http_send_all(swarm->call, places.requests, asked, places.responses);
-    for (size_t i = 0; !code && i < places.count; i++) {
-        const struct volume_place *place = &places.items[i];
-        if (add_set(swarm, place, place->node->swarm_state ? places.responses[taken++] : NULL, document))
+        if (add_set(swarm, place, place->node->swarm_state ? batch.responses[taken++] : NULL, document))
             code = plugin_no_memory(swarm->call);
     }
     return code;

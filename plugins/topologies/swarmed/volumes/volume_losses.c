@@ -37,10 +37,7 @@ static const char *name_of(json_object *thing)
 
 static json_object *find_named(json_object *list, const char *name)
 {
-    for (size_t i = 0; i < json_count(list); i++)
-        if (!strcmp(name_of(json_at(list, i)), name))
-            return json_at(list, i);
-    return NULL;
+    return json_find(list, "name", name);
 }
 
 static bool mounts(json_object *service, const char *volume)
@@ -96,8 +93,7 @@ static json_object *find_tasks(const struct comparison *comparison, json_object 
         if (node_id && task_is_wanted(task) && json_object_equal(json_get(task, "ServiceID"), id))
             failed |= json_set_bool(busy, node_id, true);
     }
-    json_object_object_foreach(reach, node, unused) {
-        (void)unused;
+    json_each_member(reach, node, unused) {
         const char *node_id = json_get_string(json_get(comparison->entries, node), "ID");
         failed |= node_id && json_get(busy, node_id) ? json_set_bool(found, node, true) : 0;
     }
@@ -178,8 +174,7 @@ static int compare_service(struct comparison *comparison, json_object *former)
         const char *volume = name_of(json_at(volumes, i));
         if (is_unaffected(comparison->proven, comparison->wanted, former, volume))
             continue;
-        json_object_object_foreach(holders, node, unused) {
-            (void)unused;
+        json_each_member(holders, node, unused) {
             bool is_sure = !loose || comparison->swarm->tasks_listed;
             if (json_get(comparison->nodes, node) && !is_kept(comparison, loose, volume, node))
                 failed |= add_loss(comparison, former, volume, node, is_sure);

@@ -35,8 +35,7 @@ static int add_places(json_object *places, json_object *service, json_object *no
         const char *volume = json_get_string(json_at(volumes, i), "name");
         json_object *place = json_ensure_object(places, volume);
         failed |= place ? 0 : MEMORIES_NO_MEMORY;
-        json_object_object_foreach(nodes, node, value) {
-            (void)value;
+        json_each_member(nodes, node, is_sure) {
             failed |= json_set_bool(place, node, true);
         }
     }
@@ -142,38 +141,27 @@ int32_t volumes_tell_way_back(struct swarm *swarm)
 /* All at once: the nodes end their tasks side by side. spared: one that goes on, or NULL. */
 static int32_t end_services(struct swarm *swarm, json_object *spared)
 {
-    size_t most = json_count(swarm->services_listed), count = 0;
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, (most + 1) * sizeof *requests);
-    const struct memories_http_response **responses =
-        plugin_host->allocate(swarm->call, (most + 1) * sizeof *responses);
-    if (!requests || !responses)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < most; i++) {
+    struct batch batch = { .swarm = swarm };
+    for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
         json_object *listed = json_at(swarm->services_listed, i);
         if (listed == spared || !holds_volumes(swarm, listed))
             continue;
-        if (swarm->stopped && json_set_bool(swarm->stopped, json_get_string(service_listed_spec(listed), "Name"), true))
+        if (swarm->stopped && json_set_bool(swarm->stopped, service_name(listed), true))
             return plugin_no_memory(swarm->call);
-        const char *path = plugin_format(swarm->call, "/services/%s", json_get_string(listed, "ID"));
-        requests[count++] = swarm_request(swarm, swarm->manager, "DELETE", swarm_keep(swarm, path), NULL);
+        batch_ask(&batch, swarm->manager, "DELETE", swarm_format(swarm, "/services/%s", json_get_string(listed, "ID")));
     }
-    if (!count)
-        return MEMORIES_OK;
-    swarm_wait(swarm, "%zu service%s stop%s, so that nobody writes into volumes", count, count == 1 ? "" : "s",
-               count == 1 ? "s" : "");
-    return http_send_all(swarm->call, requests, count, responses);
+    if (batch.count)
+        swarm_wait(swarm, "%zu service%s stop%s, so that nobody writes into volumes", batch.count,
+                   batch.count == 1 ? "" : "s", batch.count == 1 ? "s" : "");
+    return batch_send(&batch);
 }
 
 /* The path that lists the containers of services that have one of the volumes, also when they have ended. */
 static const char *containers_path(struct swarm *swarm, json_object *places)
 {
     AUTO_JSON json_object *filters = json_object_new_object();
-    json_object *volumes = json_set_new_array(filters, "volume");
-    int failed = json_add_string(json_set_new_array(filters, "label"), SERVICE_ID_LABEL);
-    json_object_object_foreach(places, volume, nodes) {
-        (void)nodes;
-        failed |= json_add_string(volumes, volume);
-    }
+    int failed = json_set_new(filters, "volume", json_keys(places)) ||
+                 json_add_string(json_set_new_array(filters, "label"), SERVICE_ID_LABEL);
     const char *text = failed ? NULL : json_object_to_json_string_ext(filters, JSON_C_TO_STRING_PLAIN);
     struct buffer path = plugin_buffer(swarm->call);
     buffer_add(&path, "/containers/json?all=1&filters=");
@@ -185,7 +173,7 @@ static const char *containers_path(struct swarm *swarm, json_object *places)
 /* Whether a listed container is of a service that the swarm no longer has. */
 static bool is_orphan(const struct swarm *swarm, json_object *container)
 {
-    const char *id = json_get_string(json_get_object(container, "Labels"), SERVICE_ID_LABEL);
+    const char *id = label_in(container, SERVICE_ID_LABEL);
     return id && !json_find(swarm->services_listed, "ID", id);
 }
 
@@ -217,30 +205,21 @@ static int32_t remove_ended_orphans(struct swarm *swarm, const struct swarm_node
  * So are those that do not answer: whoever needs their volumes has waited for them. */
 static int32_t await_containers(struct swarm *swarm, json_object *places, bool orphans_only)
 {
-    size_t asked = 0;
-    struct memories_http_request *requests = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *requests);
-    const struct memories_http_response **responses =
-        plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *responses);
-    const struct swarm_node **nodes = plugin_host->allocate(swarm->call, (swarm->count + 1) * sizeof *nodes);
-    const char *path = containers_path(swarm, places);
-    if (!requests || !responses || !nodes || !path)
-        return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < swarm->count; i++) {
-        if (!swarm->nodes[i].role || !swarm->nodes[i].swarm_state)
-            continue;
-        nodes[asked] = &swarm->nodes[i];
-        requests[asked++] = swarm_request(swarm, &swarm->nodes[i], "GET", path, NULL);
-    }
-    int32_t code = http_send_all(swarm->call, requests, asked, responses);
-    for (size_t i = 0; !code && !swarm->waiting && i < asked; i++) {
-        AUTO_JSON json_object *left = responses[i]->status == 200 ? json_tokener_parse(responses[i]->body) : NULL;
+    const char *path = swarm_keep(swarm, containers_path(swarm, places));
+    struct batch batch = { .swarm = swarm };
+    for (const struct swarm_node *node = swarm->nodes; node < swarm->nodes + swarm->count; node++)
+        if (node->role && node->swarm_state)
+            batch_ask(&batch, node, "GET", path);
+    int32_t code = batch_send(&batch);
+    for (size_t i = 0; !code && !swarm->waiting && i < batch.count; i++) {
+        AUTO_JSON json_object *left = swarm_document(batch.responses[i]);
         if (!json_object_is_type(left, json_type_array))
-            swarm_wait(swarm, "asking %s for its containers: %s", nodes[i]->name,
-                       http_problem(swarm->call, responses[i]));
+            swarm_wait(swarm, "asking %s for its containers: %s", batch.nodes[i]->name,
+                       http_problem(swarm->call, batch.responses[i]));
         else if (orphans_only ? has_running_orphan(swarm, left) : json_count(left) > 0)
-            swarm_wait(swarm, "waiting for the tasks on %s to end", nodes[i]->name);
+            swarm_wait(swarm, "waiting for the tasks on %s to end", batch.nodes[i]->name);
         if (swarm_waits_for_ms(swarm) >= REMOVAL_MS)
-            code = remove_ended_orphans(swarm, nodes[i], left);
+            code = remove_ended_orphans(swarm, batch.nodes[i], left);
     }
     return code;
 }
@@ -269,9 +248,8 @@ int32_t volumes_await_removed(struct swarm *swarm)
 {
     json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *places = json_object_new_object();
-    AUTO_JSON json_object *no_nodes = json_object_new_object();
-    int failed = places && no_nodes ? 0 : MEMORIES_NO_MEMORY;
+    int failed = !places;
     for (size_t i = 0; !failed && i < json_count(services); i++)
-        failed = add_places(places, json_at(services, i), no_nodes);
+        failed = add_places(places, json_at(services, i), NULL);
     return failed ? plugin_no_memory(swarm->call) : await_containers(swarm, places, true);
 }

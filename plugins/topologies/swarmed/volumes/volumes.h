@@ -50,10 +50,9 @@ int32_t volume_access_open(struct swarm *swarm, const struct volume_access *list
 int32_t volume_access_close(struct swarm *swarm, const struct volume_access *list, size_t count);
 /* A step of converge: removes the containers and images of a backup or a restoration that was cut off. */
 int32_t volume_access_sweep(struct swarm *swarm);
-/* Sends requests[i] to nodes[i], all at once. `what` they were to do is for the error of the first that has not;
- * may_lack: an answer 404 is as good. */
-int32_t volume_send(struct swarm *swarm, const struct memories_http_request *requests,
-                    const struct swarm_node *const *nodes, size_t count, const char *what, bool may_lack);
+/* Sends the batch. `what` its nodes were to do is for the error of the first that has not; may_lack: an answer 404 is
+ * as good. */
+int32_t volume_send(struct batch *batch, const char *what, bool may_lack);
 
 /* volume_empty.c: asks the engines for their volumes. */
 struct volume_place {
