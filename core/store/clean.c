@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/json_walk.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -99,21 +100,10 @@ static void clean_error(sqlite3_context *context, int count, sqlite3_value **val
         sqlite3_result_value(context, values[0]);
 }
 
-static int add_plain_secrets(json_object *secrets, json_object *value)
+static int add_plain_secret(json_object *value, void *secrets)
 {
-    int failed = 0;
-    if (json_object_is_type(value, json_type_string)) {
-        const char *text = json_object_get_string(value), *name = secret_name(text);
-        failed = name && json_set_string(secrets, name, text);
-    } else if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; !failed && i < json_count(value); i++)
-            failed = add_plain_secrets(secrets, json_object_array_get_idx(value, i));
-    } else if (json_object_is_type(value, json_type_object)) {
-        json_each_member(value, name, member) {
-            failed = failed || add_plain_secrets(secrets, member);
-        }
-    }
-    return failed;
+    const char *text = json_object_get_string(value), *name = secret_name(text);
+    return name && json_set_string(secrets, name, text);
 }
 
 /* plain_secrets(config) in SQL: {"x": "secret:x"} */
@@ -122,7 +112,8 @@ static void plain_secrets(sqlite3_context *context, int count, sqlite3_value **v
     const char *text = (const char *)sqlite3_value_text(values[0]);
     AUTO_JSON json_object *config = text ? json_parse(text, "a configuration on record", NULL) : NULL;
     AUTO_JSON json_object *secrets = json_object_new_object();
-    AUTO_FREE char *found = secrets && !add_plain_secrets(secrets, config) ? json_text(secrets) : NULL;
+    AUTO_FREE char *found =
+        secrets && !json_each_text(config, NULL, add_plain_secret, secrets) ? json_text(secrets) : NULL;
     (void)count;
     if (found)
         sqlite3_result_text(context, found, -1, SQLITE_TRANSIENT);

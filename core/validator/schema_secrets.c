@@ -1,6 +1,7 @@
 /* schema_secrets.c - finds and hides the values that a schema marks as secret (writeOnly) */
 #include <stdlib.h>
 
+#include "common/base/json_walk.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
@@ -22,27 +23,16 @@ static json_object *find(const struct schema *schema, json_object *value)
     return is_whole ? STEAL(secrets) : NULL;
 }
 
-static int add_texts(json_object *texts, json_object *value)
+static int add_text(json_object *text, void *texts)
 {
-    int failed = 0;
-    if (json_object_is_type(value, json_type_string)) {
-        failed = json_add(texts, json_ref(value));
-    } else if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; !failed && i < json_count(value); i++)
-            failed = add_texts(texts, json_object_array_get_idx(value, i));
-    } else if (json_object_is_type(value, json_type_object)) {
-        json_each_member(value, name, member) {
-            failed = failed || add_texts(texts, member);
-        }
-    }
-    return failed;
+    return json_add(texts, json_ref(text));
 }
 
 json_object *schema_secrets(const struct schema *schema, json_object *value)
 {
     AUTO_JSON json_object *secrets = find(schema, value);
     AUTO_JSON json_object *texts = json_object_new_array();
-    return secrets && texts && !add_texts(texts, secrets) ? STEAL(texts) : NULL;
+    return secrets && texts && !json_each_text(secrets, NULL, add_text, texts) ? STEAL(texts) : NULL;
 }
 
 /* Replaces all values. The keys and the number of items stay. */

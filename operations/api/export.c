@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/json_walk.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -94,31 +95,26 @@ static char *referred(const char *text, const char **fingerprint)
     return is_one ? strndup(id, (size_t)(slash - id)) : NULL;
 }
 
-/* Adds the fingerprints of all texts of a configuration. Some are no secrets, which does no harm: no reference names
- * them. */
-static int add_texts(struct store *store, const char *id, json_object *value, json_object *index,
-                     memories_error **error)
+struct indexing {
+    struct store *store;
+    const char *id;
+    json_object *index; /* {fingerprint: text} */
+    memories_error **error;
+};
+
+/* For all texts of a configuration. Some are no secrets, which does no harm: no reference names them. */
+static int add_text(json_object *text, void *user_data)
 {
-    int failed = 0;
-    if (json_object_is_type(value, json_type_string)) {
-        char fingerprint[STORE_FINGERPRINT_BYTES];
-        failed = store_fingerprint(store, id, json_object_get_string(value), fingerprint, error);
-        if (!failed && json_set(index, fingerprint, json_ref(value)))
-            failed = error_no_memory(error);
-    } else if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; !failed && i < json_count(value); i++)
-            failed = add_texts(store, id, json_object_array_get_idx(value, i), index, error);
-    } else if (json_object_is_type(value, json_type_object)) {
-        json_each_member(value, name, member) {
-            failed = failed ? failed : add_texts(store, id, member, index, error);
-        }
-    }
-    return failed;
+    const struct indexing *to = user_data;
+    char fingerprint[STORE_FINGERPRINT_BYTES];
+    int failed = store_fingerprint(to->store, to->id, json_object_get_string(text), fingerprint, to->error);
+    return !failed && json_set(to->index, fingerprint, json_ref(text)) ? error_no_memory(to->error) : failed;
 }
 
 static int add_record(struct store *store, json_object *record, json_object *index, memories_error **error)
 {
-    int failed = add_texts(store, record_id(record), record_config(record), index, error);
+    struct indexing indexing = { store, record_id(record), index, error };
+    int failed = json_each_text(record_config(record), NULL, add_text, &indexing);
     json_each_member(pending_get(record, PENDING_REFERENCES), former, present) {
         json_object *value = json_get(index, json_object_get_string(present));
         if (!failed && value && json_set(index, former, json_ref(value)))
@@ -172,13 +168,14 @@ static void refuse(struct filling *filling, const char *id, bool is_gone)
               is_gone ? "this stands for a value of %s, which is not on record here"
                       : "this stands for a value that %s no longer has",
               id);
-    error_where(&one, "%s", filling->path.data ? filling->path.data : "config");
+    error_where(&one, "%s", filling->path.data);
     error_hint(&one, "write the value in its place, or secret:NAME, and give that with --secret NAME=FILE");
     error_chain(&filling->wrong, one);
 }
 
-static int fill_text(struct filling *filling, json_object *text)
+static int fill_text(json_object *text, void *user_data)
 {
+    struct filling *filling = user_data;
     const char *fingerprint;
     AUTO_FREE char *id = referred(json_object_get_string(text), &fingerprint);
     if (!fingerprint)
@@ -192,28 +189,6 @@ static int fill_text(struct filling *filling, json_object *text)
     return !value || json_object_set_string(text, value) ? 0 : error_no_memory(filling->error);
 }
 
-static int fill(struct filling *filling, json_object *value)
-{
-    size_t length = filling->path.length;
-    int failed = 0;
-    if (json_object_is_type(value, json_type_string)) {
-        failed = fill_text(filling, value);
-    } else if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; !failed && i < json_count(value); i++) {
-            buffer_printf(&filling->path, "[%zu]", i);
-            failed = fill(filling, json_object_array_get_idx(value, i));
-            buffer_truncate(&filling->path, length);
-        }
-    } else if (json_object_is_type(value, json_type_object)) {
-        json_each_member(value, name, member) {
-            buffer_printf(&filling->path, ".%s", name);
-            failed = failed ? failed : fill(filling, member);
-            buffer_truncate(&filling->path, length);
-        }
-    }
-    return failed;
-}
-
 int export_fill(memories_context *context, memories_config *config, memories_error **error)
 {
     AUTO_JSON json_object *known = json_object_new_object();
@@ -221,7 +196,9 @@ int export_fill(memories_context *context, memories_config *config, memories_err
     if (!known)
         return error_no_memory(error);
     buffer_add(&filling.path, "config");
-    int failed = fill(&filling, config->config);
+    int failed = json_each_text(config->config, &filling.path, fill_text, &filling);
+    if (filling.path.failed)
+        failed = error_no_memory(error);
     buffer_clear(&filling.path);
     if (failed || !filling.wrong) {
         memories_error_free(filling.wrong);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/base/clock.h"
+#include "common/base/json_walk.h"
 #include "common/base/text.h"
 #include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
@@ -113,23 +114,11 @@ static int ask_topology(const struct plugin *topology, const struct plugin *prov
     return failed ? failed : bootstrap_bring_programs(blueprint->spec, provider->description, error);
 }
 
-/* Whether a configuration may refer to secrets. Most don't, and then they need not be searched by their schema. */
-static bool may_refer(json_object *value)
+/* Whether a text may refer to secrets. Most configurations have none, and need not be searched by their schema. */
+static int may_refer(json_object *value, void *unused)
 {
-    bool refers = false;
-    if (json_object_is_type(value, json_type_string)) {
-        const char *text = json_object_get_string(value);
-        refers = secret_looks_like_one(text) || specifiers_find_secret(text);
-    } else if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; !refers && i < json_count(value); i++)
-            refers = may_refer(json_object_array_get_idx(value, i));
-    } else if (json_object_is_type(value, json_type_object)) {
-        json_object_object_foreach(value, name, member) {
-            (void)name;
-            refers = refers || may_refer(member);
-        }
-    }
-    return refers;
+    const char *text = json_object_get_string(value);
+    return secret_looks_like_one(text) || specifiers_find_secret(text);
 }
 
 /* Adds a note about a reference with a typing error, which would otherwise become a password without anybody noticing.
@@ -148,7 +137,7 @@ static int note_plain_texts(struct blueprint *blueprint, json_object *texts)
 static int settle_secrets(const struct schema *schema, const memories_config *config, struct blueprint *blueprint,
                           memories_error **error)
 {
-    if (!config->secrets && !may_refer(config->config))
+    if (!config->secrets && !json_each_text(config->config, NULL, may_refer, NULL))
         return 0;
     AUTO_JSON json_object *texts = schema_secrets(schema, config->config);
     if (!texts || note_plain_texts(blueprint, texts))

@@ -7,6 +7,7 @@
 #include <openssl/rand.h>
 
 #include "common/base/buffer.h"
+#include "common/base/json_walk.h"
 #include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -158,38 +159,12 @@ static json_object *put_inserts(const struct place *place, const char *text)
     return buffer_text(&whole) ? json_object_new_string(buffer_text(&whole)) : NULL;
 }
 
-static json_object *put(const struct place *place, json_object *value);
-
-static json_object *put_object(const struct place *place, json_object *object)
+static json_object *put(json_object *value, const char *name, size_t index, const void *above)
 {
-    AUTO_JSON json_object *copy = json_object_new_object();
-    json_each_member(object, name, inner) {
-        const struct place below = place_of(place, name, inner);
-        json_object *whole = inner ? put(&below, inner) : NULL;
-        if ((inner && !whole) || json_set(copy, name, whole))
-            return NULL;
-    }
-    return STEAL(copy);
-}
-
-static json_object *put_array(const struct place *place, json_object *array)
-{
-    AUTO_JSON json_object *copy = json_object_new_array();
-    for (size_t i = 0; i < json_count(array); i++) {
-        json_object *inner = json_object_array_get_idx(array, i), *whole = inner ? put(place, inner) : NULL;
-        if ((inner && !whole) || json_add(copy, whole))
-            return NULL;
-    }
-    return STEAL(copy);
-}
-
-static json_object *put(const struct place *place, json_object *value)
-{
-    if (json_object_is_type(value, json_type_object))
-        return put_object(place, value);
-    if (json_object_is_type(value, json_type_array))
-        return put_array(place, value);
-    const char *text = json_object_is_type(value, json_type_string) ? json_object_get_string(value) : "";
+    const struct place here = name ? place_of(above, name, value) : *(const struct place *)above, *place = &here;
+    if (!json_object_is_type(value, json_type_string))
+        return json_map(value, put, place);
+    const char *text = json_object_get_string(value);
     if (specifiers_find_secret(text))
         return put_inserts(place, text);
     if (!secret_looks_like_one(text))
@@ -201,7 +176,7 @@ static json_object *put(const struct place *place, json_object *value)
 json_object *secret_values_put(json_object *spec, json_object *values)
 {
     const struct place place = { .values = values };
-    return values && json_object_object_length(values) ? put(&place, spec) : json_ref(spec);
+    return values && json_object_object_length(values) ? put(spec, NULL, 0, &place) : json_ref(spec);
 }
 
 /* ---- Where they are used ---- */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/json_walk.h"
 #include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -134,44 +135,24 @@ static char *resolve_string(const struct resolver *resolver, const char *string)
 
 static json_object *resolve(const struct resolver *resolver, json_object *value);
 
-static json_object *resolve_object(const struct resolver *resolver, json_object *object)
+static json_object *resolve_below(json_object *value, const char *name, size_t index, const void *user_data)
 {
-    AUTO_JSON json_object *copy = json_object_new_object();
-    json_each_member(object, name, inner) {
-        size_t length = resolver->path->length;
+    const struct resolver *resolver = user_data;
+    size_t length = resolver->path->length;
+    if (name)
         buffer_printf(resolver->path, "%s%s", length ? "." : "", name);
-        json_object *resolved = inner ? resolve(resolver, inner) : NULL;
-        if ((inner && !resolved) || json_set(copy, name, resolved))
-            return NULL;
-        buffer_truncate(resolver->path, length);
-    }
-    return STEAL(copy);
-}
-
-static json_object *resolve_array(const struct resolver *resolver, json_object *array)
-{
-    AUTO_JSON json_object *copy = json_object_new_array();
-    for (size_t i = 0; i < json_object_array_length(array); i++) {
-        json_object *inner = json_object_array_get_idx(array, i);
-        size_t length = resolver->path->length;
-        buffer_printf(resolver->path, "[%zu]", i);
-        json_object *resolved = inner ? resolve(resolver, inner) : NULL;
-        if ((inner && !resolved) || json_add(copy, resolved))
-            return NULL;
-        buffer_truncate(resolver->path, length);
-    }
-    return STEAL(copy);
+    else
+        buffer_printf(resolver->path, "[%zu]", index);
+    json_object *resolved = resolve(resolver, value);
+    buffer_truncate(resolver->path, length);
+    return resolved;
 }
 
 /* A copy with the specifiers replaced. Parts without specifiers are shared with the original. */
 static json_object *resolve(const struct resolver *resolver, json_object *value)
 {
-    if (json_object_is_type(value, json_type_object))
-        return resolve_object(resolver, value);
-    if (json_object_is_type(value, json_type_array))
-        return resolve_array(resolver, value);
     if (!json_object_is_type(value, json_type_string) || !strchr(json_object_get_string(value), '%'))
-        return json_ref(value);
+        return json_map(value, resolve_below, resolver);
     AUTO_FREE char *text = resolve_string(resolver, json_object_get_string(value));
     return text ? json_object_new_string(text) : NULL;
 }

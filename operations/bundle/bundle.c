@@ -6,6 +6,7 @@
 #include <memories/memories.h>
 
 #include "common/base/hex.h"
+#include "common/base/json_walk.h"
 #include "common/base/text.h"
 #include "core/base/json.h"
 
@@ -21,19 +22,15 @@ const char *bundle_digest(const char *text)
     return text && !strncmp(text, BUNDLE_PREFIX, length) && bundle_is_digest(text + length) ? text + length : NULL;
 }
 
+static int add_digest(json_object *text, void *digests)
+{
+    const char *digest = bundle_digest(json_object_get_string(text));
+    return digest ? json_set(digests, digest, NULL) : 0;
+}
+
 int bundle_collect(json_object *document, json_object *digests)
 {
-    if (json_object_is_type(document, json_type_string)) {
-        const char *digest = bundle_digest(json_object_get_string(document));
-        return digest ? json_set(digests, digest, NULL) : 0;
-    }
-    int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(document); i++)
-        failed = bundle_collect(json_object_array_get_idx(document, i), digests);
-    json_each_member(document, name, member) {
-        failed = failed ? failed : bundle_collect(member, digests);
-    }
-    return failed;
+    return json_each_text(document, NULL, add_digest, digests);
 }
 
 char *bundle_directory(const char *state_dir)

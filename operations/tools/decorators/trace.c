@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/json_walk.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -143,7 +144,7 @@ static json_object *redact_words(json_object *words)
     return STEAL(copy);
 }
 
-static json_object *redact_member(const char *name, json_object *value)
+static json_object *redact_member(json_object *value, const char *name, size_t index, const void *unused)
 {
     switch (what_is_given(name, value)) {
     case GIVEN_VARIABLES:
@@ -157,38 +158,19 @@ static json_object *redact_member(const char *name, json_object *value)
     }
 }
 
-static json_object *redact_object(json_object *object)
+static json_object *redact_element(json_object *value, const char *unnamed, size_t index, const void *name)
 {
-    AUTO_JSON json_object *copy = json_object_new_object();
-    json_each_member(object, name, value) {
-        json_object *redacted = value ? redact_member(name, value) : NULL;
-        if ((value && !redacted) || json_set(copy, name, redacted))
-            return NULL;
-    }
-    return STEAL(copy);
-}
-
-static json_object *redact_array(const char *name, json_object *array)
-{
-    AUTO_JSON json_object *copy = json_object_new_array();
-    for (size_t i = 0; i < json_count(array); i++) {
-        json_object *value = json_object_array_get_idx(array, i), *redacted = NULL;
-        bool is_command = name && !strcmp(name, "commands") && json_object_is_type(value, json_type_array);
-        if (value)
-            redacted = is_command ? redact_words(value) : redact(name, value);
-        if ((value && !redacted) || json_add(copy, redacted))
-            return NULL;
-    }
-    return STEAL(copy);
+    bool is_command = text_equals(name, "commands") && json_object_is_type(value, json_type_array);
+    return is_command ? redact_words(value) : redact(name, value);
 }
 
 static json_object *redact(const char *name, json_object *value)
 {
     switch (json_object_get_type(value)) {
     case json_type_object:
-        return redact_object(value);
+        return json_map(value, redact_member, NULL);
     case json_type_array:
-        return redact_array(name, value);
+        return json_map(value, redact_element, name);
     case json_type_string:
         return redact_string(name, value);
     default:

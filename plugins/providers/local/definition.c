@@ -10,13 +10,14 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "sdk/kit/machine/accounts.h"
+#include "common/base/json_walk.h"
 #include "plugins/providers/local/bootstrap_files.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/joins.h"
 #include "plugins/providers/local/node/hosts.h"
 #include "plugins/providers/local/nspawn.h"
 #include "plugins/providers/local/rootless.h"
+#include "sdk/kit/machine/accounts.h"
 #include "sdk/kit/plugin.h"
 
 #define METRICS_INTERVAL_MS 5000
@@ -122,47 +123,17 @@ static json_object *expand_string(const char *text, const char *node_directory, 
     return string;
 }
 
-static json_object *expand(json_object *json, const char *node_directory, struct problem *problem);
+struct expansion {
+    const char *node_directory;
+    struct problem *problem;
+};
 
-static json_object *expand_array(json_object *array, const char *node_directory, struct problem *problem)
+static json_object *expand(json_object *json, const char *name, size_t index, const void *user_data)
 {
-    AUTO_JSON json_object *expanded = json_object_new_array();
-    for (size_t i = 0; i < json_count(array); i++) {
-        json_object *element = expand(json_at(array, i), node_directory, problem);
-        if (problem->code || json_add(expanded, element)) {
-            problem->code ? 0 : problem_no_memory(problem);
-            return NULL;
-        }
-    }
-    return STEAL(expanded);
-}
-
-static json_object *expand_object(json_object *object, const char *node_directory, struct problem *problem)
-{
-    AUTO_JSON json_object *expanded = json_object_new_object();
-    json_object_object_foreach(object, key, value) {
-        json_object *member = expand(value, node_directory, problem);
-        if (problem->code || json_set(expanded, key, member)) {
-            problem->code ? 0 : problem_no_memory(problem);
-            return NULL;
-        }
-    }
-    return STEAL(expanded);
-}
-
-/* A copy in which each string's specifiers are replaced. */
-static json_object *expand(json_object *json, const char *node_directory, struct problem *problem)
-{
-    switch (json_object_get_type(json)) {
-    case json_type_string:
-        return expand_string(json_object_get_string(json), node_directory, problem);
-    case json_type_array:
-        return expand_array(json, node_directory, problem);
-    case json_type_object:
-        return expand_object(json, node_directory, problem);
-    default:
-        return json_ref(json);
-    }
+    const struct expansion *expansion = user_data;
+    if (json_object_is_type(json, json_type_string))
+        return expand_string(json_object_get_string(json), expansion->node_directory, expansion->problem);
+    return json_map(json, expand, expansion);
 }
 
 /* ---- making ---- */
@@ -297,7 +268,8 @@ json_object *definition_make(const struct local *local, const struct memories_op
     AUTO_FREE char *directory =
         bootstrap_has_accounts(wanted) ? strdup(NODE_OPEN_DIRECTORY) : local_node_directory(local, node);
     AUTO_JSON json_object *none = json_object_new_object();
-    AUTO_JSON json_object *bootstrap = directory && none ? expand(wanted ? wanted : none, directory, problem) : NULL;
+    AUTO_JSON json_object *bootstrap =
+        directory && none ? json_map(wanted ? wanted : none, expand, &(struct expansion){ directory, problem }) : NULL;
     if (problem->code)
         return NULL;
     AUTO_JSON json_object *definition = bootstrap ? assemble(local, operation, inputs, bootstrap) : NULL;

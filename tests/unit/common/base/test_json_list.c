@@ -1,8 +1,8 @@
-/* test_json_list.c - searching, selecting from and joining arrays */
+/* test_json_list.c - searching, selecting from and joining arrays, and going through documents */
 #include <check.h>
 
 #include "common/base/cleanup.h"
-#include "common/base/json.h"
+#include "common/base/json_walk.h"
 #include "tests/unit/common/service/fixture.h"
 
 #define RESOURCES "[{\"node\":\"a\",\"up\":false},{\"key\":\"net\"},{\"node\":\"b\",\"up\":true},{\"node\":\"a\"}]"
@@ -62,6 +62,37 @@ START_TEST(a_long_list_is_cut)
 }
 END_TEST
 
+static int note_path(json_object *text, void *path)
+{
+    return text_equals(json_object_get_string(text), "end") ? 7 : !json_object_set_string(text, buffer_text(path));
+}
+
+START_TEST(texts_are_visited_with_their_paths)
+{
+    AUTO_JSON json_object *document = json_tokener_parse("{\"a\":[1,null,{\"b\":\"\"}],\"c\":[\"end\",\"\"]}");
+    AUTO_BUFFER struct buffer path = { 0 };
+    buffer_add(&path, "top");
+    ck_assert_int_eq(json_each_text(document, &path, note_path, &path), 7);
+    assert_json(json_ref(document), "{\"a\":[1,null,{\"b\":\"top.a[2].b\"}],\"c\":[\"end\",\"\"]}");
+    ck_assert_str_eq(path.data, "top");
+}
+END_TEST
+
+static json_object *to_place(json_object *value, const char *name, size_t index, const void *refused)
+{
+    if (!json_object_is_type(value, json_type_int))
+        return json_map(value, to_place, refused);
+    return text_equals(name, refused) ? NULL : name ? json_object_new_string(name) : json_object_new_uint64(index);
+}
+
+START_TEST(a_map_keeps_the_shape_or_fails_as_a_whole)
+{
+    AUTO_JSON json_object *document = json_tokener_parse("{\"a\":[null,7,{\"b\":7}],\"c\":true}");
+    assert_json(json_map(document, to_place, NULL), "{\"a\":[null,1,{\"b\":\"b\"}],\"c\":true}");
+    ck_assert_ptr_null(json_map(document, to_place, "b"));
+}
+END_TEST
+
 int main(void)
 {
     TCase *tests = tcase_create("json_list");
@@ -69,5 +100,7 @@ int main(void)
     tcase_add_test(tests, elements_without_a_name_are_passed_over);
     tcase_add_test(tests, a_set_divides_an_array_whatever_its_values);
     tcase_add_test(tests, a_long_list_is_cut);
+    tcase_add_test(tests, texts_are_visited_with_their_paths);
+    tcase_add_test(tests, a_map_keeps_the_shape_or_fails_as_a_whole);
     return run_tests(tests);
 }
