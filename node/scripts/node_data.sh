@@ -1,46 +1,66 @@
 #!/bin/sh
-# node_data.sh - other data in the place of those that a node holds, and back: run on the node, as root, in its data directory
+# node_data.sh - puts restored data in the place of those that a node holds, and takes that back
 #
-#     sh -c "$(cat node_data.sh)" sh STEP UNITS PLACE…
+#     sh -c "$(cat node_data.sh)" sh STEP UNITS PLACE…     on a node with systemd, as root, in its data directory
 #     sh -c "$(cat node_data.sh)" sh watch UNITS SECONDS
+#     sh -c "$(cat node_data.sh)" sh STEP /LOCK PATH       on the operator's machine, for a node that has its data there
 #
 # UNITS: how the names of the services' units begin; that of UNITSbootstrap.service starts all of them. PLACE: what changes in
-# the data directory; "." is all of it. SECONDS: how long services may take to start, and end meanwhile. Whatever ends a step, it
-# may be called again, and then ends what was begun. The step `pause` needs way_back.sh before this script.
+# the data directory; "." is all of it. SECONDS: how long services may take to start, and end meanwhile. PATH: a directory that
+# changes as a whole; the caller switches its node off for `put` and `back`. /LOCK: a directory that only this script locks.
+# A step that was cut off can be called again, and then finishes its work. The step `pause` needs way_back.sh before this script.
 #
-# What is not in its place lies in .memories-restore, on the same disk:
+# Data that are not in use have one of these names, in .memories-restore of the data directory or behind "PATH.":
 #
 #     coming     is being received
-#     new        has come whole
+#     new        has come whole; PATH.restored
 #     keeping    a part of the former data, which is being moved there or back
 #     kept       all of the former data
 #     dropped    data that were put in place and did not work
 #
 # The data directory may be a service's own: no link that it may have laid there is followed.
 set -eu
-step=$1 units=$2 area=.memories-restore here=$(pwd -P)
-steady_s=10 patience_s=10
-shift 2
-held=/etc/systemd/system/$units.service.d/held.conf held_until_boot=/run/${units}held.conf
+step=$1 area=.memories-restore
+steady_s=10 lock_timeout_s=10
 fail() { echo "$*" >&2; exit 1; }
+is_there() { [ -e "$1" ] || [ -L "$1" ]; }
+
+case $2 in
+/*)
+    # Renamed within its parent, a directory moves whole, whoever owns it and what is in it.
+    units='' lock=$2 parent=$(dirname "$3") live=./$(basename "$3")
+    prefix=$live. new=$live.restored
+    [ -d "$parent" ] || [ "$step" = receive ] || [ "$step" = put ] || exit 0 # a lost node has nothing to tidy up
+    cd "$parent"
+    ;;
+*)
+    # The data directory may be a mount point, so only what is in it can move.
+    units=$2 lock=. live=.
+    prefix=./$area/ new=./$area/new
+    ;;
+esac
+shift 2
+here=$(pwd -P) coming=${prefix}coming keeping=${prefix}keeping kept=${prefix}kept dropped=${prefix}dropped
+held=/etc/systemd/system/$units.service.d/held.conf held_until_boot=/run/${units}held.conf
+is_whole() { [ "$live" != . ]; }
 
 # Only one program works on a deployment, so an earlier step that is still there has lost its connection. It may end by itself, or wait
 # for hours for data that nobody sends.
 holders() {
     for process in /proc/[0-9]*; do
-        [ ! "$process/fd/9" -ef . ] || ! grep -q '^lock:.*FLOCK' "$process/fdinfo/9" || echo "${process#/proc/}"
+        [ ! "$process/fd/9" -ef "$lock" ] || ! grep -q '^lock:.*FLOCK' "$process/fdinfo/9" || echo "${process#/proc/}"
     done 2>/dev/null
 }
 # shellcheck disable=SC2046 # a word for each process
 end_former() {
     for signal in TERM KILL; do
         kill -s $signal $(holders) 2>/dev/null || : # some may just have ended
-        ! flock -w "$patience_s" 9 || return 0
+        ! flock -w "$lock_timeout_s" 9 || return 0
     done
     fail "an earlier step still uses $here: processes" $(holders)
 }
-exec 9<.
-flock -w "$patience_s" 9 || end_former
+exec 9<"$lock"
+flock -w "$lock_timeout_s" 9 || end_former
 
 # ---- Services ----
 
@@ -108,29 +128,63 @@ watch() {
 
 # ---- Data ----
 
-# The services go on, and may need the room.
+# Without root, directories that a program has made read-only have to be opened first.
+remove() {
+    for path; do
+        rm -rf --one-file-system "$path" 2>/dev/null && continue
+        find "$path" -xdev -type d ! -perm -u+rwx -exec chmod u+rwx {} ';'
+        rm -rf --one-file-system "$path"
+    done
+}
+
+# Waits until the moves are on disk. Those of a whole directory change only its parent.
+flush() { if is_whole; then sync .; else sync -f .; fi; }
+
+# Removes all data that are not in use.
+forget() {
+    ! is_whole || remove "$coming" "$new" "$keeping" "$kept" "$dropped"
+    remove "$live/$area"
+}
+
+# A directory beside the data may be a person's, and `back` would take it for the former data.
+refuse_kept() {
+    for path in "$keeping" "$kept"; do
+        ! is_there "$path" || fail "$here/${path#./} is not from this restore: move it away"
+    done
+}
+
+# The services go on, and may need the disk space.
 drop() {
-    room=$(stat --file-system --format=%a .)
-    rm -rf "${here:?}/$area"
-    [ "$room" != 0 ] || fail "the disk is full: it needs room for the new data beside the present ones"
+    free_blocks=$(stat --file-system --format=%a .)
+    cd "$here"
+    forget
+    [ "$free_blocks" != 0 ] || fail "the disk is full: it needs room for the new data beside the present ones"
     exit 1
 }
 
 receive() {
-    rm -rf "$area"
-    mkdir -m 0700 "$area" "$area/coming"
-    cd -P "$area/coming"
-    { [ "$(pwd -P)" = "$here/$area/coming" ] && [ -O . ]; } || fail "a program changes $here/$area"
+    forget
+    is_whole || mkdir -m 0700 "$area"
+    mkdir -m 0700 "$coming"
+    cd -P "$coming"
+    { [ "$(pwd -P)" = "$here/${coming#./}" ] && [ -O . ]; } || fail "a program changes $here/${coming#./}"
     tar --extract --file=- --numeric-owner --preserve-permissions --acls --xattrs --xattrs-include='*' \
         --exclude=./lost+found --exclude="./$area" || drop
     [ -z "$(find . -xdev '(' -type b -o -type c ')' -print -quit)" ] ||
         fail "the backup has device files in it, which can't be data of a program"
     sync -f .
     cd "$here"
-    mv -T "$area/coming" "$area/new"
+    mv -T "$coming" "$new"
+    flush
 }
 
-is_there() { [ -e "$1" ] || [ -L "$1" ]; }
+# A node starts no job while its data have $area/kept (node/updater/jobs.py). A whole directory gets an empty one.
+hold_jobs() {
+    remove "$new/$area" # a backup may have a link there
+    mkdir -m 0755 "$new/$area" "$new/$area/kept"
+}
+
+rename() { ! is_there "$1" || mv -T "$1" "$2"; }
 
 look_like() {
     chown --reference="$1" "$2"
@@ -141,26 +195,30 @@ look_like() {
 move() {
     from=$1 to=$2
     shift 2
+    if is_whole; then
+        rename "$from" "$to"
+        return
+    fi
     for place; do
+        mkdir -p "$to/$(dirname "$place")"
         if [ "$place" != . ]; then
-            mkdir -p "$to/$(dirname "$place")"
-            ! is_there "$from/$place" || mv -T "$from/$place" "$to/$place"
+            rename "$from/$place" "$to/$place"
             continue
         fi
         for path in "$from"/* "$from"/.[!.]* "$from"/..?*; do
             case $path in "./$area" | "$from/lost+found") continue ;; esac
-            ! is_there "$path" || mv -T "$path" "$to/${path#"$from"/}"
+            rename "$path" "$to/${path#"$from"/}"
         done
         look_like "$from" "$to"
     done
 }
 
-# Before it has its name it looks like the data directory, whose look it gives back.
+# $keeping has the owner and mode of the data directory before it has its name, since `back` copies them from it.
 make_keeping() {
-    rm -rf "$area/making"
+    remove "$area/making"
     mkdir "$area/making"
     look_like . "$area/making"
-    mv -T "$area/making" "$area/keeping"
+    mv -T "$area/making" "$keeping"
 }
 
 refuse_links() {
@@ -170,47 +228,61 @@ refuse_links() {
 }
 
 put() {
-    refuse_links
-    if [ ! -e "$area/kept" ]; then
-        [ -e "$area/new" ] || fail "the data that are to be restored are not in $here/$area"
-        [ -e "$area/keeping" ] || make_keeping
-        move . "$area/keeping" "$@"
-        mv -T "$area/keeping" "$area/kept"
+    if [ ! -e "$kept" ] && [ -e "$new" ]; then
+        is_whole || [ -e "$keeping" ] || make_keeping
+        move "$live" "$keeping" "$@"
+        rename "$keeping" "$kept"
     fi
-    if [ -e "$area/new" ]; then
-        move "$area/new" . "$@"
-        rm -rf "$area/new"
+    if [ -e "$new" ]; then
+        move "$new" "$live" "$@"
+        remove "$new"
     fi
-    sync -f . # or they may be gone after a power failure, and nobody knows
+    # Where there was no such directory before, nothing is kept.
+    [ -e "$kept" ] || { is_whole && [ -e "$live" ]; } || fail "the data that are to be restored are not in $here/${new#./}"
+    flush
 }
 
 back() {
-    refuse_links
-    if [ -e "$area/kept" ]; then
-        mkdir -p "$area/dropped"
-        move . "$area/dropped" "$@"
-        mv -T "$area/kept" "$area/keeping"
+    if [ -e "$kept" ]; then
+        move "$live" "$dropped" "$@"
+        mv -T "$kept" "$keeping"
     fi
-    [ ! -e "$area/keeping" ] || move "$area/keeping" . "$@"
-    sync -f . # the former data are in their place before the directory goes that had them
-    rm -rf "$area"
-    sync -f .
+    [ ! -e "$keeping" ] || move "$keeping" "$live" "$@"
+    flush # the former data are in their place before the directory goes that had them
+    forget
+    flush
+}
+
+# After a step that was cut off between two moves: a node without its data directory would count as lost.
+mend() {
+    for path in "$keeping" "$kept"; do
+        is_there "$live" || rename "$path" "$live"
+    done
+}
+
+# The former data, unless there are none, replace those of the restore before. Prints a warning for the user.
+set_aside() {
+    if [ ! -e "$kept" ] || rmdir "$kept" 2>/dev/null; then return; fi
+    remove "$live.former"
+    mv -T "$kept" "$live.former"
+    printf %s "the former data are kept in $1.former until the next restore"
 }
 
 case $step in
 await) systemctl start "${units}bootstrap.service" ;; # until the machine has become a node
 look) systemctl cat "${units}bootstrap.service" >/dev/null ;;
-pause) pause ;;
-start) start ;;
-watch) watch "$@" ;;
-receive) receive ;;
-put)
-    hold
-    put "$@"
+pause | start | watch | receive | hold_jobs | mend | set_aside) $step "$@" ;;
+put | back)
+    is_whole || hold
+    is_whole || refuse_links
+    $step "$@"
     ;;
-back)
-    hold
-    back "$@"
+clear)
+    refuse_kept
+    forget
     ;;
-forget) rm -rf "$area" ;;
+forget)
+    forget
+    flush # or a power failure may bring back $kept, which holds the jobs
+    ;;
 esac

@@ -1,19 +1,14 @@
-/* archive.c - archives a directory with the system's tar, and extracts it, see archive.h */
+/* archive.c - archives a directory with the system's tar, see archive.h */
 #include "operations/archive/archive.h"
 
-#include <errno.h>
-#include <ftw.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "common/base/child.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-
-#define DIRECTORIES_OPEN 16
 
 /* tar returns this if files have changed while it was reading them. */
 #define SOME_DIFFER 1
@@ -56,12 +51,6 @@ int archive_make(const struct child *tar, int lost_code, json_object *changes, m
     return run(tar, lost_code, changes, "read the data", error);
 }
 
-static int find_device(const char *path, const struct stat *info, int type, struct FTW *place)
-{
-    (void)path, (void)type, (void)place;
-    return S_ISBLK(info->st_mode) || S_ISCHR(info->st_mode);
-}
-
 struct archive_command archive_command(const char *file, const char *directory, const char *exclusion)
 {
     static const char marker[] = "--exclude=./" ARCHIVE_MARKER;
@@ -83,22 +72,6 @@ int archive_write(const char *directory, const char *file, const atomic_int *can
     const struct archive_command command = archive_command(file, directory, NULL);
     const struct child tar = { .arguments = command.words, .cancel = cancel, .has_own_environment = true };
     return run(&tar, 0, NULL, "make an archive of the data", error);
-}
-
-int archive_extract(const char *file, const char *directory, const atomic_int *cancel, memories_error **error)
-{
-    const char *const arguments[] = { "tar",         "--extract",       "--file",
-                                      file,          "--numeric-owner", "--preserve-permissions",
-                                      "--acls",      "--xattrs",        "--xattrs-include=*",
-                                      "--directory", directory,         NULL };
-    if (mkdir(directory, 0700))
-        return error_set_errno(error, errno, "can't make the directory %s", directory);
-    const struct child tar = { .arguments = arguments, .cancel = cancel, .has_own_environment = true };
-    int failed = run(&tar, 0, NULL, "unpack the backup", error);
-    if (!failed && nftw(directory, find_device, DIRECTORIES_OPEN, FTW_PHYS | FTW_MOUNT))
-        failed =
-            error_set(error, MEMORIES_INVALID, "the backup has device files in it, which can't be data of a program");
-    return failed;
 }
 
 /* The fields of a member's header, see "ustar Interchange Format" in POSIX's pax. */

@@ -1,5 +1,5 @@
 /*
- * archive.h - archives a directory with the system's tar, and extracts it
+ * archive.h - archives a directory with the system's tar; node_data.sh extracts such archives
  *
  * Owners, modes, links, holes, access lists and extended attributes are kept.
  */
@@ -19,7 +19,7 @@
 #define ARCHIVE_MARKER ".memories-lineage"
 
 /* The words of a tar command that writes a directory to a file; "-" is its standard output. Left out are other file
- * systems that are mounted there, lost+found, the marker, and what an interrupted restoration has left
+ * systems that are mounted there, lost+found, the marker, and what an interrupted restore has left
  * (node_data.sh). `exclusion` is one more option --exclude, or NULL. */
 struct archive_command {
     const char *words[20];
@@ -31,9 +31,6 @@ struct archive_command archive_command(const char *file, const char *directory, 
 int archive_make(const struct child *tar, int lost_code, json_object *changes, memories_error **error);
 /* Writes a directory on this machine to a file. */
 int archive_write(const char *directory, const char *file, const atomic_int *cancel, memories_error **error);
-/* Extracts an archive into a directory, which is created for it. Nothing is written elsewhere, whatever names the
- * archive has. An archive with devices is refused. After a failure the directory may exist. */
-int archive_extract(const char *file, const char *directory, const atomic_int *cancel, memories_error **error);
 /* Whether these bytes are a whole archive with nothing in it but directories and files that are `ignored`: an object
  * whose keys are names such as "./a/b"; or NULL. */
 bool archive_has_no_files(const char *bytes, size_t count, json_object *ignored);

@@ -1,7 +1,7 @@
 /*
  * source.h - a backup that is to be restored: memories_backup_file of memories.h
  *
- * A restoration reads its backup more than once. So what comes from a pipe or is sealed becomes a plain file in a
+ * A restore reads its backup more than once. So what comes from a pipe or is sealed becomes a plain file in a
  * private directory first. That is locked while it is in use; one whose process was killed is removed by the next.
  */
 #ifndef OPERATIONS_ARCHIVE_SOURCE_H

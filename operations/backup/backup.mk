@@ -4,16 +4,14 @@ operations_sources += \
 	%D%/backup_output.c %D%/backup_output.h \
 	%D%/backup_room.c %D%/backup_room.h \
 	%D%/backup_secrets.c %D%/backup_secrets.h \
-	%D%/exchange.c %D%/exchange.h \
 	%D%/hooks.c %D%/hooks.h \
+	%D%/node_data.c %D%/node_data.h \
 	%D%/offsite.h \
 	%D%/offsite_download.c \
 	%D%/offsite_object.c %D%/offsite_object.h \
 	%D%/offsite_passphrase.c %D%/offsite_passphrase.h \
 	%D%/offsite_upload.c \
-	%D%/restoration.c %D%/restoration.h \
+	%D%/restore.c %D%/restore.h \
+	%D%/restore_files.c \
 	%D%/restore_live.c \
-	%D%/restore_local.c %D%/restore_local.h \
-	%D%/restore_method.h \
-	%D%/restore_record.c %D%/restore_record.h \
-	%D%/restore_remote.c
+	%D%/restore_record.c %D%/restore_record.h

@@ -11,8 +11,8 @@
 #include "core/base/json.h"
 #include "operations/archive/archive.h"
 #include "operations/backup/hooks.h"
-#include "operations/backup/restoration.h"
-#include "operations/backup/restore_local.h"
+#include "operations/backup/node_data.h"
+#include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/node/enter.h"
 #include "operations/node/node_command.h"
@@ -113,33 +113,21 @@ static int write_data(struct session *session, struct backup_output *output, mem
 
 /* ---- Files ---- */
 
-/* Runs the archiver on the node itself. There, programs start in the directory with the data. */
-static int archive_there(struct session *session, const char *exclusion, json_object *changes,
-                         struct backup_writer *writer, memories_error **error)
+/* tar runs on this machine if that has the data, and else on the node. */
+static int run_tar(struct session *session, const char *exclusion, json_object *changes, struct backup_writer *writer,
+                   memories_error **error)
 {
-    const struct archive_command command = archive_command("-", ".", exclusion);
+    bool is_here = node_data_are_here(session->provider);
+    AUTO_FREE char *directory = node_data_directory(session, error);
+    if (!directory)
+        return MEMORIES_FAILED;
+    const struct archive_command command = archive_command("-", directory, exclusion);
     AUTO_LOGIN struct login login = { 0 };
-    if (login_open(&login, session, &(struct node_command){ .words = command.words }, error))
+    if (!is_here && login_open(&login, session, &(struct node_command){ .words = command.words }, error))
         return MEMORIES_FAILED;
-    const struct child tar = { login.arguments, .on_output = on_archive, .user_data = writer,
-                               .cancel = &session->context->cancel };
+    const struct child tar = { is_here ? command.words : login.arguments, .on_output = on_archive, .user_data = writer,
+                               .cancel = &session->context->cancel, .has_own_environment = is_here };
     return archive_make(&tar, login.exit_code, changes, error);
-}
-
-static int archive_here(struct session *session, const char *exclusion, json_object *changes,
-                        struct backup_writer *writer, memories_error **error)
-{
-    AUTO_JSON json_object *places = restore_places(session, error);
-    if (!places)
-        return MEMORIES_FAILED;
-    if (json_count(places) != 1)
-        return error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are in %zu places, not in one", session->id,
-                         json_count(places));
-    const struct archive_command command =
-        archive_command("-", json_get_string(json_object_array_get_idx(places, 0), "path"), exclusion);
-    const struct child tar = { command.words, .on_output = on_archive, .user_data = writer,
-                               .cancel = &session->context->cancel, .has_own_environment = true };
-    return archive_make(&tar, 0, changes, error);
 }
 
 static void warn_of_changes(struct backup_output *output, json_object *changes)
@@ -165,10 +153,7 @@ static int archive(struct session *session, bool is_used, struct backup_output *
     if (left_out && !exclusion)
         return error_no_memory(error);
     session_say(session, MEMORIES_EVENT_PHASE, "backup", "reading the data");
-    int failed = restore_is_here(session->provider)
-                     ? archive_here(session, exclusion, changes, output->writer, &problem)
-                     : archive_there(session, exclusion, changes, output->writer, &problem);
-    if (failed)
+    if (run_tar(session, exclusion, changes, output->writer, &problem))
         return explain(session, output->writer, problem, error);
     warn_of_changes(output, changes);
     return 0;

@@ -268,7 +268,7 @@ int backup_output_complete(struct backup_output *output, memories_error **error)
 
 /* ---- The result ---- */
 
-/* The files that a restoration needs beside the backup. */
+/* The files that a restore needs beside the backup. */
 static json_object *list_kept(const struct backup_output *output)
 {
     json_object *told = json_get_array(output->told, "keep");

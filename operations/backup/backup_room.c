@@ -7,20 +7,18 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
-#include "common/base/child.h"
 #include "common/product/notes.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/hooks.h"
-#include "operations/backup/restoration.h"
-#include "operations/backup/restore_local.h"
+#include "operations/backup/node_data.h"
+#include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/node/node_command.h"
 
 #define MIB ((int64_t)1 << 20)
 #define MEASURE_TIMEOUT_MS 60000
-#define DU_OUTPUT_BYTES_MAX 8192
 
 static int64_t free_bytes(const memories_context *context)
 {
@@ -43,23 +41,18 @@ static int refuse(const memories_context *context, const char *what, int64_t byt
 /* What du says of the files that an archive of the data will have; 0: it is not known. */
 static int64_t measure_files(struct session *session, const char *option)
 {
-    bool is_here = restore_is_here(session->provider);
-    AUTO_JSON json_object *places = is_here ? restore_places(session, NULL) : NULL;
-    const char *directory = is_here ? json_get_string(json_at(places, 0), "path") : ".";
+    AUTO_FREE char *directory = node_data_directory(session, NULL);
     bool has_server = json_get(record_spec(session->record), "memories_server");
     const char *index = has_server ? "--exclude=" SERVER_INDEX_PATH : NULL;
     const char *const words[] = { "du", "-sxk", option, "--exclude=.memories-restore", directory, index, NULL };
     AUTO_BUFFER struct buffer output = { 0 };
-    if (!is_here) {
-        const struct node_command du = {
-            .words = words, .doing = "measure its data", .output = &output, .timeout_ms = MEASURE_TIMEOUT_MS
-        };
+    const struct node_command du = { .words = words,
+                                     .is_here = node_data_are_here(session->provider),
+                                     .doing = "measure its data",
+                                     .output = &output,
+                                     .timeout_ms = MEASURE_TIMEOUT_MS };
+    if (directory)
         node_command_run(session, &du, NULL);
-    } else if (directory) {
-        const struct child du = { words, .output = &output, .output_bytes_max = DU_OUTPUT_BYTES_MAX,
-                                  .cancel = &session->context->cancel, .timeout_ms = MEASURE_TIMEOUT_MS };
-        child_run(&du, &(struct child_result){ 0 });
-    }
     /* du fails if a file goes while it counts, and prints the sum all the same. */
     int64_t kib = output.data ? strtoll(output.data, NULL, 10) : 0;
     return kib > 0 && kib < INT64_MAX / 1024 ? kib * 1024 : 0;

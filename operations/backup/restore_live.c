@@ -3,7 +3,7 @@
  *
  * For a topology with "live_data" in its description. `converge` first makes its programs release the data
  * ("release_data"); then its slots `backup` and `restore` work on the running nodes. The recorded phases
- * (restoration.h) are:
+ * (restore.h) are:
  *
  *     {"phase": "wanted", "file", "token"}   a new deployment: its nodes are created, and get the data before its
  *                                            programs start
@@ -24,8 +24,8 @@
 #include "core/base/json.h"
 #include "operations/archive/backup_file.h"
 #include "operations/archive/source.h"
-#include "operations/backup/restore_local.h"
-#include "operations/backup/restore_method.h"
+#include "operations/backup/node_data.h"
+#include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/converge/repeat.h"
 #include "operations/converge/run.h"
@@ -121,7 +121,7 @@ static int fill(struct session *session, const char *path, const char *undone, m
     session_say(session, MEMORIES_EVENT_PHASE, "restore", "putting the data into the nodes");
     int failed = call_document(session->topology, &session->environment, "restore",
                                session->topology->ops.topology.restore, request, &answer, error);
-    return failed || !restore_is_here(session->provider) ? failed : restore_local_sync(session, error);
+    return failed || !node_data_are_here(session->provider) ? failed : node_data_sync(session, error);
 }
 
 /* The way back of a backup that was cut off may still be about to start what that has stopped. It must not do so while
@@ -184,7 +184,7 @@ static int take_phases(struct session *session, memories_error **error)
     return failed ? failed : restore_enter(session, "check", error);
 }
 
-/* Removes the files of a process that ended before the restoration was on record. */
+/* Removes the files of a process that ended before the restore was on record. */
 static int sweep(struct session *session, memories_error **error)
 {
     (void)error;

@@ -17,7 +17,6 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/archive/source.h"
-#include "operations/session/topology_request.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"
 
@@ -56,7 +55,7 @@ static int note_bundles(json_object *state, const memories_backup_file *source)
     return failed;
 }
 
-/* The files of a restoration stay on this machine. */
+/* The files of a restore stay on this machine. */
 static int note_machine(json_object *state, const memories_context *context)
 {
     AUTO_FREE char *name = sharing_machine_name(context);
@@ -145,20 +144,6 @@ int restore_stage(struct session *session, const struct backup_file *file, const
 {
     AUTO_FREE char *directory = restore_directory(session->context, error);
     return directory ? backup_file_extract(file, staged, error) : MEMORIES_FAILED;
-}
-
-int restore_make_data(struct session *session, const char *staged, const char *token, json_object *targets,
-                      memories_error **error)
-{
-    AUTO_JSON json_object *answer = NULL;
-    AUTO_JSON json_object *request = session_topology_request(session, "restore", NULL, error);
-    if (!request)
-        return MEMORIES_FAILED;
-    if (json_set(request, "targets", json_ref(targets)) || json_set_string(request, "file", staged) ||
-        json_set_string(request, "token", token))
-        return error_no_memory(error);
-    return call_document(session->topology, &session->environment, "restore", session->topology->ops.topology.restore,
-                         request, &answer, error);
 }
 
 void restore_forget(struct session *session)

@@ -1,4 +1,4 @@
-/* restore_record.h - what all methods of restoring share: the phase on record (restoration.h), and the files */
+/* restore_record.h - what all methods of restoring share: the phase on record (restore.h), and the files */
 #ifndef OPERATIONS_BACKUP_RESTORE_RECORD_H
 #define OPERATIONS_BACKUP_RESTORE_RECORD_H
 
@@ -7,24 +7,25 @@
 #include "operations/archive/backup_file.h"
 #include "operations/session/session.h"
 
-/* {"phase", "file", "token", "origin"}. The token is different for each restoration, so that two clusters made from the
+/* {"phase", "file", "token", "origin"}. The token is different for each restore, so that two clusters made from the
  * same backup can be told apart. The origin is `source` (or NULL) as a set's "backup" (operations/record/lineage.h).
  * New reference. */
 json_object *restore_new_state(const struct session *session, const char *phase, const char *file,
                                const memories_backup_file *source);
 /* Records the next phase. */
 int restore_enter(struct session *session, const char *phase, memories_error **error);
-/* Records that the restoration has ended, and removes its files. */
+/* Records that the restore has ended, and removes its files. */
 int restore_finish(struct session *session, memories_error **error);
 
 /* STATE_DIR/restores, which has the files below; it is created. New string. */
 char *restore_directory(const memories_context *context, memories_error **error);
-/* The backup's data as a separate file. It exists from the beginning of a restoration to its end, so it also shows that
- * a process ended before it could record the restoration. New string. */
+/* The backup's data as a separate file. It exists from the beginning of a restore to its end, so it also shows that
+ * a process ended before it could record the restore. New string. */
 char *restore_staged_path(const struct session *session);
 /* A file for the old data, for topologies that have no better place for them. New string. */
 char *restore_former_path(const struct session *session);
-/* A directory for data that are on their way to nodes on other machines. New string. */
+/* A directory for data that are on their way to nodes on other machines; node_data.sh on this machine locks it. New
+ * string. */
 char *restore_nodes_path(const struct session *session);
 /* A directory for the backup of a new deployment, if that is only a copy (operations/archive/source.h). New string. */
 char *restore_kept_path(const struct session *session);
@@ -33,17 +34,13 @@ int restore_open_wanted(const struct session *session, struct backup_file *file,
 /* Copies the data out of a backup to `staged`, and checks them. */
 int restore_stage(struct session *session, const struct backup_file *file, const char *staged, memories_error **error);
 
-/* Calls the topology's slot `restore`, which makes the data of each node. targets: as in the slot's request. */
-int restore_make_data(struct session *session, const char *staged, const char *token, json_object *targets,
-                      memories_error **error);
-
-/* Removes the restoration's files, also those of a deployment that is deleted. */
+/* Removes the restore's files, also those of a deployment that is deleted. */
 void restore_forget(struct session *session);
 
 /* Whether the data of this topology are files, which are copied while the nodes are off. */
 bool restore_has_files(const struct plugin *topology);
 
-/* MEMORIES_CONFLICT if a restoration is pending: it has to end before anything else is changed. */
+/* MEMORIES_CONFLICT if a restore is pending: it has to end before anything else is changed. */
 int restore_refuse_pending(const struct session *session, memories_error **error);
 /* Adds to the record of a new deployment that its data come from this backup. */
 int restore_put_wanted(struct session *session, json_object *record, const memories_backup_file *source,

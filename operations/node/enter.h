@@ -20,6 +20,7 @@ struct node_command {
     const char *restart;      /* the service that is to be restarted there: the provider knows the command */
     enum exec_trust trust;
     /* For node_command_run: */
+    bool is_here;          /* it runs on this machine, which has the node's data, and needs no login */
     const char *doing;     /* what the node can't do when the command fails */
     int file;              /* what the command reads, or 0 */
     struct buffer *output; /* gets the first MiB of its standard output, without NULs; NULL: that is for errors only */

@@ -3,7 +3,6 @@ operations_sources += \
 	%D%/enter.c %D%/enter.h \
 	%D%/listeners.c %D%/listeners.h \
 	%D%/node_command.c %D%/node_command.h \
-	%D%/node_data.c %D%/node_data.h \
 	%D%/reach.c %D%/reach.h \
 	%D%/receiver.c %D%/receiver.h \
 	%D%/unit_logs.c %D%/unit_logs.h \

@@ -46,10 +46,11 @@ int node_command_explain(struct session *session, const struct node_command *com
 int node_command_run(struct session *session, const struct node_command *command, memories_error **error)
 {
     AUTO_LOGIN struct login login = { 0 };
-    int failed = login_open(&login, session, command, error);
+    int failed = command->is_here ? 0 : login_open(&login, session, command, error);
     if (failed)
         return failed;
-    const struct child child = { .arguments = login.arguments,
+    const struct child child = { .arguments = command->is_here ? command->words : login.arguments,
+                                 .has_own_environment = command->is_here,
                                  .input = command->file,
                                  .on_output = command->output ? keep_output : command->on_output,
                                  .user_data = command->output ? command->output : command->user_data,

@@ -9,7 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/backup/hooks.h"
-#include "operations/backup/restoration.h"
+#include "operations/backup/restore.h"
 #include "operations/context/unwell.h"
 #include "operations/converge/copies.h"
 #include "operations/converge/run.h"

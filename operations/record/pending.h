@@ -20,7 +20,7 @@ enum pending {
     PENDING_FORGETTING,  /* [names] of nodes, or true for all resources: see operations/realize/forget_resources.h */
     PENDING_FORGOTTEN,   /* [{"key", "message", …}] of what was given up: to be told until the next change */
     PENDING_HELD,        /* true: the workload holds its files still for a backup (operations/backup/hooks.h) */
-    PENDING_RESTORING,   /* {"phase", …}, see operations/backup/restoration.h */
+    PENDING_RESTORING,   /* {"phase", …}, see operations/backup/restore.h */
     PENDING_RESTART,     /* {"service", "nodes", …}, see operations/realize/restarts.h */
     PENDING_UNTRIED,     /* {"roll_back", …}: the configuration has not worked yet (operations/change/last_good.h) */
     PENDING_ROLLED_BACK, /* why the last update was rolled back: to be told until the next one */
@@ -46,7 +46,7 @@ int pending_end_replacement(json_object *changes, json_object *record);
 
 /* NULL: no action is pending. */
 const char *pending_action_name(json_object *record);
-/* Whether a restoration is in this phase. */
+/* Whether a restore is in this phase. */
 bool pending_is_restoring(json_object *record, const char *phase);
 /* Whether the configuration that has not worked yet gives nodes other programs: new ones, or former ones again. */
 bool pending_changes_programs(json_object *record);

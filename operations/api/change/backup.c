@@ -10,9 +10,8 @@
 #include "operations/backup/backup_data.h"
 #include "operations/backup/backup_output.h"
 #include "operations/backup/hooks.h"
-#include "operations/backup/restoration.h"
-#include "operations/backup/restore_local.h"
-#include "operations/backup/restore_method.h"
+#include "operations/backup/node_data.h"
+#include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/change/last_good.h"
 #include "operations/converge/admit.h"
@@ -76,11 +75,11 @@ static int explain_way_back(struct session *session, bool has_started, memories_
 /* A way back on the node goes first, since it needs no state. The watchdog stays until all has started. */
 static int go_on(struct session *session, struct way_back *way, const char *status, memories_error **error)
 {
-    session_step *went_on = restore_method_of(session)->went_on;
+    bool is_paused = pending_is_restoring(session->record, "read");
     memories_error *problem = NULL;
     struct child_result result;
-    bool has_started = went_on && way_back_take(STEAL(way), 0, &result) && result.end == CHILD_WELL;
-    int failed = has_started ? went_on(session, &problem) : 0;
+    bool has_started = is_paused && way_back_take(STEAL(way), 0, &result) && result.end == CHILD_WELL;
+    int failed = has_started ? restore_finish(session, &problem) : 0;
     if (!failed)
         failed = start_again(session, status, &problem);
     bool will_start = watchdog_close(session, way, !failed);
@@ -99,7 +98,7 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
     if (!failed)
         failed = restore_refuse_pending(session, error);
     bool runs = !failed && record_has_goal(session->record, "running");
-    bool is_here = !is_live && restore_is_here(session->provider);
+    bool is_here = !is_live && node_data_are_here(session->provider);
     if (failed || !runs)
         return failed    ? failed
                : is_here ? backup_data_read(session, NULL, output, error)
@@ -109,7 +108,7 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
     const struct restore_method *method = restore_method_of(session);
     session->reason = is_live ? FOR_RESUME : FOR_START;
     AUTO_FREE char *status = strdup(record_status(session->record));
-    failed = !status ? error_no_memory(error) : method->check_halt ? method->check_halt(session, error) : 0;
+    failed = status ? method->check_halt(session, error) : error_no_memory(error);
     if (!failed)
         failed = session_set_goal(session, NULL, "stopping", error);
     if (failed)

@@ -12,7 +12,7 @@
 #include "operations/api/outcome.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/offsite.h"
-#include "operations/backup/restoration.h"
+#include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/bootstrap/architecture.h"
 #include "operations/bootstrap/bootstrap.h"
@@ -170,7 +170,8 @@ static struct session *design(memories_context *context, memories_config *config
         session->reason = FOR_DEPLOY;
         if (!sharing_put_machine(session, blueprint, error) &&
             !blueprint_lower(provider, session->instance, &session->environment, NULL, blueprint, error) &&
-            !(config->backup && restore_check_nodes(session, blueprint->spec, config->backup_file, error)))
+            !(config->backup &&
+              restore_method_of(session)->check(session, blueprint->spec, config->backup_file, error)))
             return session;
     }
     blueprint_clear(blueprint);

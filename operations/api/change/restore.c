@@ -9,8 +9,7 @@
 #include "operations/archive/backup_file.h"
 #include "operations/archive/source.h"
 #include "operations/backup/backup_secrets.h"
-#include "operations/backup/restoration.h"
-#include "operations/backup/restore_method.h"
+#include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
 #include "operations/converge/admit.h"
 #include "operations/realize/realize.h"
@@ -103,7 +102,7 @@ static int carry_out(struct session *session, const memories_backup_file *source
     const struct restore_method *method = restore_method_of(session);
     AUTO_JSON json_object *state = failed ? NULL : restore_new_state(session, method->first_phase, NULL, source);
     if (!failed)
-        failed = state ? restore_check_nodes(session, NULL, source, error) : error_no_memory(error);
+        failed = state ? method->check(session, NULL, source, error) : error_no_memory(error);
     if (!failed)
         failed = method->prepare(session, &file, json_get_string(state, "token"), error);
     if (!failed && json_says(file.header, "deployment_id", session->id))

@@ -21,7 +21,7 @@ value_of() { etcd_client get --print-value-only "$1"; }
 revision() { etcd_client get colour -w json | read_json 'd["header"]["revision"]'; }
 cluster_id() { etcd_client get colour -w json | read_json 'd["header"]["cluster_id"]'; }
 
-# well - all members run, and agree; of a restoration nothing is left
+# well - all members run, and agree; of a restore nothing is left
 well() {
     equal "$(memories status one --json | read_json 'd["status"], [m["healthy"] for m in d["members"]]')" \
         "running [True, True, True]"

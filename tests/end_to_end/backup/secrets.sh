@@ -16,7 +16,7 @@ config:
 END
 password() { memories show "$1" --reveal db-password; }
 has_password() { [ "$(memories exec "$1" -- cat password 2>/dev/null)" = "$first" ]; }
-# fits NAME - its data and its program have the first password, and nothing of the restoration is left
+# fits NAME - its data and its program have the first password, and nothing of the restore is left
 fits() {
     has_password "$1" || fail "the data of $1 do not have the first password"
     equal "$(password "$1")" "$first"

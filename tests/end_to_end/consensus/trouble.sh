@@ -113,7 +113,7 @@ works one green
 ) >/dev/null
 expect 0 memories backup one "$test_dir/corrupt.backup"
 contains "$err" "has the alarm CORRUPT: the backup has the data of node1"
-# The alarm ends with the data that it is about, and not when they come back after a restoration that has failed.
+# The alarm ends with the data that it is about, and not when they come back after a restore that has failed.
 expect 1 memories restore one "$test_dir/keys.backup" --fault consensus:converge:1:failed
 contains "$err" "alarm CORRUPT of member 1"
 wait_until 30 has_status one "alarm CORRUPT"

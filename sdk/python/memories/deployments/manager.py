@@ -792,7 +792,7 @@ class DeploymentManager:
         from_cache: bool = False,
     ) -> Document:
         """Writes the data and the configuration into a file. Returns its name, "bytes", in "keep" the other files that
-        a restoration needs, "warnings", and what the topology tells.
+        a restore needs, "warnings", and what the topology tells.
 
         passphrase: seals the file, so that it needs nothing of this state directory.
         allow_data_loss: a backup without data may replace one that has some."""

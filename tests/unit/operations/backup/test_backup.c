@@ -1,5 +1,4 @@
-/* test_backup.c - files of backups, plain and sealed, whole and damaged; where they go;
- * and directories that change places, cut off anywhere */
+/* test_backup.c - files of backups, plain and sealed, whole and damaged, and where they go */
 #include <check.h>
 #include <fcntl.h>
 #include <openssl/sha.h>
@@ -17,7 +16,6 @@
 #include "operations/archive/source.h"
 #include "operations/archive/target.h"
 #include "operations/archive/writer.h"
-#include "operations/backup/exchange.h"
 
 #define FILE_BYTES_MAX (1u << 20)
 #define SEED 20261223u
@@ -284,74 +282,6 @@ START_TEST(a_backup_goes_through_a_pipe_and_leaves_nothing)
 }
 END_TEST
 
-/* ---- Directories ---- */
-
-/* What there may be at the path, prepared, and kept, when a process is killed: "-" is nothing. */
-static const struct {
-    const char *path, *prepared, *kept;
-} states[] = {
-    { "old", "new", "-" }, /* nothing done yet */
-    { "-", "new", "old" }, /* between two moves */
-    { "new", "-", "old" }, /* done */
-};
-
-static void make(const char *name, const char *content)
-{
-    AUTO_FREE char *path = path_of(name);
-    AUTO_FREE char *inside = text_format("%s/%s", path, content);
-    if (!strcmp(content, "-"))
-        return;
-    ck_assert_int_eq(mkdir(path, 0700), 0);
-    ck_assert_int_eq(mkdir(inside, 0700), 0);
-}
-
-static void expect(const char *name, const char *content)
-{
-    AUTO_FREE char *path = path_of(name);
-    AUTO_FREE char *inside = text_format("%s/%s", path, content);
-    if (strcmp(content, "-") != 0)
-        ck_assert_msg(!access(inside, F_OK), "%s is not %s", name, content);
-    else
-        ck_assert_msg(access(path, F_OK), "%s is there", name);
-}
-
-static char *make_state(int number)
-{
-    make("x", states[number].path);
-    make("x.restored", states[number].prepared);
-    make("x.kept", states[number].kept);
-    return path_of("x");
-}
-
-START_TEST(new_content_gets_its_place_from_anywhere)
-{
-    AUTO_FREE char *path = make_state(_i);
-    ck_assert_int_eq(exchange_mend(path, false, NULL), 0);
-    expect("x", _i ? "new" : "old");
-    ck_assert_int_eq(exchange_put(path, NULL), 0);
-    expect("x", "new");
-    expect("x.restored", "-");
-    expect("x.kept", "old");
-    ck_assert_int_eq(exchange_end(path, NULL), 0);
-    expect("x", "new");
-    expect("x.kept", "-");
-}
-END_TEST
-
-START_TEST(old_content_comes_back_from_anywhere)
-{
-    AUTO_FREE char *path = make_state(_i);
-    ck_assert_int_eq(exchange_mend(path, true, NULL), 0);
-    expect("x", _i == 2 ? "new" : "old");
-    for (int i = 0; i < 2; i++) {
-        ck_assert_int_eq(exchange_undo(path, NULL), 0);
-        expect("x", "old");
-        expect("x.restored", "-");
-        expect("x.kept", "-");
-    }
-}
-END_TEST
-
 int main(void)
 {
     Suite *suite = suite_create("backup");
@@ -367,8 +297,6 @@ int main(void)
     tcase_add_test(backup, links_are_followed);
     tcase_add_test(backup, a_backup_goes_through_a_pipe_and_leaves_nothing);
     tcase_add_test(backup, unknown_flags_are_refused);
-    tcase_add_loop_test(backup, new_content_gets_its_place_from_anywhere, 0, (int)ARRAY_COUNT(states));
-    tcase_add_loop_test(backup, old_content_comes_back_from_anywhere, 0, (int)ARRAY_COUNT(states));
     suite_add_tcase(suite, backup);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

@@ -1,5 +1,6 @@
-/* restoration.c - restores a backup's data into a deployment's nodes, see restoration.h */
-#include "operations/backup/restoration.h"
+/* restore.c - restores a backup's data into a deployment's nodes, see restore.h */
+#include "operations/backup/restore.h"
+#include "operations/backup/node_data.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -8,9 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/source.h"
-#include "operations/backup/restore_local.h"
 #include "operations/backup/restore_record.h"
-#include "operations/node/node_data.h"
 #include "operations/session/lineages.h"
 #include "operations/team/sharing.h"
 
@@ -22,16 +21,7 @@ bool restore_is_live(const struct plugin *topology)
 
 const struct restore_method *restore_method_of(const struct session *session)
 {
-    if (restore_is_live(session->topology))
-        return &restore_live;
-    return !restore_is_here(session->provider) && node_data_can(session->provider) ? &restore_remote : &restore_local;
-}
-
-int restore_check_nodes(struct session *session, json_object *spec, const memories_backup_file *source,
-                        memories_error **error)
-{
-    const struct restore_method *method = restore_method_of(session);
-    return method->check ? method->check(session, spec, source, error) : 0;
+    return restore_is_live(session->topology) ? &restore_live : &restore_files;
 }
 
 bool restore_lacks_files(const struct session *session)
@@ -65,10 +55,9 @@ int restore_begin(struct session *session, memories_error **error)
 {
     if (restore_lacks_files(session))
         return refuse_without_files(session, error);
-    session_step *begin = restore_method_of(session)->begin;
-    int failed = begin ? begin(session, error) : 0;
+    int failed = restore_method_of(session)->begin(session, error);
     json_object *state = pending_get(session->record, PENDING_RESTORING);
-    /* The topology is told the same when another command goes on with the restoration. */
+    /* The topology is told the same when another command goes on with the restore. */
     if (state && !json_get_string(state, "file") && !pending_is_restoring(session->record, "read"))
         session->reason = FOR_RESTORE;
     return failed;
@@ -76,8 +65,7 @@ int restore_begin(struct session *session, memories_error **error)
 
 int restore_fill(struct session *session, memories_error **error)
 {
-    session_step *fill = restore_method_of(session)->fill;
-    return fill ? fill(session, error) : 0;
+    return restore_method_of(session)->fill(session, error);
 }
 
 int restore_end(struct session *session, memories_error **error)
@@ -139,7 +127,7 @@ bool restore_undo(struct session *session, int failed, memories_error **error)
 
 int restore_check_provider(const struct plugin *provider, memories_error **error)
 {
-    if (restore_is_here(provider) || node_data_can(provider))
+    if (node_data_can(provider))
         return 0;
     error_set(error, MEMORIES_UNSUPPORTED, "the data of nodes of provider %s can't be reached from here",
               provider->name);

@@ -1,0 +1,379 @@
+/* node_data.c - runs the steps of node_data.sh on the data of nodes, see node_data.h */
+#include "operations/backup/node_data.h"
+
+#include <libgen.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "common/base/clock.h"
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+#include "operations/backup/restore_record.h"
+#include "operations/node/node_command.h"
+#include "operations/node/units.h"
+
+/* How long is waited for machines that boot and install their packages, unless the caller or the environment sets a
+ * limit; and for a connection that was lost, unless the caller's is sooner. */
+#define AWAIT_MS (15 * 60 * 1000)
+#define RECONNECT_MS (2 * 60 * 1000)
+/* Some clouds give a new machine its keys only after it answers logins. */
+#define DENIED_MS (60 * 1000)
+#define AGAIN_MS 2000
+/* Used if the configuration does not say how long services may take to start. */
+#define START_PERIOD_S 10
+
+/* the text of node_data.sh */
+extern const char script_node_data[];
+
+bool node_data_are_here(const struct plugin *provider)
+{
+    return json_get_bool(provider->description, "local_data", false) && provider->ops.provider.power;
+}
+
+bool node_data_can(const struct plugin *provider)
+{
+    return node_data_are_here(provider) ||
+           (provider->ops.provider.enter && json_get_string(provider->description, "service_units"));
+}
+
+/* ---- Directories on this machine ---- */
+
+/* "%d/etcd" is in the directory that the provider names for the node. */
+json_object *node_data_paths(struct session *session, const char *suffix, memories_error **error)
+{
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    AUTO_JSON json_object *directories = json_object_new_object(), *paths = json_object_new_object();
+    json_object *nodes = record_nodes(session->record);
+    int failed = !resources || !paths;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        const char *node = json_get_string(json_at(resources, i), "node");
+        const char *directory = json_get_string(json_get(json_at(resources, i), "outputs"), "data_directory");
+        failed = node && directory && json_set_string(directories, node, directory);
+    }
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *data = json_get_array(json_at(nodes, i), "data");
+        const char *name = json_get_string(json_at(nodes, i), "name"), *directory = json_get_string(directories, name);
+        for (size_t k = 0; !failed && k < json_count(data); k++) {
+            const char *place = json_string_at(data, k), *below = text_after(place, "%d");
+            AUTO_FREE char *path = directory && below ? text_format("%s%s%s", directory, below, suffix) : NULL;
+            failed = !path || json_set_string(json_ensure_object(paths, name), place, path);
+        }
+    }
+    if (!failed)
+        return STEAL(paths);
+    error_set(error, MEMORIES_FAILED, "it is not known where the nodes of %s hold their data", session->id);
+    return NULL;
+}
+
+char *node_data_directory(struct session *session, memories_error **error)
+{
+    bool is_here = node_data_are_here(session->provider);
+    AUTO_JSON json_object *paths = is_here ? node_data_paths(session, "", error) : NULL;
+    const char *directory = ".";
+    size_t count = 0;
+    json_each_member(paths, node, places) {
+        json_each_member(places, place, path) {
+            directory = json_object_get_string(path);
+            count++;
+        }
+    }
+    if (is_here && count != 1) {
+        if (paths)
+            error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are in %zu places, not in one", session->id, count);
+        return NULL;
+    }
+    char *copy = strdup(directory);
+    return copy ? copy : error_null(error);
+}
+
+int node_data_sync(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    int failed = resources ? 0 : MEMORIES_FAILED;
+    dev_t synced = 0; /* the nodes share one file system, as a rule */
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *outputs = json_get_object(json_object_array_get_idx(resources, i), "outputs");
+        const char *directory = json_get_string(outputs, "data_directory");
+        /* its parent, because it may belong to the node's own user */
+        AUTO_FREE char *copy = directory ? strdup(directory) : NULL;
+        const char *parent = copy ? dirname(copy) : NULL;
+        struct stat info;
+        if (directory && !copy)
+            return error_no_memory(error);
+        if (!parent || stat(parent, &info) || info.st_dev == synced)
+            continue;
+        failed = file_sync_disk(parent, error);
+        synced = info.st_dev;
+    }
+    return failed;
+}
+
+/* ---- One step on one node ---- */
+
+/* The steps of the script, and what an error says about a node on which one has failed. */
+static const struct {
+    const char *step, *doing;
+} steps[] = {
+    { "look", "be used: it is not a node that memories has set up" },
+    { "await", "finish its setup" },
+    { "pause", "stop its services" },
+    { "start", "start its services" },
+    { "watch", "keep its services running" },
+    { "receive", "take the data" },
+    { "hold_jobs", "hold its jobs" },
+    { "clear", "take the data" },
+    { "mend", "get its data directory back" },
+    { "set_aside", "keep its former data" },
+    { "put", "put the restored data in place" },
+    { "back", "put its former data back" },
+    { "forget", "remove what is left of the restore" },
+};
+
+static const char *describe(const char *step)
+{
+    size_t i = 0;
+    while (i < ARRAY_COUNT(steps) - 1 && strcmp(steps[i].step, step) != 0)
+        i++;
+    return steps[i].doing;
+}
+
+/* Adds the places of the data as the script needs them: "etcd" for "%d/etcd", and "." for "%d". */
+static int add_places(json_object *words, json_object *node)
+{
+    json_object *data = json_get_array(node, "data");
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(data); i++) {
+        const char *place = json_string_at(data, i);
+        failed = json_add_string(words, !strncmp(place, "%d/", 3) && place[3] ? place + 3 : ".");
+    }
+    return failed;
+}
+
+/* How long the services may take to start; in this time they may also end again. */
+static int add_start_period(struct session *session, json_object *words, json_object *node)
+{
+    json_object *health = json_get_object(record_spec(session->record), "health");
+    json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
+    int64_t delay_ms = 0;
+    for (size_t i = 0; i < json_count(services); i++) {
+        int64_t its_ms = json_get_int(json_object_array_get_idx(services, i), "start_delay_ms", 0);
+        delay_ms = its_ms > delay_ms ? its_ms : delay_ms;
+    }
+    AUTO_FREE char *text =
+        text_format("%lld", (long long)(json_get_int(health, "start_period_s", START_PERIOD_S) + delay_ms / 1000));
+    return text ? json_add_string(words, text) : MEMORIES_NO_MEMORY;
+}
+
+static json_object *make_command(struct session *session, json_object *node, const char *step)
+{
+    AUTO_JSON json_object *words = json_object_new_array();
+    AUTO_FREE char *script = text_format("%s%s", strcmp(step, "pause") ? "" : script_way_back, script_node_data);
+    const char *units = units_prefix(session);
+    int failed = !script || json_add_string(words, "sh") || json_add_string(words, "-c") ||
+                 json_add_string(words, script) || json_add_string(words, "sh") || json_add_string(words, step) ||
+                 json_add_string(words, units) ||
+                 (strcmp(step, "watch") != 0 ? add_places(words, node) : add_start_period(session, words, node));
+    return failed ? NULL : STEAL(words);
+}
+
+struct step {
+    const char *name;
+    int file;              /* a file that the script reads, or 0 */
+    int64_t timeout_ms;    /* 0: no limit */
+    struct way_back **way; /* not NULL: the step goes on, as this way back */
+};
+
+static int take_step_there(struct session *session, json_object *node, const struct step *step, memories_error **error)
+{
+    AUTO_JSON json_object *words = make_command(session, node, step->name);
+    AUTO_FREE const char **arguments = words ? exec_argv(words) : NULL;
+    if (!arguments)
+        return error_no_memory(error);
+    /* The host keys of machines that were just created can't be known yet. */
+    const struct node_command command = { .node = json_get_string(node, "name"),
+                                          .words = arguments,
+                                          .trust = pending_is_restoring(session->record, "wanted") ? EXEC_NEW_MACHINE
+                                                                                                   : EXEC_KNOWN_MACHINE,
+                                          .doing = describe(step->name),
+                                          .file = step->file,
+                                          .timeout_ms = step->timeout_ms };
+    return step->way ? way_back_open(session, &command, step->way, error) : node_command_run(session, &command, error);
+}
+
+/* lock: see node_data.sh. What the script prints is a warning. */
+static int take_step_at(struct session *session, const char *node, const char *path, const char *lock,
+                        const struct step *step, memories_error **error)
+{
+    AUTO_BUFFER struct buffer warning = { 0 };
+    const char *const words[] = { "sh", "-c", script_node_data, "sh", step->name, lock, path, NULL };
+    const struct node_command command = { .node = node,
+                                          .words = words,
+                                          .is_here = true,
+                                          .doing = describe(step->name),
+                                          .file = step->file,
+                                          .output = &warning };
+    if (step->file)
+        lseek(step->file, 0, SEEK_SET); /* each place gets all of the archive */
+    int failed = node_command_run(session, &command, error);
+    if (warning.length)
+        session_say(session, MEMORIES_EVENT_WARNING, "restore", warning.data);
+    return failed;
+}
+
+static int take_step(struct session *session, json_object *node, const struct step *step, memories_error **error)
+{
+    if (!node_data_are_here(session->provider))
+        return take_step_there(session, node, step, error);
+    const char *name = json_get_string(node, "name");
+    AUTO_JSON json_object *paths = node_data_paths(session, "", error);
+    AUTO_FREE char *lock = restore_nodes_path(session);
+    int failed = !paths ? MEMORIES_FAILED : lock ? directory_make(lock, 0700, error) : error_no_memory(error);
+    if (failed)
+        return failed;
+    json_each_member(json_get(paths, name), place, path) {
+        if (!failed)
+            failed = take_step_at(session, name, json_object_get_string(path), lock, step, error);
+    }
+    rmdir(lock);
+    return failed;
+}
+
+int node_data_receive(struct session *session, json_object *node, int file, memories_error **error)
+{
+    return take_step(session, node, &(struct step){ .name = "receive", .file = file }, error);
+}
+
+int node_data_pause(struct session *session, struct way_back **way, memories_error **error)
+{
+    json_object *holder = NULL, *nodes = record_nodes(session->record);
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        if (!json_count(json_get_array(json_at(nodes, i), "data")))
+            continue;
+        if (holder)
+            return error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are on more than one node", session->id);
+        holder = json_at(nodes, i);
+    }
+    return holder ? take_step(session, holder, &(struct step){ .name = "pause", .way = way }, error) : 0;
+}
+
+/* ---- Retries ---- */
+
+/* Whether the keys have been refused for so long that the cloud will not install them any more. *since_ms: when the
+ * node began to refuse them; 0: it does not. */
+static bool is_denied(int64_t *since_ms, const memories_error *problem)
+{
+    int64_t now = clock_monotonic_ms();
+    if (!problem->is_login_denied)
+        *since_ms = 0;
+    else if (!*since_ms)
+        *since_ms = now;
+    return *since_ms && now - *since_ms >= DENIED_MS;
+}
+
+/* Reports a problem unless it is the last one again, which *said keeps. */
+static void say_problem(struct session *session, char **said, const memories_error *problem)
+{
+    const char *output = memories_error_output(problem);
+    AUTO_FREE char *text = text_format("%s%s%.*s", memories_error_message(problem), output ? ": " : "",
+                                       output ? (int)strcspn(output, "\n") : 0, output ? output : "");
+    if (!text || text_equals(text, *said))
+        return;
+    session_say(session, MEMORIES_EVENT_PROGRESS, "restore", text);
+    free(*said);
+    *said = STEAL(text);
+}
+
+static int give_up(struct session *session, json_object *node, memories_error *problem, memories_error **error)
+{
+    error_set(error, MEMORIES_TIMEOUT, "%s of %s could not be used within %lld s", json_get_string(node, "name"),
+              session->id, (long long)(session->timeout_ms / 1000));
+    error_deployment_hint(error, "go on with: memories resume %s", session->id);
+    error_chain(error, problem);
+    return MEMORIES_TIMEOUT;
+}
+
+struct retries {
+    const char *step;
+    int64_t own_ms;       /* for how long */
+    bool may_take_longer; /* when the caller's limit is later */
+    bool is_cut_off;      /* a step that is under way ends with the limit */
+    /* Whether another try may succeed. NULL: there is only one. */
+    bool (*may_pass)(const memories_error *problem);
+};
+
+static int retry(struct session *session, json_object *node, const struct retries *retries, memories_error **error)
+{
+    int64_t own_ms = clock_monotonic_ms() + retries->own_ms, callers_ms = session->began_ms + session->timeout_ms;
+    bool is_callers = session->timeout_ms && (retries->may_take_longer || callers_ms < own_ms);
+    int64_t deadline_ms = is_callers ? callers_ms : own_ms, denied_since_ms = 0;
+    AUTO_FREE char *said = NULL;
+    for (;;) {
+        AUTO_ERROR memories_error *problem = NULL;
+        int64_t left_ms = deadline_ms - clock_monotonic_ms();
+        struct step step = { .name = retries->step };
+        if (retries->is_cut_off)
+            step.timeout_ms = left_ms > 1 ? left_ms : 1;
+        int failed = take_step(session, node, &step, &problem);
+        if (!failed)
+            return 0;
+        left_ms = deadline_ms - clock_monotonic_ms();
+        if (!retries->may_pass || !retries->may_pass(problem) || is_denied(&denied_since_ms, problem) ||
+            (left_ms <= 0 && !is_callers))
+            return error_move(error, STEAL(problem));
+        if (left_ms <= 0)
+            return give_up(session, node, STEAL(problem), error);
+        say_problem(session, &said, problem);
+        session_wait(session, left_ms < AGAIN_MS ? left_ms : AGAIN_MS);
+    }
+}
+
+static bool is_lost_connection(const memories_error *problem)
+{
+    return memories_error_code(problem) == MEMORIES_TRANSIENT;
+}
+
+/* A machine that is starting does not have all programs and systemd units yet. */
+static bool is_unfinished(const memories_error *problem)
+{
+    int code = memories_error_code(problem);
+    return code == MEMORIES_TRANSIENT || code == MEMORIES_FAILED || code == MEMORIES_CONFLICT;
+}
+
+static int for_nodes(struct session *session, const struct retries *retries, json_object *left_out,
+                     memories_error **error)
+{
+    json_object *nodes = record_nodes(session->record);
+    int failed = 0;
+    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
+        json_object *node = json_object_array_get_idx(nodes, i);
+        if (json_count(json_get_array(node, "data")) && !json_get(left_out, json_get_string(node, "name")))
+            failed = retry(session, node, retries, error);
+    }
+    return failed;
+}
+
+int node_data_step(struct session *session, const char *step, memories_error **error)
+{
+    return for_nodes(session, &(struct retries){ .step = step }, NULL, error);
+}
+
+int node_data_insist(struct session *session, const char *step, json_object *left_out, memories_error **error)
+{
+    const struct retries retries = { .step = step, .own_ms = RECONNECT_MS, .may_pass = is_lost_connection };
+    return for_nodes(session, &retries, left_out, error);
+}
+
+int node_data_await(struct session *session, memories_error **error)
+{
+    int64_t given_ms = session->context->operation_timeout_ms;
+    const struct retries retries = { .step = "await",
+                                     .own_ms = given_ms ? given_ms : AWAIT_MS,
+                                     .may_take_longer = true,
+                                     .is_cut_off = true,
+                                     .may_pass = is_unfinished };
+    return for_nodes(session, &retries, NULL, error);
+}
