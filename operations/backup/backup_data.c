@@ -5,7 +5,6 @@
 
 #include "common/base/buffer.h"
 #include "common/base/child.h"
-#include "common/product/notes.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -147,8 +146,8 @@ static int archive(struct session *session, bool is_used, struct backup_output *
 {
     memories_error *problem = NULL;
     AUTO_JSON json_object *changes = is_used ? json_object_new_array() : NULL;
-    bool has_server = json_get(record_spec(session->record), "memories_server");
-    const char *left_out = is_used ? hooks_left_out(session) : has_server ? SERVER_INDEX_PATH : NULL;
+    const char *cache = json_get_string(record_own_program(session->record), "cache");
+    const char *left_out = is_used ? hooks_left_out(session) : cache;
     AUTO_FREE char *exclusion = left_out ? text_format("--exclude=./%s", left_out) : NULL;
     if (left_out && !exclusion)
         return error_no_memory(error);

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
-#include "common/product/notes.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -42,9 +42,9 @@ static int refuse(const memories_context *context, const char *what, int64_t byt
 static int64_t measure_files(struct session *session, const char *option)
 {
     AUTO_FREE char *directory = node_data_directory(session, NULL);
-    bool has_server = json_get(record_spec(session->record), "memories_server");
-    const char *index = has_server ? "--exclude=" SERVER_INDEX_PATH : NULL;
-    const char *const words[] = { "du", "-sxk", option, "--exclude=.memories-restore", directory, index, NULL };
+    const char *cache = json_get_string(record_own_program(session->record), "cache");
+    AUTO_FREE char *exclusion = cache ? text_format("--exclude=%s", cache) : NULL;
+    const char *const words[] = { "du", "-sxk", option, "--exclude=.memories-restore", directory, exclusion, NULL };
     AUTO_BUFFER struct buffer output = { 0 };
     const struct node_command du = { .words = words,
                                      .is_here = node_data_are_here(session->provider),

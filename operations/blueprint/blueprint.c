@@ -27,8 +27,8 @@
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/bootstrap/explicit.h"
 #include "operations/bootstrap/gateway.h"
+#include "operations/bootstrap/legacy.h"
 #include "operations/bootstrap/notes.h"
-#include "operations/bootstrap/server.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/config/config.h"
 #include "operations/config/resolve.h"
@@ -107,11 +107,11 @@ static int ask_topology(const struct plugin *topology, const struct plugin *prov
         failed = document_check(schema_spec, blueprint->spec, topology, "spec", error);
     if (!failed)
         failed = require_sites(topology, blueprint, error);
-    if (!failed && uses_note(blueprint))
+    if (!failed && (legacy_translate(blueprint->spec) || uses_note(blueprint)))
         failed = error_no_memory(error);
     if (!failed)
         failed = shipments_split(blueprint->spec, error);
-    return failed ? failed : bootstrap_bring_programs(blueprint->spec, provider->description, error);
+    return !failed && legacy_replace_package(blueprint->spec, provider->description) ? error_no_memory(error) : failed;
 }
 
 /* Whether a text may refer to secrets. Most configurations have none, and need not be searched by their schema. */
@@ -365,7 +365,8 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
 static int lower(const struct plugin *provider, void *instance, const struct call_environment *environment,
                  struct blueprint *blueprint, json_object *settled, memories_error **error)
 {
-    if (server_place(blueprint->spec, blueprint->choices) || gateways_place(blueprint->spec, blueprint->choices) ||
+    if (shipments_place_stand_ins(blueprint->spec, blueprint->choices) ||
+        gateways_place(blueprint->spec, blueprint->choices) ||
         shipments_settle_addresses(blueprint->spec, blueprint->choices))
         return error_no_memory(error);
     json_object *resolved = bootstrap_resolve(blueprint->spec, blueprint->choices, error);

@@ -14,7 +14,7 @@
 #include "core/base/json.h"
 #include "operations/bootstrap/gateway.h"
 #include "operations/bootstrap/notes.h"
-#include "operations/bootstrap/server.h"
+#include "operations/bootstrap/shipment.h"
 
 struct knowledge {
     json_object *rules;  /* "architecture" of the provider's description */
@@ -136,43 +136,13 @@ static int check_executables(const struct knowledge *known, json_object *spec, m
 
 /* ---- What the core ships ---- */
 
-static json_object *server_of(json_object *node)
-{
-    return json_get_object(json_get(node, "bootstrap"), "memories_server");
-}
-
-static bool wants_server(json_object *node)
-{
-    return server_of(node);
-}
-
-static bool wants_worker(json_object *node)
-{
-    return json_get(server_of(node), "worker");
-}
-
-static const struct shipped {
-    const char *what, *where, *package, *program;
-    bool (*is_wanted)(json_object *node);
-    const char *stand_in; /* what the node does without it; NULL: it is needed */
-} shipped_programs[] = {
-    { "gateway", "config.network.load_balancer", GATEWAY_PROGRAM, GATEWAY_PROGRAM, gateway_is_wanted, NULL },
-    { "worker", "config.server", WORKER_NAME, WORKER_NAME "/" WORKER_NAME, wants_worker, NULL },
-    { "server", "config.server", SERVER_NAME, SERVER_NAME, wants_server, "answers only /healthz and /v1/info" },
+/* A program of this installation that a node is to get. */
+struct shipped {
+    const char *name;  /* also that of its package */
+    bool is_folder;    /* the program is the file of the same name in it */
+    const char *where; /* the key that asks for it */
+    const char *lack;  /* what the node does without it; NULL: it is needed */
 };
-
-/* The first node that wants the program, and for whose processor the installation has none; NULL: all is well. */
-static json_object *find_unserved(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
-                                  const char *built_for)
-{
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
-        const char *has = shipped->is_wanted(node) ? architecture_of(known, node) : NULL;
-        if (has && strcmp(has, built_for) && !architecture_has(has, shipped->program))
-            return node;
-    }
-    return NULL;
-}
 
 /* A note where something stands in for the program, and else a refusal. problem, hint: NULL without memory. */
 static int tell_lack(const struct shipped *shipped, int code, const char *problem, const char *hint, json_object *notes,
@@ -180,8 +150,8 @@ static int tell_lack(const struct shipped *shipped, int code, const char *proble
 {
     if (!problem || !hint)
         return error_no_memory(error);
-    if (shipped->stand_in) {
-        AUTO_FREE char *text = text_format("%s, so it %s; %s", problem, shipped->stand_in, hint);
+    if (shipped->lack) {
+        AUTO_FREE char *text = text_format("%s, so it %s; %s", problem, shipped->lack, hint);
         return notes_add(notes, shipped->where, text) ? error_no_memory(error) : 0;
     }
     error_set(error, code, "%s", problem);
@@ -190,40 +160,51 @@ static int tell_lack(const struct shipped *shipped, int code, const char *proble
     return code;
 }
 
-static int check_installed(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
-                           json_object *notes, memories_error **error)
-{
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
-        if (!shipped->is_wanted(node) || architecture_has(architecture_of(known, node), shipped->program))
-            continue;
-        AUTO_FREE char *problem =
-            text_format(MISSING_PACKAGE "%s needs", shipped->package, json_get_string(node, "name"));
-        AUTO_FREE char *hint = text_format(MISSING_PACKAGE_HINT, shipped->package);
-        return tell_lack(shipped, MEMORIES_UNSUPPORTED, problem, hint, notes, error);
-    }
-    return 0;
-}
-
-static int check_shipped(const struct knowledge *known, json_object *nodes, const struct shipped *shipped,
+static int check_shipped(const struct knowledge *known, json_object *node, const struct shipped *shipped,
                          json_object *notes, memories_error **error)
 {
-    AUTO_FREE char *path = architecture_path(NULL, shipped->program);
-    if (!path)
-        return error_no_memory(error);
-    const char *built_for = architecture_of_program(path);
+    const char *name = shipped->name, *has = architecture_of(known, node);
+    AUTO_FREE char *file = shipped->is_folder ? text_format("%s/%s", name, name) : strdup(name);
+    AUTO_FREE char *path = file ? architecture_path(NULL, file) : NULL;
+    if (!path || architecture_has(has, file))
+        return path ? 0 : error_no_memory(error);
+    const char *built_for = architecture_of_program(path), *what = text_after(name, "memories-");
     if (!built_for)
         built_for = own_architecture();
-    json_object *node = built_for ? find_unserved(known, nodes, shipped, built_for) : NULL;
-    if (!node)
-        return known->needs_programs && access(path, F_OK) ? check_installed(known, nodes, shipped, notes, error) : 0;
-    const char *has = architecture_of(known, node);
-    AUTO_FREE char *problem = text_format("the %s of this installation is for %s CPUs, and %s is %s", shipped->what,
-                                          built_for, json_get_string(node, "name"), has);
-    AUTO_FREE char *hint = text_format("install the one for %s as docs/install.md tells, or choose a machine type or "
-                                       "hardware.cpu.architecture with %s",
-                                       has, built_for);
-    return tell_lack(shipped, MEMORIES_INVALID, problem, hint, notes, error);
+    if (has && built_for && strcmp(has, built_for)) {
+        AUTO_FREE char *problem = text_format("the %s of this installation is for %s CPUs, and %s is %s",
+                                              what ? what : name, built_for, json_get_string(node, "name"), has);
+        AUTO_FREE char *hint = text_format("install the one for %s as docs/install.md tells, or choose a machine type "
+                                           "or hardware.cpu.architecture with %s",
+                                           has, built_for);
+        return tell_lack(shipped, MEMORIES_INVALID, problem, hint, notes, error);
+    }
+    if (!known->needs_programs || !access(path, F_OK))
+        return 0;
+    AUTO_FREE char *problem = text_format(MISSING_PACKAGE "%s needs", name, json_get_string(node, "name"));
+    AUTO_FREE char *hint = text_format(MISSING_PACKAGE_HINT, name);
+    return tell_lack(shipped, MEMORIES_UNSUPPORTED, problem, hint, notes, error);
+}
+
+/* is_noted: another node has got a note, which stands for all. */
+static int check_node(const struct knowledge *known, json_object *node, bool is_noted, json_object *notes,
+                      memories_error **error)
+{
+    static const struct shipped gateway = { .name = GATEWAY_PROGRAM, .where = "config.network.load_balancer" };
+    json_object *shipment = shipment_of(node), *stand_in = shipment_stand_in(shipment);
+    json_object *files = json_get_array(shipment, "files");
+    const char *where = stand_in ? json_get_string(stand_in, "where") : "config";
+    const struct shipped folder = { .name = json_get_string(shipment, "program"), .is_folder = true, .where = where };
+    int failed = gateway_is_wanted(node) ? check_shipped(known, node, &gateway, notes, error) : 0;
+    if (!failed && folder.name)
+        failed = check_shipped(known, node, &folder, notes, error);
+    for (size_t i = 0; !failed && stand_in && !is_noted && i < json_count(files); i++) {
+        const struct shipped file = { .name = json_get_string(json_at(files, i), "program"),
+                                      .where = where,
+                                      .lack = json_get_string(stand_in, "lack") };
+        failed = file.name ? check_shipped(known, node, &file, notes, error) : 0;
+    }
+    return failed;
 }
 
 int architecture_check(json_object *spec, json_object *description, json_object *choices, bool is_first,
@@ -234,7 +215,9 @@ int architecture_check(json_object *spec, json_object *description, json_object 
     if (json_get_bool(known.rules, "of_this_machine", false))
         return known.own ? check_executables(&known, spec, error) : 0;
     int failed = check_executables(&known, spec, error);
-    for (size_t i = 0; !failed && i < ARRAY_COUNT(shipped_programs); i++)
-        failed = check_shipped(&known, json_get_array(spec, "nodes"), &shipped_programs[i], notes, error);
+    json_object *nodes = json_get_array(spec, "nodes");
+    size_t former_notes = json_count(notes);
+    for (size_t i = 0; !failed && i < json_count(nodes); i++)
+        failed = check_node(&known, json_at(nodes, i), json_count(notes) > former_notes, notes, error);
     return failed;
 }

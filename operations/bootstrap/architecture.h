@@ -7,8 +7,8 @@
 
 #include <memories/memories.h>
 
-/* Fails with MEMORIES_INVALID if a node is known to have another architecture; for a server that has a stand-in it adds
- * a note. description: the provider's. choices: its choices; with NULL only what the description tells is known.
+/* Fails with MEMORIES_INVALID if a node is known to have another architecture; for a program that has a stand-in it
+ * adds a note. description: the provider's. choices: its choices; with NULL only what the description tells is known.
  * is_first: the deployment is about to be created, so a program that is not installed counts too
  * (MEMORIES_UNSUPPORTED). */
 int architecture_check(json_object *spec, json_object *description, json_object *choices, bool is_first,

@@ -161,7 +161,7 @@ static json_object *resolve_node(struct resolver *resolver, json_object *node)
 {
     AUTO_JSON json_object *copy = json_object_new_object();
     resolver->node = json_get_string(node, "name");
-    resolver->has_directory = json_get(shipment_of(node), "directory") || shipment_has_worker(shipment_of(node));
+    resolver->has_directory = json_get(shipment_of(node), "directory") || json_get(shipment_of(node), "program");
     json_each_member(node, name, value) {
         bool bootstrap = !strcmp(name, "bootstrap") && value;
         json_object *resolved = bootstrap ? resolve(resolver, value) : json_ref(value);

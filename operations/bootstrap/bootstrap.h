@@ -12,10 +12,6 @@
  */
 json_object *bootstrap_resolve(json_object *spec, json_object *choices, memories_error **error);
 
-/* Some nodes need programs of memories as packages. If the provider's description does not say that it installs them,
- * they become files in the spec (programs.c). */
-int bootstrap_bring_programs(json_object *spec, json_object *description, memories_error **error);
-
 /* Copies the `user` of each service from another spec. 0 or MEMORIES_NO_MEMORY. */
 int bootstrap_copy_users(json_object *spec, json_object *from);
 

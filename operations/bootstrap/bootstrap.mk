@@ -3,10 +3,10 @@ operations_sources += \
 	%D%/bootstrap.c %D%/bootstrap.h \
 	%D%/explicit.c %D%/explicit.h \
 	%D%/gateway.c %D%/gateway.h \
+	%D%/legacy.c %D%/legacy.h \
 	%D%/notes.h \
-	%D%/programs.c \
-	%D%/server.c %D%/server.h \
 	%D%/shipment.c %D%/shipment.h \
+	%D%/stand_in.c \
 	%D%/users.c
 operations_strings += node/receiver.py.c %D%/server_script.py.c
 CLEANFILES += %D%/server_script.py.c

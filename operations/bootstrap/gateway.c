@@ -7,13 +7,15 @@
 #include "common/product/gateway.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/server.h"
 #include "operations/bootstrap/shipment.h"
 
 #define MEMBER "memories_gateway"
 #define PROGRAM_PATH "%c/gateway/" GATEWAY_PROGRAM
 /* node/updater/gateway.py makes it. */
 #define ACME_STATE "%c/shipping/certificates"
+
+/* The texts of node/scripts/install_*.sh, each behind that of retry.sh. */
+extern const char script_install_haproxy[], script_install_lego[];
 
 bool gateway_is_wanted(json_object *node)
 {
@@ -103,6 +105,23 @@ static int lead_to_loopback(json_object *settings)
     return content ? json_set_string(settings, "content", content) : MEMORIES_NO_MEMORY;
 }
 
+/* These are no packages of the bootstrap, because a node that reaches no mirror would then start nothing at all. */
+static int add_installer(json_object *shipment, json_object *choices, const char *script)
+{
+    if (json_get_bool(choices, "own_programs", false))
+        return 0;
+    AUTO_JSON json_object *command = json_object_new_array();
+    if (json_add_string(command, "sh") || add_option(command, "-c", script))
+        return MEMORIES_NO_MEMORY;
+    json_object *commands = json_ensure_array(shipment, "commands");
+    return json_has(commands, command) ? 0 : json_add(commands, STEAL(command));
+}
+
+int gateway_install_haproxy(json_object *shipment, json_object *choices)
+{
+    return add_installer(shipment, choices, script_install_haproxy);
+}
+
 static int place(json_object *node, json_object *options, json_object *choices, json_object *balancer)
 {
     json_object *bootstrap = json_get(node, "bootstrap");
@@ -119,9 +138,9 @@ static int place(json_object *node, json_object *options, json_object *choices, 
     if (json_get_bool(balancer, "direct", false) && json_set_bool(shipment, "has_direct_gateway", true))
         return MEMORIES_NO_MEMORY;
     bool orders = json_count(json_get(json_get(balancer, "acme"), "certificates"));
-    return (!shipment_is_server(shipment) && server_add_installer(shipment, choices, script_install_haproxy)) ||
-           (orders && (json_set_bool(shipment, "has_acme", true) ||
-                       server_add_installer(shipment, choices, script_install_lego)));
+    return gateway_install_haproxy(shipment, choices) ||
+           (orders &&
+            (json_set_bool(shipment, "has_acme", true) || add_installer(shipment, choices, script_install_lego)));
 }
 
 int gateways_place(json_object *spec, json_object *choices)

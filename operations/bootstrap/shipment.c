@@ -21,14 +21,9 @@ json_object *shipment_of(json_object *node)
     return json_get_object(json_get_object(node, "bootstrap"), "shipment");
 }
 
-bool shipment_is_server(json_object *shipment)
+json_object *shipment_stand_in(json_object *shipment)
 {
-    return json_get_bool(shipment, "is_server", false);
-}
-
-bool shipment_has_worker(json_object *shipment)
-{
-    return json_get_bool(shipment, "has_worker", false);
+    return json_get_object(shipment, "stand_in");
 }
 
 bool shipment_has_gateway(json_object *shipment)
@@ -196,7 +191,7 @@ int shipments_split(json_object *spec, memories_error **error)
     json_object *nodes = json_get_array(spec, "nodes");
     for (size_t i = 0; i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i);
-        if (shipment_of(node) && split(node))
+        if (shipment_of(node) && !shipment_stand_in(shipment_of(node)) && split(node))
             return error_no_memory(error);
         if (has_source(node))
             return error_set(error, MEMORIES_INTERNAL,

@@ -24,10 +24,9 @@
 /* The shipment of a node of a spec; NULL: it has none. Borrowed. */
 json_object *shipment_of(json_object *node);
 
-/* Whether it is that of the Memories Server (server.h). shipment: may be NULL. */
-bool shipment_is_server(json_object *shipment);
-/* Whether its directory is the folder of the server's worker, which is packed only when it is shipped. */
-bool shipment_has_worker(json_object *shipment);
+/* {"for", "where", "lack"} if the node works without it, and so gets it after the topology has converged; or NULL.
+ * shipment: may be NULL. */
+json_object *shipment_stand_in(json_object *shipment);
 /* Whether one of its services is the gateway of a load balancer (gateway.h). */
 bool shipment_has_gateway(json_object *shipment);
 
@@ -44,6 +43,8 @@ int shipment_add_service(json_object *node, json_object *service);
 /* For a spec as the topology has planned it: fills the shipments, and puts launchers and the receiver in their place.
  */
 int shipments_split(json_object *spec, memories_error **error);
+/* It leaves out those with `stand_in`, whose place depends on the provider's choices. This places them (stand_in.c). */
+int shipments_place_stand_ins(json_object *spec, json_object *choices);
 /* Lets the receiver listen on all addresses of those nodes whose address the choices do not tell. */
 int shipments_settle_addresses(json_object *spec, json_object *choices);
 /* When the accounts are settled: tells each receiver which of them may get the settings of which service. */

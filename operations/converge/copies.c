@@ -284,13 +284,13 @@ int copies_add_emptied(struct session *session, bool with_lost, json_object *nam
     return status ? 0 : MEMORIES_FAILED;
 }
 
-/* A stop records the revision, to which the next start is held; the server's replicas may hide a loss that nobody has
- * seen yet. Only a loss that is on record is worth waiting for: to stop must work when nothing answers. */
+/* A stop records the revision, to which the next start is held; an own program's replicas may hide a loss that nobody
+ * has seen yet. Only a loss that is on record is worth waiting for: to stop must work when nothing answers. */
 static json_object *look_before_switching_off(struct session *session)
 {
     if (any_set_has(session, "best"))
         return look(session, 0, NULL);
-    bool matters = session->reason == FOR_STOP || json_get(record_spec(session->record), "memories_server");
+    bool matters = session->reason == FOR_STOP || record_own_program(session->record);
     bool runs = record_has_goal(session->record, "running");
     return matters && runs && any_set_has(session, "revision") ? look_briefly(session) : NULL;
 }

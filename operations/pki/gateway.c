@@ -14,7 +14,6 @@
 #include "core/base/json.h"
 #include "operations/pki/certificate.h"
 
-#define REFERENCE "secret:" GATEWAY_HOLDER "/certificate"
 #define DAY_MS INT64_C(86400000)
 
 /* text may be NULL. */
@@ -54,19 +53,23 @@ static void append_own(struct buffer *list, X509 *certificate)
 
 /* One that was made for new addresses ends later than the others, and would not be due when these are renewed. It would
  * then end first, and `status` warns only of them. */
-static bool ends_first(const struct secrets *secrets)
+static bool ends_first(const struct secrets *secrets, const char *reference)
 {
     struct dates own, client;
-    return secrets_dates(secrets, REFERENCE, &own) && secrets_dates(secrets, "secret:client/certificate", &client) &&
+    return secrets_dates(secrets, reference, &own) && secrets_dates(secrets, "secret:client/certificate", &client) &&
            own.until_ms + DAY_MS < client.until_ms;
 }
 
-int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
+int gateway_prepare(struct secrets *secrets, const char *group, json_object *addresses, enum secrets_renewal renewal,
                     memories_error **error)
 {
+    AUTO_FREE char *holder = text_format("group/%s", group);
+    AUTO_FREE char *reference = text_format("secret:group/%s/certificate", group);
+    if (!holder || !reference)
+        return error_no_memory(error);
     struct buffer list = { 0 };
     ERR_set_mark(); /* the queue of errors belongs to the program that uses the library */
-    X509 *present = read_first(secrets_get(secrets, REFERENCE, NULL, NULL));
+    X509 *present = read_first(secrets_get(secrets, reference, NULL, NULL));
     if (present && has_all(present, addresses))
         append_own(&list, present);
     else
@@ -77,7 +80,7 @@ int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secret
     AUTO_FREE char *text = buffer_take(&list);
     if (!text)
         return error_no_memory(error);
-    return secrets_renew_holder(secrets, GATEWAY_HOLDER, text, ends_first(secrets) ? RENEW_ALL : renewal, error);
+    return secrets_renew_holder(secrets, holder, text, ends_first(secrets, reference) ? RENEW_ALL : renewal, error);
 }
 
 /* ---- The user's own ---- */

@@ -9,11 +9,9 @@
 
 #include "operations/pki/pki.h"
 
-#define GATEWAY_HOLDER "group/memories-server"
-
-/* Makes or renews it, at the latest with the client's. Its addresses and DNS names stay as long as all of these are
- * among them. */
-int gateway_prepare(struct secrets *secrets, json_object *addresses, enum secrets_renewal renewal,
+/* Makes or renews it as that of this group, at the latest with the client's. Its addresses and DNS names stay as long
+ * as all of these are among them. */
+int gateway_prepare(struct secrets *secrets, const char *group, json_object *addresses, enum secrets_renewal renewal,
                     memories_error **error);
 
 /* Why a certificate of the user's is not PEM with the key that belongs to it; NULL if it is. */

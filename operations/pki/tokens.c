@@ -25,8 +25,7 @@
 
 json_object *tokens_of(json_object *spec)
 {
-    json_object *server = json_get_object(spec, "memories_server");
-    return json_get_array(server ? server : spec, "tokens");
+    return json_get_array(spec, "tokens");
 }
 
 /* ---- The digests, in the form of sha256sum ---- */

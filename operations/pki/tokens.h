@@ -1,5 +1,5 @@
 /*
- * tokens.h - the secrets that the core generates for a spec: passwords, and the tokens of a Memories Server
+ * tokens.h - the secrets that the core generates for a spec: passwords and tokens
  *
  * They lie beside the certificates: tokens/NAME, and their digests in tokens.sha256. A node may get either.
  */

@@ -6,26 +6,14 @@
 
 #include "common/base/text.h"
 #include "common/product/architecture.h"
-#include "common/product/gateway.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/server.h"
+#include "operations/bootstrap/legacy.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/bundle/pack.h"
 #include "operations/team/sharing.h"
-
-/* Adds the file that a server implies. A gateway that an earlier release has recorded is started by the same path. */
-static int add_implied(json_object *files, json_object *shipment)
-{
-    bool is_server = shipment_is_server(shipment);
-    if (!is_server && (!shipment_has_gateway(shipment) || json_find(files, "program", GATEWAY_PROGRAM)))
-        return 0;
-    json_object *file = json_add_new_object(files);
-    return json_set_string(file, "path", SERVER_SHIPPED_PATH) ||
-           json_set_string(file, "program", is_server ? SERVER_NAME : GATEWAY_PROGRAM);
-}
 
 static int pack_once(struct own_programs *programs, const char *path, memories_context *context, memories_error **error)
 {
@@ -76,15 +64,13 @@ int own_programs_pack(struct own_programs *programs, memories_context *context, 
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i), *shipment = shipment_of(node);
         const char *name = json_get_string(node, "name");
-        AUTO_JSON json_object *files = json_object_new_array();
-        if (json_add_all(files, json_get(shipment, "files")) || add_implied(files, shipment))
-            return error_no_memory(error);
+        json_object *files = json_get_array(shipment, "files");
         for (size_t k = 0; !failed && k < json_count(files); k++) {
             const char *program = json_get_string(json_at(files, k), "program");
             failed = program ? pack_for_node(programs, context, choices, name, program, error) : 0;
         }
-        if (!failed && shipment_has_worker(shipment))
-            failed = pack_for_node(programs, context, choices, name, WORKER_NAME, error);
+        if (!failed && json_get(shipment, "program"))
+            failed = pack_for_node(programs, context, choices, name, json_get_string(shipment, "program"), error);
     }
     return failed;
 }
@@ -99,10 +85,10 @@ void own_programs_close(struct own_programs *programs)
 int own_programs_add(const struct own_programs *programs, const char *node, json_object *shipment)
 {
     json_object *of_node = json_get(programs->of_nodes, node);
-    if (shipment_has_worker(shipment) && json_set_string(shipment, "directory", json_get_string(of_node, WORKER_NAME)))
-        return MEMORIES_NO_MEMORY;
-    json_object *files = json_ensure_array(shipment, "files");
-    int failed = add_implied(files, shipment);
+    const char *folder = json_get_string(shipment, "program");
+    int failed = folder && json_set_string(shipment, "directory", json_get_string(of_node, folder));
+    json_object_object_del(shipment, "program");
+    json_object *files = json_get_array(shipment, "files");
     for (size_t i = 0; !failed && i < json_count(files); i++) {
         json_object *file = json_at(files, i);
         const char *program = json_get_string(file, "program");
@@ -117,7 +103,7 @@ int own_programs_add(const struct own_programs *programs, const char *node, json
 
 static bool are_pinned(json_object *spec)
 {
-    return json_get(spec, "pinned") && (json_get(spec, "memories_server") || json_get(spec, "load_balancer"));
+    return json_get(spec, "pinned") && (json_get(spec, "own_program") || json_get(spec, "load_balancer"));
 }
 
 static bool are_shipped(json_object *shipment)
@@ -126,12 +112,14 @@ static bool are_shipped(json_object *shipment)
     for (size_t i = 0; i < json_count(files); i++)
         if (json_get(json_at(files, i), "program"))
             return true;
-    return shipment_is_server(shipment) || shipment_has_gateway(shipment);
+    return json_get(shipment, "program");
 }
 
 bool own_programs_are_used(json_object *record)
 {
     json_object *nodes = record_nodes(record);
+    if (legacy_translate(record_spec(record))) /* no session has read this record */
+        return true;
     for (size_t i = 0; i < json_count(nodes); i++)
         if (are_shipped(shipment_of(json_at(nodes, i))))
             return true;

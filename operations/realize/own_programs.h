@@ -1,4 +1,4 @@
-/* own_programs.h - the programs of this installation that shipments need: files with a `program`, and the worker */
+/* own_programs.h - the programs of this installation that shipments and their files name as `program` */
 #ifndef OPERATIONS_REALIZE_OWN_PROGRAMS_H
 #define OPERATIONS_REALIZE_OWN_PROGRAMS_H
 
@@ -21,7 +21,7 @@ int own_programs_add(const struct own_programs *programs, const char *node, json
 
 /* Whether the nodes of a record run any: by their shipments, or as images that the topology has pinned. */
 bool own_programs_are_used(json_object *record);
-/* The step that tells a team of the images that a deployment or an update has pinned. ship_nodes tells of the rest. */
+/* The step that tells a team of the images that a deployment or an update has pinned. ship.c tells of the rest. */
 int own_programs_note_pinned(struct session *session, memories_error **error);
 
 #endif

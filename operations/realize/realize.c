@@ -29,11 +29,9 @@
 #include "operations/realize/restarts.h"
 #include "operations/realize/revive.h"
 #include "operations/realize/ship.h"
-#include "operations/realize/ship_server.h"
 #include "operations/realize/switching.h"
 #include "operations/realize/unseen.h"
 #include "operations/session/secrets.h"
-#include "operations/session/server_secrets.h"
 #include "operations/shared/shared.h"
 #include "operations/status/programs.h"
 #include "operations/uses/uses.h"
@@ -90,12 +88,6 @@ static int note_working(struct session *session, memories_error **error)
         (failure && pending_put(changes, record, PENDING_ROLLED_BACK, json_ref(failure))))
         return error_no_memory(error);
     return session_update(session, STEAL(changes), error);
-}
-
-/* The nodes have their addresses only now. */
-static int certify_gateways(struct session *session, memories_error **error)
-{
-    return server_secrets_certify(session, RENEW_NOTHING, error);
 }
 
 /* Why finished work does not count as "running"; NULL if it does. dead: a failed check of an address, or NULL. */
@@ -204,16 +196,15 @@ static const struct step to_running[] = {
     { session_revive_others, IF_WAITING },
     { restore_fill, ALWAYS },
     { ship_all, IF_WAITING },
-    { ship_server_update, IF_WAITING },
     { restarts_take_turns, IF_WAITING },
-    { certify_gateways, ALWAYS },
+    { session_certify_gateways, ALWAYS }, /* the nodes have their addresses only now */
     { session_converge, IF_WAITING },
-    { ship_server, IF_WAITING },
+    { ship_late, IF_WAITING },
     { traffic_await, IF_WAITING },
     { hooks_catch_up, IF_WAITING },
     { restore_end, ALWAYS },
     { renew_finish_rotation, IF_WAITING },
-    { server_secrets_drop_revoked, IF_WAITING },
+    { session_drop_revoked_tokens, IF_WAITING },
     { note_working, IF_WAITING },
     { uses_leave, IF_WAITING },
     { uses_warn_of_users, ALWAYS },
@@ -229,7 +220,7 @@ static const struct step to_stopped[] = {
     { action_drop_if_moot, ALWAYS }, /* first: it must not come back after a stop that fails */
     { uses_warn_of_users, ALWAYS },  { switch_off_all, ALWAYS },
     { uses_enter, ALWAYS }, /* a cloud gives the addresses of stopped nodes to strangers */
-    { drop_restart, ALWAYS },        { server_secrets_drop_revoked, ALWAYS },
+    { drop_restart, ALWAYS },        { session_drop_revoked_tokens, ALWAYS },
     { orphans_stop_former, ALWAYS }, /* or a stopped deployment would still run somewhere */
     { settle_stopped, ALWAYS },      { NULL, 0 },
 };

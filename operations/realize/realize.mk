@@ -17,7 +17,6 @@ operations_sources += \
 	%D%/restarts.c %D%/restarts.h \
 	%D%/revive.c %D%/revive.h \
 	%D%/ship.c %D%/ship.h \
-	%D%/ship_server.c %D%/ship_server.h \
 	%D%/switching.c %D%/switching.h \
 	%D%/turns.c %D%/turns.h \
 	%D%/unseen.c %D%/unseen.h

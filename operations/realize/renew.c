@@ -9,9 +9,7 @@
 #include "operations/realize/create.h"
 #include "operations/realize/power.h"
 #include "operations/realize/ship.h"
-#include "operations/realize/ship_server.h"
 #include "operations/session/secrets.h"
-#include "operations/session/server_secrets.h"
 
 int renew_staying(struct session *session, bool *all, memories_error **error)
 {
@@ -74,14 +72,14 @@ int renew_finish_rotation(struct session *session, memories_error **error)
         if (!failed)
             failed = create_all(session, error);
         if (!failed)
-            failed = server_secrets_certify(session, RENEW_NOTHING, error);
+            failed = session_certify_gateways(session, error);
         if (!failed)
             failed = session_converge(session, error);
         json_object_put(STEAL(session->shipped)); /* they have the certificate of the round before */
-        if (!failed && sites_in(record_spec(session->record)))
-            failed = ship_all(session, error);
         if (!failed)
-            failed = ship_server(session, error);
+            failed = ship_late(session, error);
+        if (!failed && !session->shipped && sites_in(record_spec(session->record)))
+            failed = ship_all(session, error);
     }
     return failed;
 }

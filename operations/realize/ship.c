@@ -24,6 +24,7 @@
 #include "operations/realize/revive.h"
 #include "operations/record/names.h"
 #include "operations/session/balancer.h"
+#include "operations/session/secrets.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 #include "operations/team/sharing.h"
@@ -36,6 +37,17 @@
 #define SHORT_RUNS_MAX 4
 #define TRANSFERS_MAX 10
 #define SIDE_BY_SIDE_MAX 16
+/* For an optional shipment. Its receiver starts together with the stand-in, which has just answered. */
+#define REACH_WITHIN_MS 5000
+
+struct shipping {
+    bool is_optional;     /* a node that can't get its shipment is a warning, and the next one has its turn */
+    bool takes_turns;     /* after programs have restarted, the topology has to work before the next node is changed */
+    bool hands_over;      /* the nodes take turns, and the topology is told before each */
+    bool side_by_side;    /* nothing serves yet, so that the nodes need not wait for each other */
+    json_object *reached; /* gets {node: true} of those that have their shipments; or NULL */
+    json_object *overlapped; /* gets {node: "overlapped"} where a version has started beside its old one; or NULL */
+};
 
 struct delivery {
     struct receiver receiver;
@@ -93,10 +105,9 @@ static int offer(json_object **answer, void *user_data, memories_error **error)
         return failed == MEMORIES_CANCELLED ? session_cancelled(delivery->receiver.session, error)
                                             : error_move(error, STEAL(problem));
     }
-    int64_t patience_ms = delivery->shipping->reach_within_ms;
     if (!failed)
         delivery->answered_ms = clock_monotonic_ms();
-    else if (patience_ms && clock_monotonic_ms() - delivery->answered_ms >= patience_ms)
+    else if (delivery->shipping->is_optional && clock_monotonic_ms() - delivery->answered_ms >= REACH_WITHIN_MS)
         return error_set(error, MEMORIES_FAILED, "gave up %s", memories_error_message(problem));
     if (failed && (refuse_broken_receiver(delivery, error) || refuse_blocked_port(delivery, error)))
         return MEMORIES_FAILED;
@@ -226,16 +237,43 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
 
 /* ---- All of them ---- */
 
-/* {node: true} of those whose shipments are not the server's. New reference; NULL without memory. */
-static json_object *find_own_shipments(json_object *record)
+/* {node: true} of those that have a shipment. New reference; NULL without memory. */
+static json_object *find_shipments(json_object *record)
 {
     AUTO_JSON json_object *names = json_object_new_object();
     for (size_t i = 0; i < json_count(record_nodes(record)); i++) {
-        json_object *node = json_object_array_get_idx(record_nodes(record), i), *shipment = shipment_of(node);
-        if (shipment && !shipment_is_server(shipment) && json_set_bool(names, json_get_string(node, "name"), true))
+        json_object *node = json_at(record_nodes(record), i);
+        if (shipment_of(node) && json_set_bool(names, json_get_string(node, "name"), true))
             return NULL;
     }
     return STEAL(names);
+}
+
+/* The first node's, which stands for all where a stand-in matters; or NULL. */
+static json_object *first_shipment(json_object *record)
+{
+    return shipment_of(json_at(record_nodes(record), 0));
+}
+
+/* For an optional shipment: turns what has gone wrong into a warning, unless the whole work has to end. */
+static int excuse(struct session *session, const char *node, memories_error *problem, memories_error **error)
+{
+    int code = memories_error_code(problem);
+    if (code == MEMORIES_CANCELLED || code == MEMORIES_NO_MEMORY || code == MEMORIES_BUSY)
+        return error_move(error, problem);
+    AUTO_FREE char *reason = error_reason(problem);
+    json_object *stand_in = shipment_stand_in(first_shipment(session->record));
+    bool has_arrived = pending_get(session->record, PENDING_ARRIVED);
+    session_printf(session, MEMORIES_EVENT_WARNING, "ship",
+                   "%s could not be brought to %s, which %s: %s%s; try again with: memories start %s",
+                   json_get_string(stand_in, "for"), node,
+                   has_arrived ? "goes on with what it has" : json_get_string(stand_in, "lack"), reason ? reason : "",
+                   problem->output ? " (it installs HAProxy from the node's package mirror, and its output is in the "
+                                     "log of memories-receiver)"
+                                   : "",
+                   session->id);
+    memories_error_free(problem);
+    return 0;
 }
 
 /* It grows whenever a node is created again. */
@@ -328,7 +366,8 @@ static void end_early(struct delivery *delivery)
             early_offer_end(delivery->early[i], NULL, NULL);
 }
 
-int ship_nodes(struct session *session, const struct shipping *shipping, memories_error **error)
+/* Brings each node its shipment, whatever is noted. */
+static int ship_nodes(struct session *session, const struct shipping *shipping, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_recorded(session, error);
     AUTO_JSON json_object *request = resources ? session_topology_request(session, "ship", resources, error) : NULL;
@@ -366,7 +405,7 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
         if (rests && (failed = hand_over(session, name, error)))
             break;
         if (shipment && deliver(&delivery, node, shipment, &problem)) {
-            failed = shipping->excuse ? shipping->excuse(session, name, problem, error) : error_move(error, problem);
+            failed = shipping->is_optional ? excuse(session, name, problem, error) : error_move(error, problem);
             is_whole = false;
         } else if (shipment && shipping->reached && json_set_bool(shipping->reached, name, true)) {
             failed = error_no_memory(error);
@@ -380,9 +419,59 @@ int ship_nodes(struct session *session, const struct shipping *shipping, memorie
     return session_set_pending(session, PENDING_SHIPPED, stamp_of(session, resources), error);
 }
 
+/* ---- Where the nodes have a stand-in ---- */
+
+static int note_arrival(struct session *session, memories_error **error)
+{
+    if (pending_get(session->record, PENDING_ARRIVED))
+        return 0;
+    return session_set_pending(session, PENDING_ARRIVED, json_object_new_boolean(true), error);
+}
+
+/* Programs that were removed in between count too: their nodes start them again with the tokens that they had. */
+static bool replaces_programs(json_object *record)
+{
+    return pending_get(record, PENDING_ARRIVED) && pending_changes_programs(record);
+}
+
+static int relieve_stand_ins(struct session *session, memories_error **error)
+{
+    memories_error *problem = NULL;
+    json_object_put(session->shipped);
+    session->shipped = json_object_new_object();
+    int failed = session->shipped ? session_certify_gateways(session, error) : error_no_memory(error);
+    if (failed)
+        return failed;
+    bool replaces = replaces_programs(session->record),
+         has_gateway = shipment_has_gateway(first_shipment(session->record));
+    const struct shipping shipping = { .is_optional = !replaces && !has_gateway,
+                                       .takes_turns = replaces && has_gateway,
+                                       .side_by_side = !pending_get(session->record, PENDING_ARRIVED),
+                                       .reached = session->shipped };
+    ship_nodes(session, &shipping, &problem);
+    if (problem)
+        return shipping.is_optional ? excuse(session, session->id, problem, error) : error_move(error, problem);
+    return json_object_object_length(session->shipped) ? note_arrival(session, error) : 0;
+}
+
+/* ---- The steps ---- */
+
+int ship_late(struct session *session, memories_error **error)
+{
+    if (!shipment_stand_in(first_shipment(session->record)) || session->shipped)
+        return 0;
+    /* The record may not know of it: it was recovered, or the node went on when its sender was interrupted. */
+    int failed = json_get_bool(session->converged, "has_server", false) ? note_arrival(session, error) : 0;
+    if (!failed)
+        failed = relieve_stand_ins(session, error);
+    return failed || !json_object_object_length(session->shipped) ? failed : session_converge(session, error);
+}
+
 int ship_all(struct session *session, memories_error **error)
 {
-    AUTO_JSON json_object *names = find_own_shipments(session->record);
+    if (shipment_stand_in(first_shipment(session->record)))
+        return replaces_programs(session->record) ? relieve_stand_ins(session, error) : 0;
+    AUTO_JSON json_object *names = find_shipments(session->record);
     if (!names || !json_object_object_length(names))
         return names ? 0 : error_no_memory(error);
     AUTO_JSON json_object *resources = session_recorded(session, error);

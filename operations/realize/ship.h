@@ -1,27 +1,21 @@
-/* ship.h - the step that brings the nodes their shipments (operations/bootstrap/shipment.h), and switches them to these
+/*
+ * ship.h - the steps that bring the nodes their shipments (operations/bootstrap/shipment.h), and switch them to these
+ *
+ * A node with a stand-in works without its shipment. So a failure to bring that is a warning, unless an update or a
+ * roll-back has to replace programs that have arrived: nobody must believe a token revoked that is not. Behind a load
+ * balancer it is always an error, since the node's gateway comes with it.
  */
 #ifndef OPERATIONS_REALIZE_SHIP_H
 #define OPERATIONS_REALIZE_SHIP_H
 
 #include "operations/session/session.h"
 
-/* Each node is asked what it lacks, so the step can be repeated. That they have all is noted as PENDING_SHIPPED: a
- * start then works from a machine that the receivers' firewall does not let in. */
+/* Before the topology converges. Each node is asked what it lacks, so the step can be repeated. That they have all is
+ * noted as PENDING_SHIPPED: a start then works from a machine that the receivers' firewall does not let in. With a
+ * stand-in it only replaces programs that have arrived, which may keep the topology from converging. */
 int ship_all(struct session *session, memories_error **error);
 
-struct shipping {
-    int64_t reach_within_ms; /* a receiver that has not answered by then is given up; 0: the usual time */
-    /* Takes over the problem of one node. Unless it fails, the next node has its turn. NULL: a problem ends the work.
-     */
-    int (*excuse)(struct session *session, const char *node, memories_error *problem, memories_error **error);
-    json_object *reached;    /* gets {node: true} of those that have their shipments; or NULL */
-    json_object *overlapped; /* gets {node: "overlapped"} where a version has started beside its old one; or NULL */
-    bool takes_turns;  /* after programs have restarted, the topology has to work before the next node is changed */
-    bool hands_over;   /* the nodes take turns, and the topology is told before each */
-    bool side_by_side; /* nothing serves yet, so that the nodes need not wait for each other */
-};
-
-/* Brings each node its shipment, whatever is noted. */
-int ship_nodes(struct session *session, const struct shipping *shipping, memories_error **error);
+/* When it has converged, and the nodes are known to be up: brings what has a stand-in, and lets it converge again. */
+int ship_late(struct session *session, memories_error **error);
 
 #endif

@@ -20,7 +20,7 @@ static const struct {
     [PENDING_UNTRIED] = { "untried", false, true },       [PENDING_ROLLED_BACK] = { "rolled_back", false, false },
     [PENDING_SOURCES] = { "sources", true, true },        [PENDING_SHIPPED] = { "shipped", false, false },
     [PENDING_FORGETTING] = { "giving_up", false, false }, [PENDING_FORGOTTEN] = { "forgotten", false, true },
-    [PENDING_ORIGIN] = { "origin", false, true },         [PENDING_SERVER_ARRIVED] = { "server_arrived", true, true },
+    [PENDING_ORIGIN] = { "origin", false, true },         [PENDING_ARRIVED] = { "server_arrived", true, true },
     [PENDING_ACTION] = { "action", true, true },          [PENDING_MOVE] = { "move", true, true },
     [PENDING_REFERENCES] = { "references", true, true },
 };

@@ -45,6 +45,11 @@ json_object *choice_nodes(json_object *choices)
     return json_get_object(choices, "nodes");
 }
 
+json_object *record_own_program(json_object *record)
+{
+    return json_get_object(record_spec(record), "own_program");
+}
+
 json_object *record_nodes(json_object *record)
 {
     return json_get_array(record_spec(record), "nodes");

@@ -27,6 +27,8 @@ json_object *choice_nodes(json_object *choices);
 
 /* The nodes of the recorded spec. Borrowed. */
 json_object *record_nodes(json_object *record);
+/* {"name", "title", "cache"} if they run a program of this installation in place of the user's; or NULL. Borrowed. */
+json_object *record_own_program(json_object *record);
 /* goal: "running", "stopped" or "deleted". record may be NULL. */
 bool record_has_goal(json_object *record, const char *goal);
 /* Whether the deployment has ever worked as a whole, so that its nodes may hold data. */

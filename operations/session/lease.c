@@ -103,8 +103,9 @@ int session_begin(struct session *session, json_object *record, memories_error *
     if (failed)
         return error_move(error, STEAL(problem));
     session->admission.is_new = true;
-    session_use_record(session, json_ref(record));
-    failed = keep_lease(session, error);
+    failed = session_use_record(session, json_ref(record), error);
+    if (!failed)
+        failed = keep_lease(session, error);
     if (failed)
         store_deployment_delete(session->store, session->id, session->lease->fence, NULL);
     return failed;
@@ -124,8 +125,8 @@ int session_lock(struct session *session, memories_error **error)
         return MEMORIES_NOT_FOUND;
     json_object *config = record_config(record);
     bool is_stale = session->follows_record && !json_object_equal(config, record_config(session->record));
-    session_use_record(session, record);
-    if ((failed = pending_refuse_moving(record, error)) || (failed = shared_load_secrets(session->store, error)))
+    if ((failed = session_use_record(session, record, error)) || (failed = pending_refuse_moving(record, error)) ||
+        (failed = shared_load_secrets(session->store, error)))
         return failed;
     secrets_forget(session->secrets); /* the former holder may have replaced them */
     return is_stale ? session_use_config(session, config, error) : 0;

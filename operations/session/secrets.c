@@ -1,16 +1,90 @@
-/* secrets.c - the certificates of a session's nodes, see secrets.h */
+/* secrets.c - the certificates and tokens of a deployment, see secrets.h */
 #include "operations/session/secrets.h"
 
+#include <arpa/inet.h>
 #include <string.h>
 
+#include "common/base/text.h"
+#include "common/product/sites.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
 #include "operations/blueprint/certificates.h"
-#include "operations/session/server_secrets.h"
+#include "operations/pki/gateway.h"
+#include "operations/pki/sites.h"
+#include "operations/pki/tokens.h"
+#include "operations/session/balancer.h"
 #include "operations/session/static_ips.h"
 #include "operations/shared/shared.h"
+
+/* Clients refuse certificates that are much longer. */
+#define CERTIFIED_NODES_MAX 100
+
+/* ---- The gateways' certificate ---- */
+
+/* Others' providers may tell a host name. */
+static int add_address(json_object *addresses, const char *address)
+{
+    struct in6_addr parsed;
+    bool is_ip = address && (inet_pton(AF_INET, address, &parsed) == 1 || inet_pton(AF_INET6, address, &parsed) == 1);
+    return is_ip && !json_has_string(addresses, address) ? json_add_string(addresses, address) : 0;
+}
+
+/* A balancer may have a DNS name. */
+static bool is_host(const char *text)
+{
+    return *text && !text[strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.:-")];
+}
+
+/* Of the first nodes of the spec. New reference; NULL without memory. */
+static json_object *list_addresses(json_object *nodes, json_object *resources)
+{
+    AUTO_JSON json_object *addresses = json_object_new_array(), *outputs = json_object_new_object();
+    int failed = !addresses || !outputs;
+    for (size_t i = 0; !failed && i < json_count(resources); i++) {
+        json_object *resource = json_object_array_get_idx(resources, i), *its = json_get(resource, "outputs");
+        if (json_get_string(resource, "node") && json_get(its, "address"))
+            failed = json_set(outputs, json_get_string(resource, "node"), json_ref(its));
+    }
+    for (size_t i = 0; !failed && i < json_count(nodes) && i < CERTIFIED_NODES_MAX; i++) {
+        json_object *its = json_get(outputs, json_get_string(json_object_array_get_idx(nodes, i), "name"));
+        failed = add_address(addresses, json_get_string(its, "address")) ||
+                 add_address(addresses, json_get_string(its, "private_address"));
+    }
+    return failed ? NULL : STEAL(addresses);
+}
+
+/* Another certificate would replace a swarm's tasks, which these commands promise to leave alone. */
+static bool keeps_addresses(const struct session *session)
+{
+    bool restarts_service = pending_get(session->record, PENDING_RESTART) && !pending_restarts_nodes(session->record);
+    return json_get(record_spec(session->record), "services") && (session->reason == FOR_SCALE || restarts_service);
+}
+
+static int certify_gateways(struct session *session, enum secrets_renewal renewal, memories_error **error)
+{
+    const char *group = json_get_string(record_own_program(session->record), "name");
+    if (!group || !secrets_have_authority(session->secrets))
+        return 0;
+    AUTO_JSON json_object *resources = session_recorded(session, error);
+    if (!resources)
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *addresses =
+        list_addresses(keeps_addresses(session) ? NULL : record_nodes(session->record), resources);
+    const char *balancer = balancer_address(session, resources);
+    if (!addresses || (balancer && is_host(balancer) && json_add_string(addresses, balancer)))
+        return error_no_memory(error);
+    int failed = gateway_prepare(session->secrets, group, addresses, renewal, error);
+    return failed ? failed : shared_save_secrets(session->store, error);
+}
+
+int session_certify_gateways(struct session *session, memories_error **error)
+{
+    return certify_gateways(session, RENEW_NOTHING, error);
+}
+
+/* ---- The nodes' certificates ---- */
 
 /* Whether there is a client's certificate, or one can be signed. */
 static bool has_client(struct session *session)
@@ -83,7 +157,7 @@ int session_prepare_secrets(struct session *session, memories_error **error)
         failed = session_issue_certificates(session, record_spec(session->record), record_choices(session->record),
                                             rotates ? RENEW_ALL : RENEW_NOTHING, error);
     if (!failed)
-        failed = server_secrets_certify(session, rotates ? RENEW_ALL : RENEW_NOTHING, error);
+        failed = certify_gateways(session, rotates ? RENEW_ALL : RENEW_NOTHING, error);
     if (!failed && rotates)
         failed = session_advance_rotation(session, error);
     if (!failed)
@@ -91,4 +165,80 @@ int session_prepare_secrets(struct session *session, memories_error **error)
     if (!failed && renewed)
         failed = record_renewal(session, resources, error);
     return failed ? failed : session_judge_certificates(session, error);
+}
+
+/* ---- The tokens ---- */
+
+int session_drop_revoked_tokens(struct session *session, memories_error **error)
+{
+    int failed = tokens_keep_only(secrets_directory(session->secrets), tokens_of(record_spec(session->record)), error);
+    return failed ? failed : shared_save_secrets(session->store, error);
+}
+
+/* ---- The values ---- */
+
+/* What is not on this machine is left out. */
+static int add_value(json_object *values, struct secrets *secrets, const char *key, const char *reference)
+{
+    const char *text = secrets_get(secrets, reference, NULL, NULL);
+    return text ? json_set_string(values, key, text) : 0;
+}
+
+static int add_pem(json_object *values, struct secrets *secrets, const char *key, const char *holder)
+{
+    AUTO_FREE char *first = text_format("secret:%s/certificate", holder),
+                   *second = text_format("secret:%s/key", holder);
+    if (!first || !second)
+        return MEMORIES_NO_MEMORY;
+    const char *certificate = secrets_get(secrets, first, NULL, NULL);
+    const char *private_key = secrets_get(secrets, second, NULL, NULL);
+    if (!certificate || !private_key)
+        return 0;
+    AUTO_FREE char *pem = text_format("%s%s", certificate, private_key);
+    return !pem || json_set_string(values, key, pem);
+}
+
+static int add_sites(json_object *values, struct secrets *secrets, json_object *orders)
+{
+    static const char *const shared[] = { SITES_ACCOUNT_KEY, SITES_THUMBPRINT, SITES_PEER_KEY };
+    int failed = add_pem(values, secrets, SITES_DEFAULT_CERTIFICATE, SITES_HOLDER);
+    for (size_t i = 0; !failed && i < ARRAY_COUNT(shared); i++)
+        failed = add_value(values, secrets, shared[i], shared[i]);
+    for (size_t i = 0; !failed && i < json_count(orders); i++) {
+        const char *id = json_get_string(json_at(orders, i), "id");
+        AUTO_FREE char *key = text_format(SITES_KEY_FORMAT, id), *request = text_format(SITES_REQUEST_FORMAT, id);
+        failed =
+            !key || !request || add_value(values, secrets, key, key) || add_value(values, secrets, request, request);
+    }
+    return failed;
+}
+
+static int add_gateway(json_object *values, struct secrets *secrets, const char *group)
+{
+    AUTO_FREE char *holder = text_format("group/%s", group);
+    AUTO_FREE char *certificate = text_format("secret:group/%s/certificate", group);
+    AUTO_FREE char *key = text_format("secret:group/%s/key", group);
+    return !holder || !certificate || !key || add_value(values, secrets, "secret:gateway/certificate", certificate) ||
+           add_value(values, secrets, "secret:gateway/key", key) ||
+           add_pem(values, secrets, "secret:gateway/pem", holder);
+}
+
+json_object *session_secret_values(struct session *session, json_object *record)
+{
+    json_object *recorded = record_secrets(record), *tokens = tokens_of(record_spec(record));
+    const char *group = json_get_string(record_own_program(record), "name");
+    struct secrets *secrets = session->secrets;
+    AUTO_JSON json_object *values = recorded ? json_copy(recorded) : json_object_new_object();
+    if (sites_in(record_spec(record)) && add_sites(values, secrets, sites_orders_in(record_spec(record))))
+        return NULL;
+    if (!values || !tokens)
+        return STEAL(values);
+    int failed = add_value(values, secrets, SECRET_DIGESTS, SECRET_DIGESTS) ||
+                 add_value(values, secrets, "secret:gateway/authority", "secret:ca/certificate") ||
+                 (group && add_gateway(values, secrets, group));
+    for (size_t i = 0; !failed && i < json_count(tokens); i++) {
+        AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", json_string_at(tokens, i));
+        failed = !reference || add_value(values, secrets, reference, reference);
+    }
+    return failed ? NULL : STEAL(values);
 }

@@ -1,4 +1,4 @@
-/* secrets.h - makes and renews the certificates that the recorded nodes need */
+/* secrets.h - makes and renews the certificates and tokens that a recorded deployment needs */
 #ifndef OPERATIONS_SESSION_SECRETS_H
 #define OPERATIONS_SESSION_SECRETS_H
 
@@ -15,5 +15,15 @@ int session_issue_certificates(struct session *session, json_object *spec, json_
 int session_prepare_secrets(struct session *session, memories_error **error);
 /* Sets session->certificates_ended. */
 int session_judge_certificates(struct session *session, memories_error **error);
+/* Brings the certificate of a spec's `own_program` up to the addresses that the nodes have on record. */
+int session_certify_gateways(struct session *session, memories_error **error);
+
+/* Forgets the tokens that the spec does not name. Until the deployment has worked with it, or is stopped, a roll-back
+ * needs them. */
+int session_drop_revoked_tokens(struct session *session, memories_error **error);
+
+/* The values for secret_values_put: those of the record, and the generated ones by their references. New reference;
+ * NULL without memory. */
+json_object *session_secret_values(struct session *session, json_object *record);
 
 #endif

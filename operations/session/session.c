@@ -13,6 +13,7 @@
 #include "core/base/json.h"
 #include "core/engine/adopt.h"
 #include "operations/blueprint/joins.h"
+#include "operations/bootstrap/legacy.h"
 #include "operations/context/care_lock.h"
 #include "operations/packing/packing.h"
 #include "operations/packing/sources.h"
@@ -241,22 +242,21 @@ struct session *session_new(memories_context *context, const char *id, const cha
     return session->provider && !open_instance(session, config, error) ? STEAL(session) : NULL;
 }
 
-void session_use_record(struct session *session, json_object *record)
+int session_use_record(struct session *session, json_object *record, memories_error **error)
 {
     json_object_put(session->record);
     session->record = record;
     admission_learn(&session->admission, record);
     session->environment.admission = &session->admission;
+    return legacy_translate(record_spec(record)) ? error_no_memory(error) : 0;
 }
 
 struct session *session_for_config(memories_context *context, json_object *record, json_object *config,
                                    memories_error **error)
 {
-    struct session *session = session_new(context, record_id(record), record_name(record), record_topology(record),
-                                          record_provider(record), config, error);
-    if (session)
-        session_use_record(session, json_ref(record));
-    return session;
+    AUTO_SESSION struct session *session = session_new(context, record_id(record), record_name(record),
+                                                       record_topology(record), record_provider(record), config, error);
+    return session && !session_use_record(session, json_ref(record), error) ? STEAL(session) : NULL;
 }
 
 struct session *session_for_record(memories_context *context, json_object *record, memories_error **error)
@@ -293,9 +293,10 @@ struct session *session_salvage(memories_context *context, json_object *record, 
 {
     static const struct plugin missing;
     struct session *session = session_without_plugins(context, record_id(record), record_name(record), error);
-    if (!session)
+    if (!session || session_use_record(session, json_ref(record), error)) {
+        session_free(session);
         return NULL;
-    session_use_record(session, json_ref(record));
+    }
     const struct plugin *topology = context_topology(context, record_topology(record), record_config(record), NULL);
     const struct plugin *provider = isolated_provider(session, &session->unopened);
     session->topology = topology ? topology : &missing;

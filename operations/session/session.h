@@ -91,8 +91,8 @@ static inline void session_cleanup(struct session **session)
     session_free(*session);
 }
 #define AUTO_SESSION __attribute__((cleanup(session_cleanup)))
-/* Sets the session's record. Takes it over. */
-void session_use_record(struct session *session, json_object *record);
+/* Sets the session's record, with its spec in today's form. Takes it over. */
+int session_use_record(struct session *session, json_object *record, memories_error **error);
 
 /* Sets the time limit, counted from the beginning of the call; 0: none. */
 void session_set_timeout(struct session *session, int64_t timeout_ms);

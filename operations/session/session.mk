@@ -8,7 +8,6 @@ operations_sources += \
 	%D%/log_request.c %D%/log_request.h \
 	%D%/login.c %D%/login.h \
 	%D%/secrets.c %D%/secrets.h \
-	%D%/server_secrets.c %D%/server_secrets.h \
 	%D%/session.c %D%/session.h \
 	%D%/static_ips.c %D%/static_ips.h \
 	%D%/topology_request.c %D%/topology_request.h \

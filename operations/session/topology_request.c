@@ -10,7 +10,6 @@
 #include "operations/session/balancer.h"
 #include "operations/session/lineages.h"
 #include "operations/session/secrets.h"
-#include "operations/session/server_secrets.h"
 
 static const char *role_of(json_object *spec_nodes_by_name, const char *name)
 {
@@ -69,7 +68,7 @@ json_object *session_topology_request_of(struct session *session, json_object *r
     json_object *spec = record_spec(record), *mtu = json_get(record_choices(record), "mtu");
     AUTO_JSON json_object *request = json_object_new_object();
     json_object *nodes = topology_nodes(session, spec, resources);
-    AUTO_JSON json_object *values = server_secrets_values(session, record);
+    AUTO_JSON json_object *values = session_secret_values(session, record);
     AUTO_JSON json_object *whole = values ? secret_values_put(spec, values) : NULL;
     if (!nodes || json_set(request, "nodes", nodes) || json_set_int(request, "version", 1) ||
         json_set_string(request, "deployment", session->id) || json_set_string(request, "reason", reason) ||

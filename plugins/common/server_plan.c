@@ -5,10 +5,12 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/product/notes.h"
 #include "plugins/common/server.h"
 #include "plugins/common/worker.h"
 
 #define SERVICE "memories-server"
+#define TITLE "the Memories Server"
 #define PLACE "%c/server/"
 #define FIRST_TOKEN "first"
 #define REPLICA_TOKEN "replica"
@@ -34,7 +36,7 @@ static void grant(struct server_plan *plan, const char *name, const char *right,
     spec->failed |= !tokens;
     plan->tokens = tokens ? tokens : "";
     if (!sha256)
-        spec->failed |= json_add_string(json_get(json_get(spec->document, "memories_server"), "tokens"), name);
+        spec->failed |= json_add_string(json_get(spec->document, "tokens"), name);
 }
 
 static int32_t check_token(struct memories_call *call, json_object *tokens, size_t index)
@@ -77,6 +79,17 @@ static int32_t read_tokens(struct server_plan *plan, json_object *tokens)
     return MEMORIES_OK;
 }
 
+/* "memories_server" is for the topology's other slots. Its tokens are the same array as the spec's, because a core of
+ * 1.0.0 that gets the record looks for them there, and would else revoke them. */
+static void describe_program(struct spec *spec)
+{
+    json_object *server = json_set_new_object(spec->document, "memories_server");
+    json_object *program = json_set_new_object(spec->document, "own_program");
+    spec->failed |= json_set_string(program, "name", SERVICE) | json_set_string(program, "title", TITLE) |
+                    json_set_string(program, "cache", SERVER_INDEX_PATH) |
+                    json_set_new(server, "tokens", json_ref(json_set_new_array(spec->document, "tokens")));
+}
+
 int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_replicas)
 {
     json_object *gateway = gateway_of(spec), *tokens = json_get_array(gateway, "tokens");
@@ -90,7 +103,7 @@ int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_r
             spec->call, MEMORIES_INVALID, "config.server.gateway.first_token",
             "add one to config.server.gateway.tokens, such as {name: second, right: write, space: \"*\"}",
             "without the first token nobody could use the server");
-    spec->failed |= !json_set_new_array(json_set_new_object(spec->document, "memories_server"), "tokens");
+    describe_program(spec);
     if (has_first)
         grant(plan, FIRST_TOKEN, "write", "*", NULL);
     if (has_replicas)
@@ -216,11 +229,49 @@ void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role
     spec_set_user(spec, service, NULL);
 }
 
+/* The bare service becomes the stand-in of a shipped one, whose command this returns. */
+static json_object *add_shipment(struct spec *spec, json_object *bootstrap)
+{
+    json_object *shipment = json_set_new_object(bootstrap, "shipment");
+    json_object *stand_in = json_set_new_object(shipment, "stand_in");
+    json_object *program = json_add_new_object(json_set_new_array(shipment, "files"));
+    spec->failed |= json_set_int(shipment, "port", spec_use_inner_port(spec, RECEIVER_PORT)) |
+                    json_set_bool(shipment, "needs_haproxy", true) | json_set_string(stand_in, "for", TITLE) |
+                    json_set_string(stand_in, "where", "config.server") |
+                    json_set_string(stand_in, "lack", "answers only /healthz and /v1/info") |
+                    json_set_string(program, "path", PLACE SERVICE) | json_set_string(program, "program", SERVICE);
+    json_object *bare = json_find(json_get(bootstrap, "services"), "name", SERVICE);
+    json_object *service = json_add_new_object(json_set_new_array(shipment, "services"));
+    spec->failed |=
+        json_take_members(service, bare, (const char *const[]){ "name", "restart", "stop_timeout_ms", NULL });
+    spec->failed |=
+        json_set_string(json_set_new_object(service, "environment"), "MEMORIES_SERVER_PROGRAM", PLACE SERVICE);
+    json_object *command = json_set_new_array(service, "command");
+    SPEC_ADD_WORDS(spec, command, PLACE SERVICE);
+    for (size_t i = 1; i < json_count(json_get(bare, "command")); i++)
+        SPEC_ADD_WORDS(spec, command, json_string_at(json_get(bare, "command"), i));
+    return command;
+}
+
+struct file {
+    const char *option, *path, *member, *value;
+};
+
+/* No other service may read the server's keys. */
+static void add_file(struct spec *spec, json_object *bootstrap, json_object *command, const struct file *given)
+{
+    json_object *file = json_add_new_object(json_get(json_get(bootstrap, "shipment"), "files"));
+    spec->failed |= json_set_string(file, "path", given->path);
+    spec->failed |= json_set_string(file, given->member, given->value);
+    spec->failed |= json_set_string(file, "mode", "0600");
+    spec->failed |= json_set_string(file, "service", SERVICE);
+    SPEC_ADD_WORDS(spec, command, given->option, given->path);
+}
+
 json_object *server_add_to_node(const struct server_plan *plan, json_object *bootstrap, const char *role)
 {
-    const struct {
-        const char *option, *path, *member, *value;
-    } files[] = {
+    static const struct file worker_token = { "--worker-token", PLACE "worker-token", "secret", WORKER_TOKEN };
+    const struct file files[] = {
         { "--tokens", PLACE "tokens", "content", plan->tokens },
         { "--digests", PLACE "digests", "secret", "secret:tokens/digests" },
         { "--certificate", PLACE "gateway.crt", "secret", "secret:gateway/certificate" },
@@ -229,24 +280,19 @@ json_object *server_add_to_node(const struct server_plan *plan, json_object *boo
     };
     struct spec *spec = plan->spec;
     server_add_bare(spec, bootstrap, role);
-    json_object *server = json_set_new_object(bootstrap, "memories_server");
-    spec->failed |= json_set_int(server, "receiver_port", spec_use_inner_port(spec, RECEIVER_PORT));
+    json_object *arguments = add_shipment(spec, bootstrap);
     if (server_is_balanced(spec))
         spec_use_inner_port(spec, SERVER_PROXY_PORT);
-    json_object *arguments = json_set_new_array(server, "arguments"), *list = json_set_new_array(server, "files");
     server_add_gateway_options(plan, arguments);
     if (plan->is_guarded) /* where its account can't write there, the first store too waits for `converge` */
         SPEC_ADD_WORDS(spec, arguments, "--witness", "%c/notes.witness");
-    for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
-        if (!files[i].value)
-            continue;
-        json_object *file = json_add_new_object(list);
-        spec->failed |= json_set_string(file, "path", files[i].path);
-        spec->failed |= json_set_string(file, files[i].member, files[i].value);
-        spec->failed |= json_set_string(file, "mode", "0600");
-        SPEC_ADD_WORDS(spec, arguments, files[i].option, files[i].path);
-    }
-    if (worker_is_wanted(spec))
+    for (size_t i = 0; i < ARRAY_COUNT(files); i++)
+        if (files[i].value)
+            add_file(spec, bootstrap, arguments, &files[i]);
+    if (worker_is_wanted(spec)) {
+        SPEC_ADD_WORDS(spec, arguments, "--worker", worker_endpoint(spec));
+        add_file(spec, bootstrap, arguments, &worker_token);
         worker_add_to_node(spec, bootstrap);
+    }
     return arguments;
 }

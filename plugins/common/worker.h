@@ -55,7 +55,9 @@ void worker_add_model_arguments(struct spec *spec, const struct worker_places *p
 
 /* Refuses a local model whose program these nodes could not have. */
 int32_t worker_check_for_nodes(struct spec *spec);
-/* Adds the worker and the local models to a bootstrap that has the server. */
+/* "host:port" at which the server of its node finds it. */
+const char *worker_endpoint(struct spec *spec);
+/* Adds the worker and the local models to the shipment of a bootstrap that has the server. */
 void worker_add_to_node(struct spec *spec, json_object *bootstrap);
 
 #endif

@@ -6,7 +6,6 @@
 #include "plugins/common/worker.h"
 
 #define PLACE "%c/worker/"
-#define SERVER_TOKEN_PATH "%c/server/worker-token"
 #define PROGRAM_HINT \
     "give the model program: DIRECTORY, with a release of llama.cpp or its environment from conda-forge"
 #define SYSTEM_PATH "/usr/local/bin:/usr/bin:/bin"
@@ -15,7 +14,7 @@
 struct addition {
     struct spec *spec;
     json_object *bootstrap;
-    json_object *services, *files, *trees; /* of "worker" in its "memories_server" */
+    json_object *services, *files, *trees; /* of its shipment */
     const char *address;
     struct worker_places places;
 };
@@ -23,6 +22,17 @@ struct addition {
 static bool is_on_this_machine(const struct spec *spec)
 {
     return json_get_bool(spec->request, "on_this_machine", false);
+}
+
+/* Nodes on this machine may share one loopback. */
+static const char *address_of(const struct spec *spec)
+{
+    return is_on_this_machine(spec) ? "%a" : "127.0.0.1";
+}
+
+const char *worker_endpoint(struct spec *spec)
+{
+    return plugin_format(spec->call, "%s:%d", address_of(spec), spec_inner_port(spec, WORKER_PORT));
 }
 
 int32_t worker_check_for_nodes(struct spec *spec)
@@ -46,10 +56,10 @@ int32_t worker_check_for_nodes(struct spec *spec)
     return MEMORIES_OK;
 }
 
-static void add_file(struct spec *spec, json_object *files, const char *path, const char *member, const char *value)
+static void add_file(struct spec *spec, json_object *files, const char *path, const char *content)
 {
     json_object *file = json_add_new_object(files);
-    spec->failed |= json_set_string(file, "path", path) | json_set_string(file, member, value) |
+    spec->failed |= json_set_string(file, "path", path) | json_set_string(file, "content", content) |
                     json_set_string(file, "mode", "0600");
 }
 
@@ -117,7 +127,7 @@ static void add_keys(struct addition *addition, json_object *worker)
         const char *variable = plugin_format(spec->call, "MEMORIES_KEY_FILE_%zu", i);
         if (!path)
             continue;
-        add_file(spec, addition->files, path, "content", worker_key(spec, &addition->places, json_at(models, i)));
+        add_file(spec, addition->files, path, worker_key(spec, &addition->places, json_at(models, i)));
         spec->failed |= !variable || json_set_string(json_ensure_object(worker, "environment"), variable, path);
     }
 }
@@ -135,31 +145,26 @@ static void add_worker(struct addition *addition)
     for (size_t i = 0; i < json_count(sources); i++)
         if (json_get(json_at(sources, i), "path"))
             add_tree(addition, json_get_string(json_at(sources, i), "path"));
-    add_file(spec, addition->files, PLACE "settings.json", "content", worker_settings(spec, &addition->places));
-    add_file(spec, addition->files, PLACE "token", "content", WORKER_TOKEN);
+    add_file(spec, addition->files, PLACE "settings.json", worker_settings(spec, &addition->places));
+    add_file(spec, addition->files, PLACE "token", WORKER_TOKEN);
     add_keys(addition, worker);
 }
 
 void worker_add_to_node(struct spec *spec, json_object *bootstrap)
 {
-    json_object *server = json_get(bootstrap, "memories_server"), *worker = json_set_new_object(server, "worker");
-    json_object *models = worker_models(spec);
+    json_object *shipment = json_get(bootstrap, "shipment"), *models = worker_models(spec);
     struct addition addition = {
         .spec = spec,
         .bootstrap = bootstrap,
-        .services = json_set_new_array(worker, "services"),
-        .files = json_set_new_array(worker, "files"),
-        .trees = json_set_new_array(worker, "trees"),
-        /* Nodes on this machine may share one loopback. */
-        .address = is_on_this_machine(spec) ? "%a" : "127.0.0.1",
+        .services = json_get(shipment, "services"),
+        .files = json_get(shipment, "files"),
+        .trees = json_set_new_array(shipment, "trees"),
+        .address = address_of(spec),
         .places = { .bundles = "%c/shipping/trees/", .keys = PLACE "keys/", .has_specifiers = true },
     };
     for (size_t i = 0; i < json_count(models); i++)
         if (json_get(json_at(models, i), "file"))
             add_model(&addition, json_at(models, i), i);
     add_worker(&addition);
-    SPEC_ADD_WORDS(spec, json_get(server, "arguments"), "--worker",
-                   plugin_format(spec->call, "%s:%d", addition.address, spec_inner_port(spec, WORKER_PORT)),
-                   "--worker-token", SERVER_TOKEN_PATH);
-    add_file(spec, json_get(server, "files"), SERVER_TOKEN_PATH, "secret", WORKER_TOKEN);
+    spec->failed |= json_set_string(shipment, "program", WORKER_NAME);
 }

@@ -139,7 +139,7 @@ static int32_t check_list(struct spec *spec, const char *name, json_object *list
 
 int32_t worker_plan_read(struct spec *spec)
 {
-    json_object *models = worker_models(spec), *server = json_get(spec->document, "memories_server");
+    json_object *models = worker_models(spec), *tokens = json_get(spec->document, "tokens");
     int32_t code = check_list(spec, "sources", worker_sources(spec), check_source);
     if (!code)
         code = check_list(spec, "models", models, check_model);
@@ -148,9 +148,9 @@ int32_t worker_plan_read(struct spec *spec)
     bool has_local_model = false;
     for (size_t i = 0; i < json_count(models); i++)
         has_local_model |= json_get(json_at(models, i), "file") != NULL;
-    SPEC_ADD_WORDS(spec, json_get(server, "tokens"), WORKER_NAME);
+    SPEC_ADD_WORDS(spec, tokens, WORKER_NAME);
     if (has_local_model)
-        SPEC_ADD_WORDS(spec, json_get(server, "tokens"), MODEL_TOKEN_NAME);
+        SPEC_ADD_WORDS(spec, tokens, MODEL_TOKEN_NAME);
     return MEMORIES_OK;
 }
 

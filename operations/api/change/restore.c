@@ -34,14 +34,14 @@ static int refuse_lost(struct session *session, memories_error **error)
     return resources ? 0 : MEMORIES_FAILED;
 }
 
-/* The server would find no notes among the files, and begin an empty store. */
+/* The program would find none of its data among the files, and begin without any. */
 static int refuse_foreign(struct session *session, const struct backup_file *file, memories_error **error)
 {
-    if (!json_get(json_get(file->header, "config"), "workload") ||
-        !json_get(record_spec(session->record), "memories_server"))
+    const char *title = json_get_string(record_own_program(session->record), "title");
+    if (!title || !json_get(json_get(file->header, "config"), "workload"))
         return 0;
-    error_set(error, MEMORIES_INVALID, "%s is a backup of an application, and %s runs the Memories Server", file->name,
-              session->id);
+    error_set(error, MEMORIES_INVALID, "%s is a backup of an application, and %s runs %s", file->name, session->id,
+              title);
     error_hint(error, "deploy the backup beside it: memories deploy --from FILE --name NEW");
     return MEMORIES_INVALID;
 }

@@ -40,7 +40,7 @@ static int require_named(const struct session *session, json_object *list, const
 static int check(const struct session *session, json_object *shipment, const char *service, const char *job,
                  memories_error **error)
 {
-    if (!shipment || shipment_is_server(shipment) || !json_get(record_config(session->record), "workload"))
+    if (!shipment || shipment_stand_in(shipment) || !json_get(record_config(session->record), "workload"))
         return refuse_unshipped(session, error);
     int failed = require_named(session, json_get(shipment, "services"), "service", service, error);
     return failed ? failed : require_named(session, json_get(shipment, "jobs"), "job", job, error);

@@ -255,14 +255,12 @@ static void check_packages(struct missing *missing, json_object *bootstrap)
     }
 }
 
-/* The worker is not among the packages, because other machines get it shipped. */
-static void check_worker(struct missing *missing, json_object *bootstrap)
+/* The worker is not among the packages, because other machines get it shipped. A server that has one has its token. */
+static void check_worker(struct missing *missing, json_object *spec, json_object *bootstrap)
 {
     static const char name[] = "memories-worker";
-    bool is_wanted = json_get(json_get(bootstrap, "memories_server"), "worker");
-    json_object *services = json_get_array(bootstrap, "services"); /* a spec on record has it among these */
-    for (size_t i = 0; i < json_count(services); i++)
-        is_wanted |= text_equals(json_get_string(json_at(services, i), "name"), name);
+    bool is_wanted = json_find(json_get(bootstrap, "packages"), "name", "memories-server") &&
+                     json_has_string(json_get(json_get(spec, "memories_server"), "tokens"), name);
     if (is_wanted && !json_get(missing->checked, name) && !is_installed(missing, name))
         add_word(missing->packages, sizeof missing->packages, " ", name);
 }
@@ -323,7 +321,7 @@ static int32_t check_programs(struct preparation *preparation)
     json_object *nodes = json_get_array(preparation->spec, "nodes");
     for (size_t i = 0; i < json_count(nodes); i++) {
         check_packages(&missing, json_get_object(json_at(nodes, i), "bootstrap"));
-        check_worker(&missing, json_get_object(json_at(nodes, i), "bootstrap"));
+        check_worker(&missing, preparation->spec, json_get_object(json_at(nodes, i), "bootstrap"));
     }
     for (size_t i = 0; i < json_count(nodes); i++)
         check_services(&missing, json_get_object(json_at(nodes, i), "bootstrap"));

@@ -254,8 +254,8 @@ static void judge_needs(const struct preflight *preflight)
 {
     json_object *spec = json_get(preflight->request, "spec");
     bool has_etcd = needs(spec, "etcd-server"), has_docker = needs(spec, "docker.io");
-    bool has_proxy =
-        has_member(spec, "memories_gateway") || has_member(spec, "memories_server") || sites_are_shared(spec);
+    bool has_server = json_get(spec, "memories_server") && needs(spec, "memories-server");
+    bool has_proxy = has_member(spec, "memories_gateway") || has_server || sites_are_shared(spec);
     for (struct host *host = preflight->hosts->list; host < preflight->hosts->list + preflight->hosts->count; host++) {
         if (has_etcd)
             judge_etcd(preflight, host);

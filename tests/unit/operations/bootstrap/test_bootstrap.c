@@ -8,6 +8,8 @@
 #include "core/base/json.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/bootstrap/explicit.h"
+#include "operations/bootstrap/legacy.h"
+#include "operations/bootstrap/shipment.h"
 
 static const char choices_text[] =
     "{\"nodes\": {\"node1\": {\"address\": \"10.0.0.1\"}, \"node2\": {\"address\": \"10.0.0.2\"}}}";
@@ -97,9 +99,9 @@ START_TEST(programs_of_memories_are_brought)
     AUTO_JSON json_object *untouched = json_copy(spec);
     AUTO_JSON json_object *choices = json_parse(choices_text, "choices", NULL);
     memories_error *error = NULL;
-    ck_assert_int_eq(bootstrap_bring_programs(spec, own, &error), 0);
+    ck_assert_int_eq(legacy_replace_package(spec, own), 0);
     ck_assert(json_equal(spec, untouched));
-    ck_assert_int_eq(bootstrap_bring_programs(spec, NULL, &error), 0);
+    ck_assert_int_eq(legacy_replace_package(spec, NULL), 0);
     /* As text for people and for nodes: no character of it is taken for a specifier. */
     AUTO_JSON json_object *resolved = bootstrap_resolve(spec, choices, &error);
     ck_assert_msg(resolved != NULL, "%s", memories_error_message(error));
@@ -111,6 +113,72 @@ START_TEST(programs_of_memories_are_brought)
     ck_assert_str_eq(json_get_string(file, "mode"), "0755");
     ck_assert(!strncmp(json_get_string(file, "content"), "#!/usr/bin/env python3\n", 23));
     ck_assert_ptr_null(strchr(json_get_string(file, "content"), '%'));
+}
+END_TEST
+
+/* ---- Shipments with a stand-in, as the topologies of 1.0.0 plan them and as its records have them ---- */
+
+static const char planned_by_release[] =
+    "{'memories_server': {'tokens': ['first']}, 'nodes': [{'name': 'a', 'bootstrap': {"
+    " 'services': [{'name': 'memories-server', 'command': ['memories-server', '--bare'], 'stop_timeout_ms': 9}],"
+    " 'memories_server': {'receiver_port': 8437, 'arguments': ['--more'],"
+    "  'files': [{'path': '%c/key', 'secret': 'secret:gateway/key'}],"
+    "  'worker': {'services': [{'name': 'memories-worker', 'command': ['memories-worker']}],"
+    "             'files': [{'path': '%c/w', 'content': 'w'}], 'trees': []}}}}]}";
+
+static const char recorded_by_release[] =
+    "{'memories_server': {'tokens': ['first']}, 'nodes': [{'name': 'a', 'bootstrap': {'shipment': {"
+    " 'port': 8437, 'is_server': true, 'has_worker': true, 'trees': [],"
+    " 'services': [{'name': 'memories-server', 'command': ['%c/server/memories-server', '--bare', '--more'],"
+    "               'environment': {'MEMORIES_SERVER_PROGRAM': '%c/server/memories-server'}, 'restart': 'always',"
+    "               'stop_timeout_ms': 9}, {'name': 'memories-worker', 'command': ['%p/run']}],"
+    " 'files': [{'path': '%c/key', 'content': 'secret:gateway/key', 'service': 'memories-server'},"
+    "           {'path': '%c/w', 'content': 'w'}]}}}]}";
+
+static json_object *placed(const char *choices)
+{
+    json_object *spec = json_tokener_parse(planned_by_release);
+    AUTO_JSON json_object *chosen = json_tokener_parse(choices);
+    ck_assert_int_eq(legacy_translate(spec), 0);
+    ck_assert_int_eq(shipments_split(spec, NULL), 0);
+    ck_assert_int_eq(shipments_place_stand_ins(spec, chosen), 0);
+    return spec;
+}
+
+static void assert_member(json_object *spec, const char *pointer, const char *text)
+{
+    json_object *found = NULL;
+    AUTO_JSON json_object *expected = json_tokener_parse(text);
+    json_pointer_get(spec, pointer, &found);
+    ck_assert_msg(json_equal(found, expected), "%s is %s", pointer, json_object_to_json_string(found));
+}
+
+/* Otherwise the first update after an upgrade would count as one of the programs. */
+START_TEST(a_record_of_a_release_becomes_what_is_planned_today)
+{
+    AUTO_JSON json_object *planned = placed("{}"), *recorded = json_tokener_parse(recorded_by_release);
+    json_object *shipment = shipment_of(json_at(json_get(planned, "nodes"), 0));
+    ck_assert_uint_eq(json_count(json_get(shipment, "commands")), 1);
+    json_object_object_del(shipment, "commands");
+    for (int pass = 0; pass < 2; pass++) {
+        ck_assert_int_eq(legacy_translate(recorded), 0);
+        assert_member(recorded, "/nodes/0/bootstrap/shipment", json_object_to_json_string(shipment));
+    }
+    assert_member(recorded, "/nodes/0/bootstrap/shipment/program", "'memories-worker'");
+    assert_member(recorded, "/nodes/0/bootstrap/shipment/files/0/program", "'memories-server'");
+    assert_member(recorded, "/own_program/name", "'memories-server'");
+    assert_member(recorded, "/tokens", "['first']");
+}
+END_TEST
+
+START_TEST(a_stand_in_that_is_the_program_runs_directly)
+{
+    AUTO_JSON json_object *spec = placed("{'own_programs': true}");
+    assert_member(spec, "/nodes/0/bootstrap/services/0/command", "['memories-server', '--bare', '--more']");
+    assert_member(spec, "/nodes/0/bootstrap/files/0", "{'path': '%c/key', 'secret': 'secret:node/a/key'}");
+    assert_member(spec, "/nodes/0/bootstrap/shipment",
+                  "{'port': 8437, 'services': [{'name': 'memories-worker', 'command': ['memories-worker']}],"
+                  " 'files': [{'path': '%c/w', 'content': 'w'}], 'trees': []}");
 }
 END_TEST
 
@@ -280,6 +348,8 @@ int main(void)
     Suite *suite = suite_create("bootstrap");
     TCase *specifiers = tcase_create("specifiers");
     tcase_add_test(specifiers, programs_of_memories_are_brought);
+    tcase_add_test(specifiers, a_record_of_a_release_becomes_what_is_planned_today);
+    tcase_add_test(specifiers, a_stand_in_that_is_the_program_runs_directly);
     tcase_add_loop_test(specifiers, specifiers_are_replaced, 0, (int)ARRAY_COUNT(good));
     tcase_add_test(specifiers, a_node_is_reached_by_its_access_address);
     tcase_add_test(specifiers, an_address_that_is_yet_to_be_reserved_is_left_to_the_provider);

@@ -261,9 +261,9 @@ static int64_t gateway_ends(int64_t day, const char *address)
     ck_assert_int_eq(json_add_string(addresses, address), 0);
     clock_set_offset_ms(day * DAY_MS);
     struct secrets *secrets = prepared("node1", "10.0.0.1");
-    ck_assert_int_eq(gateway_prepare(secrets, addresses, RENEW_NOTHING, NULL), 0);
+    ck_assert_int_eq(gateway_prepare(secrets, "web", addresses, RENEW_NOTHING, NULL), 0);
     secrets_free(secrets);
-    return days_until(dates_at("secret:" GATEWAY_HOLDER "/certificate").until_ms);
+    return days_until(dates_at("secret:group/web/certificate").until_ms);
 }
 
 START_TEST(the_gateways_certificate_does_not_end_before_the_others)

@@ -6,6 +6,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "operations/bootstrap/legacy.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/realize/own_programs.h"
 #include "tests/unit/support/api_fixture.h"
@@ -72,6 +73,7 @@ START_TEST(a_gateway_needs_no_server)
         "{'spec': {'nodes': [{'name': 'a', 'bootstrap': {'shipment': {'has_gateway': true, 'files': [%s]}}}]}}",
         gateways[_i].files);
     AUTO_JSON json_object *record = json_tokener_parse(text);
+    ck_assert_int_eq(legacy_translate(record_spec(record)), 0);
     AUTO_OWN_PROGRAMS struct own_programs programs = { 0 };
     ck_assert_int_eq(own_programs_pack(&programs, context, record, NULL), 0);
     json_object *node = json_at(record_nodes(record), 0);

@@ -18,7 +18,6 @@
 #include "core/validator/schema.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/bootstrap/gateway.h"
-#include "operations/bootstrap/server.h"
 #include "operations/bootstrap/shipment.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/fabric.h"
@@ -119,7 +118,7 @@ static void lower_one(const char *spec_path, const char *isolation)
     AUTO_JSON json_object *notes = json_object_new_array();
     json_object *choices = make_choices(spec, isolation);
     ck_assert_int_eq(shipments_split(spec, NULL), 0); /* as the core does */
-    ck_assert_int_eq(server_place(spec, choices), 0);
+    ck_assert_int_eq(shipments_place_stand_ins(spec, choices), 0);
     ck_assert_int_eq(gateways_place(spec, choices), 0);
     ck_assert_int_eq(bootstrap_settle_users(spec, NULL, NULL, notes), 0);
     json_set_int(request, "version", 1);
