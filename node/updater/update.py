@@ -48,6 +48,10 @@ def without_tree(layout: Layout, commands: list[list[str]]) -> list[list[str]]:
     return [command for command in commands if layout.trees not in " ".join(command)]
 
 
+def executables_of(settings: Settings) -> set[str]:
+    return {os.path.normpath(service.command[0]) for service in settings.services.values()}
+
+
 class Update:
     """The caller of apply, restart_beside and catch_up holds update_lock."""
 
@@ -105,9 +109,15 @@ class Update:
         return run_release(self.node, self.settings, wanted, self.occasion, tell)
 
     def files_before_switch(self) -> dict[str, PlannedFile]:
-        """The gateway keeps its files: the programs that run may not pass the checks of new routes."""
+        """The gateway keeps its files: the programs that run may not pass the checks of new routes.
+
+        A program that gets another path keeps its former one: until the switch, it is started from there.
+        """
         new, former = files_of(self.node, self.settings), files_of(self.node, self.node.state.settings)
-        return {**{path: file for path, file in new.items() if file.service != GATEWAY},
+        retired = executables_of(self.node.state.settings) - executables_of(self.settings)
+        retired -= {path for path in retired if any(other.startswith(path + "/") for other in new)}
+        return {**{path: file for path, file in former.items() if path in retired},
+                **{path: file for path, file in new.items() if file.service != GATEWAY},
                 **{path: file for path, file in former.items() if file.service == GATEWAY}}
 
     def try_new_version(self, wanted: dict[str, Program]) -> bool:

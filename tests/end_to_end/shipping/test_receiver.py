@@ -508,6 +508,17 @@ class Release(Case):
         self.assertEqual(node.settle(wanted, second), done("web"))
         node.await_line("web", "two")
 
+    def test_a_program_that_moves_stays_until_the_switch(self):
+        def wanted(path):
+            return {"services": [{"name": "web", "command": [path]}],
+                    "files": [{"path": path, "content": "#!/bin/sh\nexec sleep 600\n", "mode": "0755"}]}
+
+        node = self.start("web")
+        self.assertEqual(node.settle(wanted("%c/old")), done("web"))
+        self.assertEqual(node.settle({**wanted("%c/new"), "commands": [["test", "-x", "%c/old"]]}), done("web"))
+        self.assertFalse((node.config / "old").exists())
+        self.assertEqual(node.settle(wanted("%c/new/web")), done("web"))
+
     def test_failing_and_hanging(self):
         node, second = self.start_first_version(), version("two")
         failing = settings(second, release=release("echo >>%d/tries; seq 2000 >&2; exit 3"),
