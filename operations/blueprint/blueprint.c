@@ -60,18 +60,6 @@ void blueprint_clear(struct blueprint *blueprint)
     *blueprint = (struct blueprint){ 0 };
 }
 
-/* Adds what a topology may need to know about earlier nodes. */
-static int add_membership(json_object *request, json_object *membership)
-{
-    static const char *const members[] = { "founders", "joined" };
-    for (size_t i = 0; i < ARRAY_COUNT(members); i++) {
-        json_object *value = json_get(membership, members[i]);
-        if (value && json_set(request, members[i], json_ref(value)))
-            return MEMORIES_NO_MEMORY;
-    }
-    return 0;
-}
-
 /* Adds what a topology has to know of the provider's machines. */
 static int add_traits(json_object *request, json_object *description)
 {
@@ -183,12 +171,13 @@ static int add_defaults(json_object *request, json_object *earlier)
 static json_object *topology_request(const char *deployment, json_object *config, json_object *membership,
                                      json_object *earlier, bool revokes)
 {
+    static const char *const of_earlier_nodes[] = { "founders", "joined", NULL };
     AUTO_JSON json_object *request = json_object_new_object();
     AUTO_JSON json_object *resolved = config ? config_resolve(config) : json_object_new_object();
     return !resolved || json_set_int(request, "version", 1) || json_set_string(request, "deployment", deployment) ||
-                   json_set(request, "config", json_ref(resolved)) || add_membership(request, membership) ||
-                   add_defaults(request, earlier) || uses_recall(request, earlier) ||
-                   (revokes && json_set_bool(request, "revokes", true))
+                   json_set(request, "config", json_ref(resolved)) ||
+                   json_take_members(request, membership, of_earlier_nodes) || add_defaults(request, earlier) ||
+                   uses_recall(request, earlier) || (revokes && json_set_bool(request, "revokes", true))
                ? NULL
                : STEAL(request);
 }
@@ -208,7 +197,7 @@ static int pin(const memories_context *context, const struct plugin *topology, c
                const struct call_environment *environment, struct blueprint *blueprint, json_object *notes,
                memories_error **error)
 {
-    static const char *const members[] = { "pinned", "executables" };
+    static const char *const members[] = { "pinned", "executables", NULL };
     if (!topology->ops.topology.converge || !json_get_bool(topology->description, "pins", false))
         return 0;
     AUTO_JSON json_object *request = json_object_new_object();
@@ -221,11 +210,8 @@ static int pin(const memories_context *context, const struct plugin *topology, c
         return error_no_memory(error);
     int failed =
         call_document(topology, environment, "converge", topology->ops.topology.converge, request, &answer, error);
-    for (size_t i = 0; !failed && i < ARRAY_COUNT(members); i++)
-        if (json_get(answer, members[i]) &&
-            json_set(blueprint->spec, members[i], json_ref(json_get(answer, members[i]))))
-            failed = error_no_memory(error);
-    if (!failed && (add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")) ||
+    if (!failed && (json_take_members(blueprint->spec, answer, members) ||
+                    add_packages(json_get_array(blueprint->spec, "nodes"), json_get_array(answer, "packages")) ||
                     (notes && json_add_all(notes, json_get_array(answer, "notes")))))
         failed = error_no_memory(error);
     return failed ? failed : document_check(schema_spec, blueprint->spec, topology, "spec", error);
@@ -507,18 +493,11 @@ static json_object *redact_request(const struct plugin *topology, const struct p
                                    memories_error **error)
 {
     AUTO_JSON json_object *redacted = json_object_new_object();
-    json_object *config = blueprint_redact(topology, provider, json_get_object(request, "config"), error);
+    AUTO_JSON json_object *config = blueprint_redact(topology, provider, json_get_object(request, "config"), error);
     if (!config)
         return NULL;
-    json_object_object_foreach(request, name, value) {
-        if (json_set(redacted, name, strcmp(name, "config") ? json_ref(value) : json_ref(config))) {
-            json_object_put(config);
-            error_no_memory(error);
-            return NULL;
-        }
-    }
-    json_object_put(config);
-    return STEAL(redacted);
+    return json_set_all(redacted, request) || json_set(redacted, "config", STEAL(config)) ? error_null(error)
+                                                                                          : STEAL(redacted);
 }
 
 int blueprint_show(const struct plugin *topology, const struct plugin *provider, void *instance,

@@ -1,8 +1,7 @@
 /* joins.c - the deployments that a configuration names in network.join, see joins.h */
 #include "operations/blueprint/joins.h"
 
-#include <string.h>
-
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -17,19 +16,14 @@ static json_object *wanted_joins(json_object *config)
 /* Only whole ids and names count: the beginning of an id could mean another deployment tomorrow. */
 static bool is_called(json_object *record, const char *text)
 {
-    const char *id = record_id(record), *name = record_name(record);
-    return (id && !strcmp(id, text)) || (name && !strcmp(name, text));
+    return text_equals(record_id(record), text) || text_equals(record_name(record), text);
 }
 
 static int add_one(json_object *joined, json_object *record, const char *name)
 {
-    json_object *one = json_object_new_object();
-    if (json_set_string(one, "name", name) || json_set_string(one, "id", record_id(record)) ||
-        json_set_string(one, "provider", record_provider(record))) {
-        json_object_put(one);
-        return MEMORIES_NO_MEMORY;
-    }
-    return json_add(joined, one);
+    json_object *one = json_add_new_object(joined);
+    return json_set_string(one, "name", name) || json_set_string(one, "id", record_id(record)) ||
+           json_set_string(one, "provider", record_provider(record));
 }
 
 json_object *joins_complete(const struct plugin *topology, const struct plugin *provider, json_object *config)

@@ -21,13 +21,10 @@ static int add_warnings(struct blueprint *blueprint)
 static int note_static_ips(const struct plugin *provider, struct blueprint *blueprint)
 {
     json_object *nodes = json_get_array(blueprint->spec, "nodes");
-    if (json_get_bool(provider->description, "static_ips", false))
+    if (json_get_bool(provider->description, "static_ips", false) || !json_find_true(nodes, "static_ip"))
         return 0;
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (json_get_bool(json_object_array_get_idx(nodes, i), "static_ip", false))
-            return notes_add(blueprint->notes, "config.network.static_ips",
-                             "it is recorded, not honoured: the provider's description lacks `static_ips` (since 1.2)");
-    return 0;
+    return notes_add(blueprint->notes, "config.network.static_ips",
+                     "it is recorded, not honoured: the provider's description lacks `static_ips` (since 1.2)");
 }
 
 /* So would a topology or a provider that does not know load balancers. */
@@ -61,9 +58,7 @@ int warnings_of_spec(const struct plugin *provider, struct blueprint *blueprint)
  * provider has kept. */
 static int add_kept(json_object *kept, json_object *earlier_machine, json_object *machine, json_object *choice)
 {
-    if (!earlier_machine)
-        return 0;
-    json_object_object_foreach(earlier_machine, key, value) {
+    json_each_member(earlier_machine, key, value) {
         if (!json_get(machine, key) && json_equal(value, json_get(choice, key)) && json_set(kept, key, json_ref(value)))
             return MEMORIES_NO_MEMORY;
     }

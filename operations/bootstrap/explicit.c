@@ -200,11 +200,7 @@ json_object *explicit_without(json_object *spec)
 
 bool explicit_has_any(json_object *spec)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (json_get(json_at(nodes, i), MEMBER))
-            return true;
-    return false;
+    return json_find_having(json_get_array(spec, "nodes"), MEMBER);
 }
 
 /* ---- Rewriting ---- */

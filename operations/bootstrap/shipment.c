@@ -108,8 +108,7 @@ static int add_files(json_object *files, const char *node)
 static int add_python(json_object *bootstrap)
 {
     json_object *packages = json_ensure_array(bootstrap, "packages");
-    AUTO_JSON json_object *named = json_index(packages, "name");
-    if (json_get(named, "python3"))
+    if (json_find(packages, "name", "python3"))
         return 0;
     json_object *package = json_object_new_object();
     return json_add(packages, package) || json_set_string(package, "name", "python3") ||
@@ -180,10 +179,7 @@ int shipment_add_service(json_object *node, json_object *service)
 static bool has_source(json_object *node)
 {
     json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
-    for (size_t i = 0; i < json_count(files); i++)
-        if (json_get(json_at(files, i), "source") || json_get(json_at(files, i), "program"))
-            return true;
-    return false;
+    return json_find_having(files, "source") || json_find_having(files, "program");
 }
 
 int shipments_split(json_object *spec, memories_error **error)

@@ -15,14 +15,7 @@
 
 static json_object *index_nodes(json_object *spec)
 {
-    AUTO_JSON json_object *by_name = json_object_new_object();
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
-        if (json_set(by_name, json_get_string(node, "name"), json_ref(node)))
-            return NULL;
-    }
-    return STEAL(by_name);
+    return json_index(json_get_array(spec, "nodes"), "name");
 }
 
 static json_object *services_of(json_object *node)
@@ -30,24 +23,17 @@ static json_object *services_of(json_object *node)
     return json_get_array(json_get_object(node, "bootstrap"), "services");
 }
 
-static json_object *find_service(json_object *services, const char *name)
+/* The service of the same name on the node of the same name; or NULL. others: from index_nodes. */
+static json_object *counterpart(json_object *others, json_object *node, json_object *service)
 {
-    for (size_t i = 0; name && i < json_count(services); i++) {
-        const char *other = json_get_string(json_object_array_get_idx(services, i), "name");
-        if (other && !strcmp(other, name))
-            return json_object_array_get_idx(services, i);
-    }
-    return NULL;
+    json_object *services = services_of(json_get(others, json_get_string(node, "name")));
+    return json_find(services, "name", json_get_string(service, "name"));
 }
 
 /* told: {service: [node, …]}, so that there is one note for each service, however many nodes it runs on. */
 static int note_service(json_object *told, json_object *service, json_object *node)
 {
-    const char *name = json_get_string(service, "name");
-    json_object *names = json_get_array(told, name);
-    if (!names && json_set(told, name, names = json_object_new_array()))
-        return MEMORIES_NO_MEMORY;
-    return json_add_string(names, json_get_string(node, "name"));
+    return json_add_string(json_ensure_array(told, json_get_string(service, "name")), json_get_string(node, "name"));
 }
 
 /* For a service without a user. earlier: the service with this name on the same node, as it was deployed, or NULL. */
@@ -118,10 +104,9 @@ int bootstrap_copy_users(json_object *spec, json_object *from)
     int failed = before ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i), *services = services_of(node);
-        json_object *other_services = services_of(json_get(before, json_get_string(node, "name")));
         for (size_t k = 0; !failed && k < json_count(services); k++) {
             json_object *service = json_object_array_get_idx(services, k);
-            json_object *user = json_get(find_service(other_services, json_get_string(service, "name")), "user");
+            json_object *user = json_get(counterpart(before, node, service), "user");
             json_object_object_del(service, "user");
             json_object_object_del(service, "default_user");
             failed = user ? json_set(service, "user", json_ref(user)) : 0;
@@ -136,10 +121,9 @@ int bootstrap_keep_root(json_object *spec, json_object *earlier)
     json_object *nodes = json_get_array(spec, "nodes");
     for (size_t i = 0; before && i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i), *services = services_of(node);
-        json_object *earlier_services = services_of(json_get(before, json_get_string(node, "name")));
         for (size_t k = 0; k < json_count(services); k++) {
             json_object *service = json_object_array_get_idx(services, k);
-            json_object *former = find_service(earlier_services, json_get_string(service, "name"));
+            json_object *former = counterpart(before, node, service);
             if (former && !json_get(former, "user"))
                 json_object_object_del(service, "user");
         }
@@ -157,11 +141,9 @@ int bootstrap_settle_users(json_object *spec, json_object *choices, json_object 
     int failed = before && staying && ignoring ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_object_array_get_idx(nodes, i), *services = services_of(node);
-        json_object *earlier_services = services_of(json_get(before, json_get_string(node, "name")));
         for (size_t k = 0; !failed && k < json_count(services); k++) {
             json_object *service = json_object_array_get_idx(services, k);
-            failed = settle_service(service, find_service(earlier_services, json_get_string(service, "name")), choices,
-                                    &stays, &ignored);
+            failed = settle_service(service, counterpart(before, node, service), choices, &stays, &ignored);
             if (!failed && stays)
                 failed = note_service(staying, service, node);
             if (!failed && ignored)

@@ -22,10 +22,7 @@ static bool has_property(json_object *description, const char *key)
 
 static bool is_care_key(const char *key, json_object *topology, json_object *provider)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
-        if (!strcmp(key, keys[i]))
-            return !has_property(topology, key) && !has_property(provider, key);
-    return false;
+    return text_is_among(key, keys, ARRAY_COUNT(keys)) && !has_property(topology, key) && !has_property(provider, key);
 }
 
 void care_keys_give_way(json_object *properties, json_object *topology, json_object *provider)

@@ -82,10 +82,7 @@ static json_object *remaining_keywords(json_object *schema)
                                           "properties", "required",    "additionalProperties" };
     AUTO_JSON json_object *rest = json_object_new_object();
     json_each_member(schema, key, value) {
-        bool is_merged = false;
-        for (size_t i = 0; i < ARRAY_COUNT(merged); i++)
-            is_merged |= !strcmp(key, merged[i]);
-        if (!is_merged && json_set(rest, key, json_ref(value)))
+        if (!text_is_among(key, merged, ARRAY_COUNT(merged)) && json_set(rest, key, json_ref(value)))
             return NULL;
     }
     return STEAL(rest);
@@ -107,9 +104,7 @@ static int add_schema(const struct contributor *contributor, json_object *combin
         return error_no_memory(error);
     if (json_object_object_length(rest) == 0)
         return 0;
-    if (!json_get(combined, "allOf") && json_set_new(combined, "allOf", json_object_new_array()))
-        return error_no_memory(error);
-    return json_add(json_get(combined, "allOf"), STEAL(rest)) ? error_no_memory(error) : 0;
+    return json_add(json_ensure_array(combined, "allOf"), STEAL(rest)) ? error_no_memory(error) : 0;
 }
 
 json_object *config_schema_combine(json_object *topology_description, json_object *provider_description,

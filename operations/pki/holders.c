@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/base/buffer.h"
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -12,13 +12,9 @@
 
 static char *join_addresses(json_object *choice)
 {
-    struct buffer text = { 0 };
     json_object *addresses = json_get_array(choice, "addresses");
-    for (size_t i = 0; i < json_count(addresses); i++)
-        buffer_printf(&text, "%s%s", i ? "," : "", json_string_at(addresses, i));
-    if (!json_count(addresses) && json_get_string(choice, "address"))
-        buffer_add(&text, json_get_string(choice, "address"));
-    return buffer_take(&text);
+    const char *address = json_get_string(choice, "address");
+    return json_count(addresses) || !address ? json_join(addresses, NULL, ",", SIZE_MAX) : strdup(address);
 }
 
 static int add_holder(json_object *holders, const char *kind, const char *name, const char *addresses)
@@ -79,11 +75,8 @@ bool secrets_revocations_are_read(json_object *spec)
     json_object *nodes = json_get_array(spec, "nodes");
     for (size_t i = 0; i < json_count(nodes); i++) {
         json_object *files = json_get_array(json_get_object(json_object_array_get_idx(nodes, i), "bootstrap"), "files");
-        for (size_t k = 0; k < json_count(files); k++) {
-            const char *reference = json_get_string(json_object_array_get_idx(files, k), "secret");
-            if (reference && !strcmp(reference, SECRET_REVOCATIONS))
-                return true;
-        }
+        if (json_find(files, "secret", SECRET_REVOCATIONS))
+            return true;
     }
     return false;
 }

@@ -53,16 +53,6 @@ static int estimate(struct session *session, const struct blueprint *blueprint, 
     return failed;
 }
 
-/* Adds the members of one object to another. */
-static int add_members(json_object *target, json_object *source)
-{
-    json_each_member(source, name, value) {
-        if (json_set(target, name, json_ref(value)))
-            return MEMORIES_NO_MEMORY;
-    }
-    return 0;
-}
-
 /* Adds the losses that the topology expects of an update (operations/change/update_check.h) to the details of a plan.
  */
 static int add_losses(json_object *check, json_object *details)
@@ -87,7 +77,7 @@ char *session_plan_text(struct session *session, const struct blueprint *bluepri
     if (!json_set_string(answer, "deployment_id", session->id) &&
         !json_set_string(answer, "topology", session->topology->name) &&
         !json_set_string(answer, "provider", session->provider->name) && !add_losses(blueprint->check, details) &&
-        !add_members(answer, details) && (!calls || !json_set(answer, "calls", json_ref(calls))) &&
+        !json_set_all(answer, details) && (!calls || !json_set(answer, "calls", json_ref(calls))) &&
         !json_add_all(json_set_new_array(answer, "notes"), blueprint->notes) &&
         !json_add_all(json_get(answer, "notes"), json_get_array(blueprint->check, "notes")) &&
         (!shown.spec || !json_set(answer, "spec", json_ref(shown.spec))) &&

@@ -99,10 +99,8 @@ static json_object *index_services(json_object *spec, json_object *pinned)
         if (!members)
             continue;
         json_object_object_del(service, "image_archive"); /* the same image from another archive changes nothing */
-        json_each_member(members, key, value) {
-            if (json_set(service, key, json_ref(value)))
-                return NULL;
-        }
+        if (json_set_all(service, members))
+            return NULL;
     }
     return list || !json_get_array(spec, "services") ? json_index(list, "name") : NULL;
 }
@@ -123,16 +121,11 @@ json_object *service_changes(struct version before, struct version after, memori
 
 /* ---- Addresses ---- */
 
-static void print_addresses(struct buffer *text, json_object *addresses)
+/* New string. */
+static char *list_addresses(json_object *addresses)
 {
     enum { shown = 8 };
-    size_t count = json_count(addresses);
-    for (size_t i = 0; i < count && i < shown; i++)
-        buffer_printf(text, "%s%s", i ? ", " : "", json_string_at(addresses, i));
-    if (count > shown)
-        buffer_printf(text, " and %zu more", count - shown);
-    if (!count)
-        buffer_add(text, "none");
+    return json_count(addresses) ? json_join(addresses, NULL, ", ", shown) : strdup("none");
 }
 
 void service_changes_say_addresses(struct session *session, json_object *former_result)
@@ -147,13 +140,9 @@ void service_changes_say_addresses(struct session *session, json_object *former_
         bool keeps_all = json_has_strings(after, before);
         if (!before || (keeps_all && json_has_strings(before, after)))
             continue;
-        struct buffer text = { 0 };
-        buffer_printf(&text, "the addresses of service %s have changed from ", name);
-        print_addresses(&text, before);
-        buffer_add(&text, " to ");
-        print_addresses(&text, after);
-        AUTO_FREE char *line = buffer_take(&text);
-        if (line)
-            session_say(session, keeps_all ? MEMORIES_EVENT_PHASE : MEMORIES_EVENT_WARNING, "addresses", line);
+        AUTO_FREE char *from = list_addresses(before), *to = list_addresses(after);
+        if (from && to)
+            session_printf(session, keeps_all ? MEMORIES_EVENT_PHASE : MEMORIES_EVENT_WARNING, "addresses",
+                           "the addresses of service %s have changed from %s to %s", name, from, to);
     }
 }

@@ -108,11 +108,7 @@ static bool are_pinned(json_object *spec)
 
 static bool are_shipped(json_object *shipment)
 {
-    json_object *files = json_get_array(shipment, "files");
-    for (size_t i = 0; i < json_count(files); i++)
-        if (json_get(json_at(files, i), "program"))
-            return true;
-    return json_get(shipment, "program");
+    return json_get(shipment, "program") || json_find_having(json_get_array(shipment, "files"), "program");
 }
 
 bool own_programs_are_used(json_object *record)

@@ -1,8 +1,6 @@
 /* openings.c - the firewall's rules by which memories manages the nodes, see openings.h */
 #include "plugins/common/openings.h"
 
-#include <string.h>
-
 #include "common/base/json.h"
 
 static json_object *names_of(json_object *spec)
@@ -18,13 +16,7 @@ size_t openings_count(json_object *spec)
 json_object *openings_rule(json_object *spec, size_t index)
 {
     json_object *rules = json_get_array(json_get_object(json_get_object(spec, "network"), "firewall"), "rules");
-    const char *name = json_string_at(names_of(spec), index);
-    for (size_t i = 0; name && i < json_count(rules); i++) {
-        const char *own = json_get_string(json_at(rules, i), "name");
-        if (own && !strcmp(own, name))
-            return json_at(rules, i);
-    }
-    return NULL;
+    return json_find(rules, "name", json_string_at(names_of(spec), index));
 }
 
 int openings_admit(json_object *spec, json_object *blocks)

@@ -179,10 +179,8 @@ void server_add_hold_option(struct spec *spec, json_object *command)
 
 void server_stop_before(struct spec *spec, json_object *bootstrap, const char *service)
 {
-    json_object *services = json_get_array(bootstrap, "services");
-    for (size_t i = 0; i < json_count(services); i++)
-        if (text_equals(json_get_string(json_at(services, i), "name"), SERVICE))
-            spec->failed |= json_set_string(json_at(services, i), "stops_before", service);
+    json_object *server = json_find(json_get_array(bootstrap, "services"), "name", SERVICE);
+    spec->failed |= json_set_string(server, "stops_before", service);
 }
 
 void server_open_proxy_port(struct spec *spec)

@@ -1,6 +1,5 @@
 /* worker_node.c - the worker and the local models as services of a node, see worker.h */
 #include <inttypes.h>
-#include <string.h>
 
 #include "common/base/json.h"
 #include "plugins/common/worker.h"
@@ -85,9 +84,8 @@ static void add_package(struct addition *addition, const char *given)
 {
     const char *name = given ? given : "llama.cpp";
     json_object *packages = json_get_array(addition->bootstrap, "packages");
-    for (size_t i = 0; i < json_count(packages); i++)
-        if (!strcmp(json_get_string(json_at(packages, i), "name"), name))
-            return;
+    if (json_find(packages, "name", name))
+        return;
     json_object *package = json_add_new_object(packages);
     addition->spec->failed |= json_set_string(package, "name", name);
     if (!given)

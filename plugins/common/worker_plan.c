@@ -145,11 +145,8 @@ int32_t worker_plan_read(struct spec *spec)
         code = check_list(spec, "models", models, check_model);
     if (code || !worker_is_wanted(spec))
         return code;
-    bool has_local_model = false;
-    for (size_t i = 0; i < json_count(models); i++)
-        has_local_model |= json_get(json_at(models, i), "file") != NULL;
     SPEC_ADD_WORDS(spec, tokens, WORKER_NAME);
-    if (has_local_model)
+    if (json_find_having(models, "file"))
         SPEC_ADD_WORDS(spec, tokens, MODEL_TOKEN_NAME);
     return MEMORIES_OK;
 }

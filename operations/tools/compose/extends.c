@@ -12,13 +12,7 @@ static int merge_lists(json_object *into, const char *key, json_object *own, jso
         json_object *both = json_copy(inherited);
         return json_add_all(both, own) | json_set_new(into, key, both);
     }
-    int failed = 0;
-    for (size_t i = 0; i < json_count(inherited); i++) {
-        json_object *item = json_object_array_get_idx(inherited, i);
-        if (!json_has(own, item))
-            failed |= json_add(own, json_ref(item));
-    }
-    return failed;
+    return json_add_missing(own, inherited);
 }
 
 /* base: a copy that is the service's own. */

@@ -271,13 +271,8 @@ static char *report(const struct run *run, json_object *found, int64_t began_ms)
     AUTO_FREE char *abi = text_format("%u.%u", MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
     AUTO_JSON json_object *document = json_object_new_object();
     if (!abi || json_set_string(document, "memories", memories_version()) || json_set_string(document, "abi", abi) ||
-        json_set_string(document, "began_at", began))
-        return NULL;
-    json_each_member(found, name, value) {
-        if (json_set(document, name, json_ref(value)))
-            return NULL;
-    }
-    if (json_set(document, "incidents", json_ref(run->incidents)))
+        json_set_string(document, "began_at", began) || json_set_all(document, found) ||
+        json_set(document, "incidents", json_ref(run->incidents)))
         return NULL;
     AUTO_JSON json_object *anonymous = recorder_report(run->recorder, document);
     return anonymous ? json_text(anonymous) : NULL;

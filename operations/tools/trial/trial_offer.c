@@ -144,15 +144,13 @@ memories_config *trial_stage_config(const struct trial_target *target, const str
 /* Adds one to the count of a type. */
 static int count_type(json_object *resources, json_object *types, const char *type)
 {
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *entry = json_object_array_get_idx(resources, i);
-        if (!strcmp(json_get_string(entry, "type"), type))
-            return json_set_int(entry, "count", json_get_int(entry, "count", 0) + 1);
-    }
+    json_object *entry = json_find(resources, "type", type);
+    if (entry)
+        return json_set_int(entry, "count", json_get_int(entry, "count", 0) + 1);
     const char *title = json_get_string(json_get_object(types, type), "title");
-    json_object *entry = json_object_new_object();
-    return json_add(resources, entry) || json_set_string(entry, "type", type) ||
-           json_set_string(entry, "title", title ? title : type) || json_set_int(entry, "count", 1);
+    entry = json_add_new_object(resources);
+    return json_set_string(entry, "type", type) || json_set_string(entry, "title", title ? title : type) ||
+           json_set_int(entry, "count", 1);
 }
 
 static json_object *count_resources(const struct plugin *provider, json_object *plan)
