@@ -4,7 +4,6 @@
 #include <arpa/inet.h>
 #include <string.h>
 
-#include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
@@ -13,16 +12,15 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/pki/certificate.h"
+#include "operations/pki/secrets.h"
 
 #define DAY_MS INT64_C(86400000)
 
 /* text may be NULL. */
 static X509 *read_first(const char *text)
 {
-    BIO *memory = text ? BIO_new_mem_buf(text, -1) : NULL;
-    X509 *certificate = memory ? PEM_read_bio_X509(memory, NULL, NULL, NULL) : NULL;
-    BIO_free(memory);
-    return certificate;
+    AUTO_STREAM BIO *memory = text ? BIO_new_mem_buf(text, -1) : NULL;
+    return memory ? PEM_read_bio_X509(memory, NULL, NULL, NULL) : NULL;
 }
 
 static bool has_all(X509 *certificate, json_object *addresses)
@@ -68,7 +66,7 @@ int gateway_prepare(struct secrets *secrets, const char *group, json_object *add
     if (!holder || !reference)
         return error_no_memory(error);
     struct buffer list = { 0 };
-    ERR_set_mark(); /* the queue of errors belongs to the program that uses the library */
+    KEEP_OPENSSL_ERRORS;
     X509 *present = read_first(secrets_get(secrets, reference, NULL, NULL));
     if (present && has_all(present, addresses))
         append_own(&list, present);
@@ -76,7 +74,6 @@ int gateway_prepare(struct secrets *secrets, const char *group, json_object *add
         for (size_t i = 0; i < json_count(addresses); i++)
             buffer_printf(&list, "%s,", json_string_at(addresses, i));
     X509_free(present);
-    ERR_pop_to_mark();
     AUTO_FREE char *text = buffer_take(&list);
     if (!text)
         return error_no_memory(error);
@@ -88,7 +85,8 @@ int gateway_prepare(struct secrets *secrets, const char *group, json_object *add
 const char *gateway_site_fault(const char *pem)
 {
     static char no_passphrase[] = "";
-    BIO *first = BIO_new_mem_buf(pem, -1), *second = BIO_new_mem_buf(pem, -1);
+    KEEP_OPENSSL_ERRORS;
+    AUTO_STREAM BIO *first = BIO_new_mem_buf(pem, -1), *second = BIO_new_mem_buf(pem, -1);
     X509 *certificate = first ? PEM_read_bio_X509(first, NULL, NULL, no_passphrase) : NULL;
     EVP_PKEY *key = second ? PEM_read_bio_PrivateKey(second, NULL, NULL, no_passphrase) : NULL;
     const char *wrong = NULL;
@@ -102,31 +100,26 @@ const char *gateway_site_fault(const char *pem)
         wrong = "its key does not belong to its first certificate";
     EVP_PKEY_free(key);
     X509_free(certificate);
-    BIO_free(second);
-    BIO_free(first);
-    ERR_clear_error();
     return wrong;
 }
 
 struct dates gateway_site_dates(const char *pem)
 {
-    ERR_set_mark();
+    KEEP_OPENSSL_ERRORS;
     X509 *certificate = read_first(pem);
     struct dates dates = certificate ? dates_of(certificate) : (struct dates){ 0 };
     X509_free(certificate);
-    ERR_pop_to_mark();
     return dates;
 }
 
 const char *gateway_site_lacks(const char *pem, json_object *names)
 {
-    ERR_set_mark();
+    KEEP_OPENSSL_ERRORS;
     X509 *certificate = read_first(pem);
     const char *lacking = NULL;
     for (size_t i = 0; certificate && !lacking && i < json_count(names); i++)
         if (X509_check_host(certificate, json_string_at(names, i), 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL) != 1)
             lacking = json_string_at(names, i);
     X509_free(certificate);
-    ERR_pop_to_mark();
     return lacking;
 }

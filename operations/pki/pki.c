@@ -10,7 +10,6 @@
 #include <openssl/bio.h>
 #include <openssl/crypto.h>
 #include <openssl/decoder.h>
-#include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
@@ -22,7 +21,6 @@
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/file.h"
 #include "core/base/true_clock.h"
 #include "operations/pki/certificate.h"
 #include "operations/pki/revocation.h"
@@ -41,15 +39,7 @@ static void pair_clear(struct pair *pair)
     X509_free(pair->certificate);
     *pair = (struct pair){ 0 };
 }
-
-/* The thread's queue of OpenSSL errors belongs to the program that uses the library. Errors that are added while this
- * variable exists are removed again; earlier ones stay. */
-static void drop_own_errors(const int *marked)
-{
-    (void)marked;
-    ERR_pop_to_mark();
-}
-#define KEEP_OPENSSL_ERRORS __attribute__((cleanup(drop_own_errors), unused)) int marked = ERR_set_mark()
+#define AUTO_PAIR __attribute__((cleanup(pair_clear)))
 
 static int openssl_error(const char *doing, const char *whose, memories_error **error)
 {
@@ -82,57 +72,43 @@ static EVP_PKEY *read_key(const struct secrets *secrets, const char *name)
     KEEP_OPENSSL_ERRORS;
     /* PEM_read_bio_PrivateKey tries every kind of key that there is, which takes three times as long. */
     EVP_PKEY *key = NULL;
-    BIO *file = open_existing(secrets, name, "key");
+    AUTO_STREAM BIO *file = open_existing(secrets, name, "key");
     OSSL_DECODER_CTX *decoder =
         file ? OSSL_DECODER_CTX_new_for_pkey(&key, "PEM", "PrivateKeyInfo", "EC", EVP_PKEY_KEYPAIR, NULL, NULL) : NULL;
     if (decoder)
         OSSL_DECODER_from_bio(decoder, file);
     OSSL_DECODER_CTX_free(decoder);
-    BIO_free(file);
     return key;
 }
 
 static X509 *read_certificate(const struct secrets *secrets, const char *name)
 {
     KEEP_OPENSSL_ERRORS;
-    BIO *file = open_existing(secrets, name, "crt");
-    X509 *certificate = file ? PEM_read_bio_X509(file, NULL, NULL, NULL) : NULL;
-    BIO_free(file);
-    return certificate;
+    AUTO_STREAM BIO *file = open_existing(secrets, name, "crt");
+    return file ? PEM_read_bio_X509(file, NULL, NULL, NULL) : NULL;
 }
 
-static int write_memory(const struct secrets *secrets, const char *name, const char *suffix, BIO *memory, bool sync,
-                        memories_error **error)
+static struct pair read_pair(const struct secrets *secrets, const char *name)
 {
-    AUTO_FREE char *path = path_of(secrets, name, suffix);
-    char *bytes = NULL;
-    long count = BIO_get_mem_data(memory, &bytes);
-    if (!path || count <= 0)
-        return error_no_memory(error);
-    int failed = file_write(path, bytes, (size_t)count, 0600, sync, error);
-    OPENSSL_cleanse(bytes, (size_t)count);
-    return failed;
+    return (struct pair){ read_key(secrets, name), read_certificate(secrets, name) };
 }
 
 static int write_key(const struct secrets *secrets, const char *name, EVP_PKEY *key, bool sync, memories_error **error)
 {
-    BIO *memory = BIO_new(BIO_s_mem());
-    int failed = memory && PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL)
-                     ? write_memory(secrets, name, "key", memory, sync, error)
-                     : openssl_error("write the key", name, error);
-    BIO_free(memory);
-    return failed;
+    AUTO_FREE char *path = path_of(secrets, name, "key");
+    AUTO_STREAM BIO *memory = BIO_new(BIO_s_mem());
+    return memory && PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL)
+               ? secrets_write_stream(path, memory, sync, error)
+               : openssl_error("write the key", name, error);
 }
 
 static int write_certificate(const struct secrets *secrets, const char *name, X509 *certificate, bool sync,
                              memories_error **error)
 {
-    BIO *memory = BIO_new(BIO_s_mem());
-    int failed = memory && PEM_write_bio_X509(memory, certificate)
-                     ? write_memory(secrets, name, "crt", memory, sync, error)
-                     : openssl_error("write the certificate", name, error);
-    BIO_free(memory);
-    return failed;
+    AUTO_FREE char *path = path_of(secrets, name, "crt");
+    AUTO_STREAM BIO *memory = BIO_new(BIO_s_mem());
+    return memory && PEM_write_bio_X509(memory, certificate) ? secrets_write_stream(path, memory, sync, error)
+                                                             : openssl_error("write the certificate", name, error);
 }
 
 /* ---- Pairs ---- */
@@ -203,8 +179,7 @@ static int obtain_pair(const struct secrets *secrets, const char *name, const st
                        memories_error **error)
 {
     bool can_sign = !issuer || issuer->key;
-    pair->key = read_key(secrets, name);
-    pair->certificate = read_certificate(secrets, name);
+    *pair = read_pair(secrets, name);
     enum fitness fitness =
         pair->key ? certificate_fitness(pair->certificate, pair->key, profile, issuer) : CERTIFICATE_UNFIT;
     bool renews =
@@ -265,10 +240,8 @@ static int obtain_holder(const struct secrets *secrets, const char *holder, cons
                                      .days = LEAF_DAYS,
                                      .renewal_days = LEAF_RENEWAL_DAYS,
                                      .is_revocable = !is_shared };
-    struct pair pair = { 0 };
-    int failed = obtain_pair(secrets, file, &profile, ca, is_shared ? shared_renewal(renewal) : renewal, &pair, error);
-    pair_clear(&pair);
-    return failed;
+    AUTO_PAIR struct pair pair = { 0 };
+    return obtain_pair(secrets, file, &profile, ca, is_shared ? shared_renewal(renewal) : renewal, &pair, error);
 }
 
 static bool has_file(const struct secrets *secrets, const char *name, const char *suffix)
@@ -290,16 +263,11 @@ bool secrets_lack_authority(const struct secrets *secrets)
 /* Makes the next authority, unless an earlier run has made it. */
 static int make_next(const struct secrets *secrets, const struct profile *authority, memories_error **error)
 {
-    struct pair next = { read_key(secrets, "next"), read_certificate(secrets, "next") };
-    bool is_there = next.key && certificate_fitness(next.certificate, next.key, authority, NULL) != CERTIFICATE_UNFIT;
-    int failed = 0;
-    if (!is_there) {
-        pair_clear(&next);
-        next.certificate = read_certificate(secrets, "ca");
-        failed = make_pair(secrets, "next", authority, NULL, &next, error);
-    }
-    pair_clear(&next);
-    return failed;
+    AUTO_PAIR struct pair next = read_pair(secrets, "next");
+    if (next.key && certificate_fitness(next.certificate, next.key, authority, NULL) != CERTIFICATE_UNFIT)
+        return 0;
+    AUTO_PAIR struct pair successor = { .certificate = read_certificate(secrets, "ca") };
+    return make_pair(secrets, "next", authority, NULL, &successor, error);
 }
 
 /* Reads the authority during a rotation, in which it is not renewed. */
@@ -312,8 +280,7 @@ static int rotate_authority(const struct secrets *secrets, enum rotation step, c
         failed = rotation_settle(secrets->directory, step, error);
     if (failed)
         return failed;
-    ca->key = read_key(secrets, "ca");
-    ca->certificate = read_certificate(secrets, "ca");
+    *ca = read_pair(secrets, "ca");
     return ca->certificate ? 0 : openssl_error("read the certificate", "ca", error);
 }
 
@@ -335,7 +302,7 @@ static int obtain_all(const struct secrets *secrets, const char *const *holders,
                                     .extended_usage = "clientAuth",
                                     .days = LEAF_DAYS,
                                     .renewal_days = LEAF_RENEWAL_DAYS };
-    struct pair client_pair = { 0 };
+    AUTO_PAIR struct pair client_pair = { 0 };
     enum rotation step = rotation_read(secrets->directory);
     int failed = 0;
     if (step == ROTATION_AT_ONCE || (step >= ROTATION_TRUST && has_file(secrets, "ca", "key")))
@@ -346,7 +313,6 @@ static int obtain_all(const struct secrets *secrets, const char *const *holders,
         failed = openssl_error("read the certificate", "ca", error);
     if (!failed)
         failed = obtain_pair(secrets, "client", &client, ca, shared_renewal(renewal), &client_pair, error);
-    pair_clear(&client_pair);
     for (size_t i = 0; !failed && i < count; i++)
         failed = obtain_holder(secrets, holders[i], addresses[i], ca, renewal, error);
     return failed;
@@ -357,10 +323,9 @@ int secrets_renew(struct secrets *secrets, const char *const *holders, const cha
 {
     KEEP_OPENSSL_ERRORS;
     int failed = secrets_make_directories(secrets, error);
-    struct pair ca = { 0 };
+    AUTO_PAIR struct pair ca = { 0 };
     if (!failed)
         failed = obtain_all(secrets, holders, addresses, count, renewal, &ca, error);
-    pair_clear(&ca);
     secrets_forget(secrets); /* cached files may be renewed now */
     return failed;
 }
@@ -369,10 +334,9 @@ int secrets_renew_holder(struct secrets *secrets, const char *holder, const char
                          enum secrets_renewal renewal, memories_error **error)
 {
     KEEP_OPENSSL_ERRORS;
-    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    AUTO_PAIR struct pair ca = read_pair(secrets, "ca");
     int failed = ca.key && ca.certificate ? obtain_holder(secrets, holder, addresses, &ca, renewal, error)
                                           : no_authority(secrets, holder, error);
-    pair_clear(&ca);
     secrets_forget(secrets);
     return failed;
 }
@@ -426,12 +390,10 @@ size_t secrets_authorities(struct secrets *secrets)
 int secrets_make_shipper(struct secrets *secrets, struct shipper *shipper, memories_error **error)
 {
     KEEP_OPENSSL_ERRORS;
-    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
-    int failed = ca.key && ca.certificate ? 0 : no_authority(secrets, "the shipper", error);
-    if (!failed && !shipper_make(shipper, ca.key, ca.certificate))
-        failed = openssl_error("make the certificate", "shipper", error);
-    pair_clear(&ca);
-    return failed;
+    AUTO_PAIR struct pair ca = read_pair(secrets, "ca");
+    if (!ca.key || !ca.certificate)
+        return no_authority(secrets, "the shipper", error);
+    return shipper_make(shipper, ca.key, ca.certificate) ? 0 : openssl_error("make the certificate", "shipper", error);
 }
 
 /* ---- Revocation ---- */
@@ -439,11 +401,10 @@ int secrets_make_shipper(struct secrets *secrets, struct shipper *shipper, memor
 int secrets_prepare_revocations(struct secrets *secrets, memories_error **error)
 {
     KEEP_OPENSSL_ERRORS;
-    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    AUTO_PAIR struct pair ca = read_pair(secrets, "ca");
     bool is_only = secrets_authorities(secrets) == 1;
     /* Without the authority's key the list stays as it is. */
     int failed = ca.key && ca.certificate ? revocation_prepare(secrets->directory, &ca, is_only, error) : 0;
-    pair_clear(&ca);
     secrets_forget(secrets);
     return failed;
 }
@@ -457,11 +418,10 @@ int secrets_revoke(struct secrets *secrets, const char *node, memories_error **e
     X509 *certificate = holder_is_name(node) ? read_certificate(secrets, name) : NULL;
     if (!certificate)
         return 0;
-    struct pair ca = { read_key(secrets, "ca"), read_certificate(secrets, "ca") };
+    AUTO_PAIR struct pair ca = read_pair(secrets, "ca");
     int failed = ca.key && ca.certificate ? revocation_add(secrets->directory, name, certificate, &ca, error)
                                           : openssl_error("read the key", "ca", error);
     X509_free(certificate);
-    pair_clear(&ca);
     secrets_forget(secrets);
     return failed;
 }
@@ -489,10 +449,8 @@ bool secrets_dates(const struct secrets *secrets, const char *reference, struct 
 {
     KEEP_OPENSSL_ERRORS;
     AUTO_FREE char *name = certificate_name(reference);
-    BIO *file = name ? open_existing(secrets, name, "crt") : NULL;
-    bool is_read = file && dates_read(file, dates);
-    BIO_free(file);
-    return is_read;
+    AUTO_STREAM BIO *file = name ? open_existing(secrets, name, "crt") : NULL;
+    return file && dates_read(file, dates);
 }
 
 bool secrets_validity(const struct secrets *secrets, const char *reference, struct validity *validity)

@@ -14,9 +14,8 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/file.h"
 #include "core/base/true_clock.h"
-#include "operations/pki/dates.h"
+#include "operations/pki/secrets.h"
 
 static void free_list(X509_CRL **list)
 {
@@ -24,24 +23,11 @@ static void free_list(X509_CRL **list)
 }
 #define AUTO_LIST __attribute__((cleanup(free_list)))
 
-static void free_stream(BIO **stream)
-{
-    BIO_free(*stream);
-}
-#define AUTO_STREAM __attribute__((cleanup(free_stream)))
-
 static void free_time(ASN1_TIME **time)
 {
     ASN1_TIME_free(*time);
 }
 #define AUTO_TIME __attribute__((cleanup(free_time)))
-
-static int write_stream(const char *path, BIO *memory, bool sync, memories_error **error)
-{
-    char *bytes = NULL;
-    long count = BIO_get_mem_data(memory, &bytes);
-    return file_write(path, bytes, (size_t)count, 0600, sync, error);
-}
 
 /* ---- Reading ---- */
 
@@ -126,7 +112,7 @@ int revocation_remember(const char *directory, const char *name, X509 *certifica
         is_whole = PEM_write_bio_X509(memory, former);
         X509_free(former);
     }
-    return is_whole ? write_stream(path, memory, false, error) : error_no_memory(error);
+    return is_whole ? secrets_write_stream(path, memory, false, error) : error_no_memory(error);
 }
 
 /* ---- Writing ---- */
@@ -159,7 +145,7 @@ static int write_list(const char *directory, X509_CRL *list, int64_t number, con
                    X509_CRL_set1_lastUpdate(list, X509_get0_notBefore(authority->certificate)) &&
                    X509_CRL_set1_nextUpdate(list, X509_get0_notAfter(authority->certificate)) &&
                    X509_CRL_sign(list, authority->key, EVP_sha256()) && PEM_write_bio_X509_CRL(memory, list);
-    return is_made ? write_stream(path, memory, true, error) : error_no_memory(error);
+    return is_made ? secrets_write_stream(path, memory, true, error) : error_no_memory(error);
 }
 
 int revocation_prepare(const char *directory, const struct pair *authority, bool is_only_authority,

@@ -155,6 +155,23 @@ char *secrets_file_of(const char *reference)
     return suffix && name && holder_is_name(name) ? text_format("%s/%s.%s", kind->directory, name, suffix) : NULL;
 }
 
+char *secrets_path_of(const struct secrets *secrets, const char *reference)
+{
+    AUTO_FREE char *file = reference ? secrets_file_of(reference) : NULL;
+    return file ? text_format("%s/%s", secrets->directory, file) : NULL;
+}
+
+int secrets_write_stream(const char *path, BIO *memory, bool sync, memories_error **error)
+{
+    char *bytes = NULL;
+    long count = BIO_get_mem_data(memory, &bytes);
+    if (!path || count <= 0)
+        return error_no_memory(error);
+    int failed = file_write(path, bytes, (size_t)count, 0600, sync, error);
+    OPENSSL_cleanse(bytes, (size_t)count);
+    return failed;
+}
+
 json_object *secrets_client_files(const struct secrets *secrets)
 {
     static const struct {
@@ -164,8 +181,7 @@ json_object *secrets_client_files(const struct secrets *secrets)
                   { "client_key", "secret:client/key" } };
     AUTO_JSON json_object *found = json_object_new_object();
     for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
-        AUTO_FREE char *file = secrets_file_of(files[i].reference);
-        AUTO_FREE char *path = file ? text_format("%s/%s", secrets->directory, file) : NULL;
+        AUTO_FREE char *path = secrets_path_of(secrets, files[i].reference);
         if (!path || access(path, R_OK) || json_set_string(found, files[i].key, path))
             return NULL;
     }

@@ -2,6 +2,8 @@
 #ifndef OPERATIONS_PKI_SECRETS_H
 #define OPERATIONS_PKI_SECRETS_H
 
+#include <openssl/bio.h>
+#include <openssl/err.h>
 #include <pthread.h>
 
 #include "operations/pki/pki.h"
@@ -13,6 +15,26 @@ struct secrets {
     struct secret *known;
 };
 
+/* The thread's queue of OpenSSL errors belongs to the program that uses the library. Errors that are added while this
+ * variable exists are removed again; earlier ones stay. */
+#define KEEP_OPENSSL_ERRORS __attribute__((cleanup(drop_own_errors), unused)) int marked = ERR_set_mark()
+static inline void drop_own_errors(const int *marked)
+{
+    (void)marked;
+    ERR_pop_to_mark();
+}
+
+#define AUTO_STREAM __attribute__((cleanup(free_stream)))
+static inline void free_stream(BIO **stream)
+{
+    BIO_free(*stream);
+}
+
+/* Writes what a stream in memory holds to a private file, and wipes it. path: NULL without memory. */
+int secrets_write_stream(const char *path, BIO *memory, bool sync, memories_error **error);
+
+/* The whole path of a reference's file, as a new string; NULL when it is no reference. */
+char *secrets_path_of(const struct secrets *secrets, const char *reference);
 int secrets_make_directories(const struct secrets *secrets, memories_error **error);
 /* "secret:node/node1/key" -> "nodes/node1.key", as a new string; NULL when it is no reference. */
 char *secrets_file_of(const char *reference);

@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <openssl/core_names.h>
-#include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
@@ -86,44 +85,27 @@ static bool write_request(BIO *out, EVP_PKEY *key, json_object *names)
 
 /* ---- The files ---- */
 
-static char *path_of(const struct secrets *secrets, const char *reference)
-{
-    AUTO_FREE char *file = reference ? secrets_file_of(reference) : NULL;
-    return file ? text_format("%s/%s", secrets->directory, file) : NULL;
-}
-
-static int save(const char *path, BIO *memory, memories_error **error)
-{
-    char *bytes;
-    long count = BIO_get_mem_data(memory, &bytes);
-    return file_write(path, bytes, (size_t)count, 0600, true, error);
-}
-
 /* Makes a key with its request for `names`; without names, with its thumbprint. The key is written last, so that two
  * files that exist belong together. lego reads no PKCS #8. */
 static int prepare_key(const struct secrets *secrets, const char *key_reference, const char *derived_reference,
                        json_object *names, memories_error **error)
 {
-    AUTO_FREE char *key_path = path_of(secrets, key_reference), *derived_path = path_of(secrets, derived_reference);
+    AUTO_FREE char *key_path = secrets_path_of(secrets, key_reference),
+                   *derived_path = secrets_path_of(secrets, derived_reference);
     if (!key_path || !derived_path)
         return error_no_memory(error);
     if (!access(key_path, F_OK) && !access(derived_path, F_OK))
         return 0;
     unlink(key_path);
-    ERR_set_mark();
+    KEEP_OPENSSL_ERRORS;
     EVP_PKEY *key = EVP_EC_gen("P-256");
-    BIO *pem = BIO_new(BIO_s_secmem()), *derived = BIO_new(BIO_s_mem());
+    AUTO_STREAM BIO *pem = BIO_new(BIO_s_secmem()), *derived = BIO_new(BIO_s_mem());
     bool is_made = key && pem && derived && PEM_write_bio_PrivateKey_traditional(pem, key, NULL, NULL, 0, NULL, NULL) &&
                    (names ? write_request(derived, key, names) : write_thumbprint(derived, key));
-    int failed = is_made ? save(derived_path, derived, error)
-                         : error_set(error, MEMORIES_FAILED, "OpenSSL can't make %s", derived_path);
-    if (!failed)
-        failed = save(key_path, pem, error);
-    BIO_free(derived);
-    BIO_free(pem);
     EVP_PKEY_free(key);
-    ERR_pop_to_mark();
-    return failed;
+    int failed = is_made ? secrets_write_stream(derived_path, derived, true, error)
+                         : error_set(error, MEMORIES_FAILED, "OpenSSL can't make %s", derived_path);
+    return failed ? failed : secrets_write_stream(key_path, pem, true, error);
 }
 
 static int prepare_peer_key(struct secrets *secrets, memories_error **error)
