@@ -98,15 +98,6 @@ static bool append(const char ***list, const char *text)
     return true;
 }
 
-static int set_output(struct program *program, const char **path, const char *option, const char *value)
-{
-    if (path_is_address(value))
-        return report_usage(program, "--%s takes a file on this machine, but this is an address; if it is a path, write ./ "
-                                     "before it", option);
-    *path = value;
-    return GO_ON;
-}
-
 static int set_time(const struct program *program, char **time_text, const char *name, const char *value)
 {
     free(*time_text);
@@ -128,16 +119,6 @@ static int set_exact_time(const struct program *program, char **time_text, const
         *time_text = exact;
     }
     return code;
-}
-
-/* strtoul would also accept spaces and signs. */
-bool read_count(const char *value, uint32_t *count)
-{
-    char *end;
-    errno = 0;
-    unsigned long number = strtoul(value, &end, 10);
-    *count = (uint32_t)number;
-    return *value >= '0' && *value <= '9' && !*end && !errno && number <= UINT32_MAX;
 }
 
 static int set_lines(struct program *program, const char *value)
@@ -197,128 +178,67 @@ static int set_group(struct program *program, const char *value)
     return set_size(program, value, (size_t)(equals - value), count);
 }
 
-static bool note_option(struct settings *settings, enum option_id id, const char *value)
+bool settings_add(struct settings *settings, enum option_id id, const char *value)
 {
     struct given_option *longer = reallocarray(settings->sequence, settings->sequence_count + 1, sizeof *longer);
     if (!longer)
         return false;
-    longer[settings->sequence_count++] = (struct given_option){ id, option_descriptions[id].argument ? value : NULL };
+    longer[settings->sequence_count++] = (struct given_option){ id, value };
     settings->sequence = longer;
     settings->given.has[id] = true;
-    return true;
+    return !value || append(&settings->values[id], value);
 }
 
+const char *program_value(const struct program *program, enum option_id option)
+{
+    const char *last = NULL;
+    for (const char *const *value = program_values(program, option); value && *value; value++)
+        last = *value;
+    return last;
+}
+
+/* Keeps an option, and checks or parses those values that are more than a text. */
 static int set_option(struct program *program, enum option_id id, const char *value)
 {
     struct settings *settings = &program->settings;
-    if (!note_option(settings, id, value))
+    const char *name = option_descriptions[id].name;
+    if (!settings_add(settings, id, option_descriptions[id].argument ? value : NULL))
         return report_no_memory(program);
     switch (id) {
-    case OPTION_TOPOLOGY:
-    case OPTION_LISTED_TOPOLOGY:
-        settings->topology = value;
-        break;
-    case OPTION_PROVIDER:
-    case OPTION_LISTED_PROVIDER:
-        settings->provider = value;
-        break;
-    case OPTION_NAME:
-    case OPTION_LISTED_NAME:
-        settings->name = value;
-        break;
-    case OPTION_NODE:
-    case OPTION_EXEC_NODE:
-        settings->node = value;
-        break;
-    case OPTION_JOB:
-        settings->job = value;
-        break;
-    case OPTION_SERVICE:
-    case OPTION_RUN_SERVICE:
-    case OPTION_LOG_SERVICE:
-    case OPTION_RESTARTED_SERVICE:
-        settings->service = value;
-        break;
-    case OPTION_DEPLOYMENT:
-        settings->deployment = value;
-        break;
-    case OPTION_ENV:
-        settings->environment = value;
-        break;
-    case OPTION_REGION:
-        settings->region = value;
-        break;
-    case OPTION_STATE_DIR:
-        settings->state_dir = value;
-        break;
-    case OPTION_PLUGIN_PATH:
-        settings->plugin_path = value;
-        break;
-    case OPTION_SET:
-        return append(&settings->sets, value) ? GO_ON : report_no_memory(program);
-    case OPTION_SECRET:
-    case OPTION_SECRET_ARGUMENT:
-        return append(&settings->secrets, value) ? GO_ON : report_no_memory(program);
     case OPTION_FROM:
-        if (!*value)
-            return report_usage(program, "--from is empty: it takes the file or URL of a backup");
-        settings->from = value;
-        break;
-    case OPTION_PASSPHRASE_FILE:
-    case OPTION_STATE_PASSPHRASE_FILE:
-        settings->passphrase_file = value;
-        break;
+        return *value ? GO_ON : report_usage(program, "--from is empty: it takes the file or URL of a backup");
     case OPTION_REPORT:
-        return set_output(program, &settings->report, "report", value);
-    case OPTION_REVEAL:
-        settings->revealed = value;
-        break;
-    case OPTION_ISOLATE:
-        return append(&settings->isolated, value) ? GO_ON : report_no_memory(program);
-    case OPTION_TRACE_PLUGIN:
-        return append(&settings->traces, value) ? GO_ON : report_no_memory(program);
     case OPTION_TRACE_FILE:
-        return set_output(program, &settings->trace_file, "trace-file", value);
-    case OPTION_FAULT:
-        return append(&settings->faults, value) ? GO_ON : report_no_memory(program);
-    case OPTION_STAGE:
-        return append(&settings->stages, value) ? GO_ON : report_no_memory(program);
-    case OPTION_METRIC:
-        return append(&settings->metrics, value) ? GO_ON : report_no_memory(program);
+        if (path_is_address(value))
+            return report_usage(program,
+                                "--%s takes a file on this machine, but this is an address; if it is a path, "
+                                "write ./ before it",
+                                name);
+        break;
     case OPTION_START:
-        return set_time(program, &settings->start_time, "start", value);
+        return set_time(program, &settings->start_time, name, value);
     case OPTION_END:
-        return set_time(program, &settings->end_time, "end", value);
+        return set_time(program, &settings->end_time, name, value);
     case OPTION_SINCE:
-        return set_exact_time(program, &settings->start_time, "since", value);
+        return set_exact_time(program, &settings->start_time, name, value);
     case OPTION_UNTIL:
-        return set_exact_time(program, &settings->end_time, "until", value);
+        return set_exact_time(program, &settings->end_time, name, value);
     case OPTION_PERIOD:
     case OPTION_LOAD_PERIOD:
-        return set_seconds(program, &settings->period_seconds, "period", value);
+        return set_seconds(program, &settings->period_seconds, name, value);
     case OPTION_TIMEOUT:
-        return set_seconds(program, &settings->timeout_seconds, "timeout", value);
+        return set_seconds(program, &settings->timeout_seconds, name, value);
     case OPTION_INTERVAL:
-        return set_seconds(program, &settings->interval_seconds, "interval", value);
+        return set_seconds(program, &settings->interval_seconds, name, value);
     case OPTION_WORKER_NODES:
-        return set_node_count(program, "worker-nodes", "worker", value);
+        return set_node_count(program, name, "worker", value);
     case OPTION_MANAGER_NODES:
-        return set_node_count(program, "manager-nodes", "manager", value);
+        return set_node_count(program, name, "manager", value);
     case OPTION_GROUP:
         return set_group(program, value);
-    case OPTION_LOST_NODE:
-    case OPTION_RESTARTED_NODE:
-        return append(&settings->lost_nodes, value) ? GO_ON : report_no_memory(program);
-    case OPTION_FORCE_NEW_CLUSTER:
-        settings->force_new_cluster = value;
-        break;
-    case OPTION_LISTED_STATUS:
-        settings->status = value;
-        break;
     case OPTION_FOR:
-        if (strncmp(value, "status=", strlen("status=")) != 0)
+        if (!text_begins_with(value, "status="))
             return report_usage(program, "--for: \"%s\" is not like status=running", value);
-        settings->status = value + strlen("status=");
         break;
     case OPTION_LINES:
         return set_lines(program, value);
@@ -413,18 +333,19 @@ static int read_command(struct program *program, int argc, char **argv)
     }
     program->settings.arguments = argv + optind;
     program->settings.argument_count = (unsigned)(argc - optind);
-    if (program->settings.argument_count < command->arguments_min)
+    if (program->settings.argument_count < command_arguments_min(command))
         return report_usage(program, "%s needs %s", command->name, command->arguments);
-    if (program->settings.argument_count > command->arguments_max)
+    unsigned most = command_arguments_max(command);
+    if (program->settings.argument_count > most)
         return report_usage(program, "%s: unexpected argument \"%s\"", command->name,
-                            argv[optind + (int)command->arguments_max]);
+                            program->settings.arguments[most]);
     return check_combinations(program);
 }
 
-static bool has_json(int argc, char **argv)
+bool arguments_have(int argc, char **argv, const char *option)
 {
     for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
-        if (!strcmp(argv[i], "--json"))
+        if (!strcmp(argv[i], option))
             return true;
     return false;
 }
@@ -432,7 +353,7 @@ static bool has_json(int argc, char **argv)
 int arguments_read(struct program *program, int argc, char **argv)
 {
     program->settings.lines = DEFAULT_LINES;
-    program->settings.json_seen = has_json(argc, argv);
+    program->settings.json_seen = arguments_have(argc, argv, "--json");
     int code = read_options(program, program_options, true, argc, argv);
     if (code != GO_ON)
         return code;
@@ -456,14 +377,8 @@ int arguments_read(struct program *program, int argc, char **argv)
 void settings_free(struct settings *settings)
 {
     free(settings->sequence);
-    free(settings->sets);
-    free(settings->secrets);
-    free(settings->stages);
-    free(settings->metrics);
-    free(settings->isolated);
-    free(settings->traces);
-    free(settings->faults);
-    free(settings->lost_nodes);
+    for (int id = 0; id < OPTION_COUNT; id++)
+        free(settings->values[id]);
     for (size_t i = 0; i < settings->size_count; i++)
         free((char *)settings->sizes[i].group);
     free(settings->sizes);

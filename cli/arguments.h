@@ -7,9 +7,10 @@
 /* Reads the program's options, the command, and its options and arguments. Returns -1 to go on. Otherwise everything
  * has been printed (--help, --version, an error), and it returns the exit code. */
 int arguments_read(struct program *program, int argc, char **argv);
+/* Whether this word stands among the options, even if they could not be read. */
+bool arguments_have(int argc, char **argv, const char *option);
+/* Keeps an option, with its value or NULL. false: no memory. */
+bool settings_add(struct settings *settings, enum option_id id, const char *value);
 void settings_free(struct settings *settings);
-
-/* Reads a number. Accepts digits only. */
-bool read_count(const char *value, uint32_t *count);
 
 #endif

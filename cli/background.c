@@ -51,16 +51,15 @@ static int start(pid_t *pid, char *const *arguments)
 
 static int start_resume(const struct program *program, const char *id, pid_t *pid)
 {
-    const struct settings *settings = &program->settings;
     const char *arguments[ARGUMENTS_MAX] = { "memories", "--quiet" };
     size_t count = 2;
-    if (settings->state_dir) {
+    if (program_has(program, OPTION_STATE_DIR)) {
         arguments[count++] = "--state-dir";
-        arguments[count++] = settings->state_dir;
+        arguments[count++] = program_value(program, OPTION_STATE_DIR);
     }
-    if (settings->plugin_path) {
+    if (program_has(program, OPTION_PLUGIN_PATH)) {
         arguments[count++] = "--plugin-path";
-        arguments[count++] = settings->plugin_path;
+        arguments[count++] = program_value(program, OPTION_PLUGIN_PATH);
     }
     arguments[count++] = "resume";
     if (program_has(program, OPTION_FROM_CACHE))
@@ -72,15 +71,10 @@ static int start_resume(const struct program *program, const char *id, pid_t *pi
 /* How many times the work was resumed, according to the audit trail: a new entry shows that the process has begun. */
 static size_t count_resumes(struct program *program, const char *id)
 {
-    char *text = memories_audit(program->context, id, NULL);
-    json_object *audit = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *audit = document_take(memories_audit(program->context, id, NULL));
     size_t count = 0;
-    for (size_t i = 0; audit && i < json_object_array_length(audit); i++) {
-        const char *event = json_get_string(json_object_array_get_idx(audit, i), "event");
-        count += event && strcmp(event, "resume") == 0;
-    }
-    json_object_put(audit);
-    memories_free(text);
+    for (size_t i = 0; i < json_count(audit); i++)
+        count += json_says(json_at(audit, i), "event", "resume");
     return count;
 }
 

@@ -7,7 +7,6 @@ cli_libcli_la_SOURCES = \
 	cli/commands.c \
 	cli/configuration.c cli/configuration.h \
 	cli/confirm.c cli/confirm.h \
-	cli/decorate.c cli/decorate.h \
 	cli/help.c cli/help.h \
 	cli/interrupt.c cli/interrupt.h \
 	cli/main.c \
@@ -28,7 +27,6 @@ cli_libcli_la_SOURCES = \
 	cli/commands/exec.c \
 	cli/commands/import.c \
 	cli/commands/init.c \
-	cli/commands/log_lines.c cli/commands/log_lines.h \
 	cli/commands/logs.c \
 	cli/commands/look.c \
 	cli/commands/metrics.c \

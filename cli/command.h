@@ -14,8 +14,7 @@
 #include <memories/memories.h>
 
 #include "cli/progress.h"
-
-#define ARRAY_COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#include "common/base/cleanup.h"
 
 /* The exit codes of memories(1). After a signal it is 128 + the signal's number. */
 enum exit_code {
@@ -169,13 +168,14 @@ struct program;
 
 struct command {
     const char *name;
-    const char *arguments; /* "ID FILE"; "" if the command has no arguments */
+    const char *arguments; /* "ID [FILE]", "ID...", or "": the parser takes their number from here */
     const char *summary;   /* one sentence without a full stop */
-    const char *details;   /* more sentences for --help, or "" */
+    const char *details;   /* more sentences for --help, or NULL */
     struct option_set options; /* beside the common ones */
-    unsigned arguments_min, arguments_max;
+    unsigned unlisted_arguments; /* so many more get through to `run` */
     enum words words[2];
     bool reads_config; /* an error MEMORIES_INVALID is about the configuration, not about the command line */
+    bool needs_no_context;
     bool is_own_program; /* another program takes over, and gets the options; few of the common ones apply to it */
     int (*run)(struct program *program);
 };
@@ -194,6 +194,9 @@ extern const size_t added_options_count;
 
 /* NULL if there is no such command. */
 const struct command *command_find(const char *name);
+/* How many arguments it takes. UINT_MAX: there is no limit. */
+unsigned command_arguments_min(const struct command *command);
+unsigned command_arguments_max(const struct command *command);
 /* The options that it shares with other commands, and all that it takes. */
 struct option_set command_common_options(const struct command *command);
 struct option_set command_options(const struct command *command);
@@ -205,32 +208,15 @@ struct given_option {
 
 /* The content of the command line. The strings are those of argv. */
 struct settings {
-    const char *topology, *provider, *name, *node, *deployment, *region, *environment;
-    const char *state_dir, *plugin_path;
-    const char **sets;       /* --set, in this order; ends with NULL */
-    const char **secrets;    /* --secret, in this order; ends with NULL */
-    const char *revealed;    /* --reveal */
-    const char *from;        /* --from */
-    const char *passphrase_file;
-    const char **stages;     /* --stage; ends with NULL */
-    const char **metrics;    /* --metric, in this order; ends with NULL */
-    const char **isolated; /* --isolate, in this order; ends with NULL */
-    const char **traces; /* --trace-plugin, in this order; ends with NULL */
-    const char **faults; /* --fault, in this order; ends with NULL */
-    const char *trace_file;
-    const char **lost_nodes; /* --node of heal and restart, in this order; ends with NULL */
-    const char *force_new_cluster;
-    const char *status; /* --status of list; the status of --for status=… of wait */
-    const char *service; /* of exec, run, logs and restart */
-    const char *job;
-    const char *report;  /* --report */
+    struct option_set given;
+    const char **values[OPTION_COUNT]; /* of each option, in their order: ends with NULL; or NULL if there are none */
+    struct given_option *sequence;     /* all options, in this order */
+    size_t sequence_count;
+    /* The values that have to be parsed: */
     struct memories_group_size *sizes; /* of scale; names are owned */
     size_t size_count;
     char *start_time, *end_time; /* of metrics and logs: RFC 3339, or NULL */
     uint32_t period_seconds, interval_seconds, timeout_seconds, lines, last;
-    struct option_set given;
-    struct given_option *sequence; /* all options, in this order */
-    size_t sequence_count;
     bool json_seen; /* --json is somewhere on the command line. So an error before it is printed as JSON too. */
     char **arguments;
     unsigned argument_count;
@@ -240,7 +226,7 @@ struct settings {
 struct program {
     const struct command *command;
     struct settings settings;
-    memories_context *context; /* NULL until program_open */
+    memories_context *context; /* NULL if the command needs none */
     struct progress progress;
 };
 
@@ -249,8 +235,14 @@ static inline bool program_has(const struct program *program, enum option_id opt
     return program->settings.given.has[option];
 }
 
-/* The context, which is created at the first call. NULL if that failed; the error has been printed. */
-memories_context *program_open(struct program *program);
+/* The values of a repeatable option, with NULL at their end; NULL if it is not given. */
+static inline const char *const *program_values(const struct program *program, enum option_id option)
+{
+    return program->settings.values[option];
+}
+
+/* The last value that an option was given, or NULL. */
+const char *program_value(const struct program *program, enum option_id option);
 
 /* Each of these runs one command and returns the exit code. Errors have been printed. */
 int run_deploy(struct program *program);

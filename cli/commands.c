@@ -17,7 +17,6 @@ const struct command commands[] = {
             "FILE is YAML or JSON, - for standard input. When a deployment fails, what was made is removed again.",
         .options = { CONFIG_OPTIONS, OPTION(NAME), OPTION(FROM), OPTION(PASSPHRASE_FILE), OPTION(KEEP_ON_FAILURE),
                      WORK_OPTIONS },
-        .arguments_max = 1,
         .words = { WORDS_FILE },
         .reads_config = true,
         .run = run_deploy,
@@ -30,7 +29,6 @@ const struct command commands[] = {
                    "the configuration on record counts, with what --set changes.",
         .options = { CONFIG_OPTIONS, OPTION(NAME), OPTION(CALLS), OPTION(DEPLOYMENT), OPTION(SPEC), OPTION(RESOURCES),
                      OPTION(DETAILED_EXITCODE), OPTION(REVEAL_VALUES) },
-        .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT_OR_FILE, WORDS_FILE },
         .reads_config = true,
         .run = run_plan,
@@ -41,8 +39,6 @@ const struct command commands[] = {
         .summary = "Check a configuration file, and touch nothing else",
         .details = "Everything wrong with it is told at once.",
         .options = { CONFIG_OPTIONS, OPTION(NAME) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_FILE },
         .reads_config = true,
         .run = run_validate,
@@ -53,7 +49,6 @@ const struct command commands[] = {
         .summary = "Write a first configuration for the application in a directory",
         .details = "It knows a Procfile, Django, package.json, go.mod and Compose. It runs and overwrites nothing.",
         .options = { OPTION(PROVIDER), OPTION(NAME), OPTION(SET) },
-        .arguments_max = 1,
         .words = { WORDS_DIRECTORY },
         .reads_config = true,
         .run = run_init,
@@ -63,8 +58,6 @@ const struct command commands[] = {
         .arguments = "FILE",
         .summary = "Print the configuration for a Compose file",
         .details = "What can't be carried over is named on standard error.",
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_FILE },
         .reads_config = true,
         .run = run_import,
@@ -74,8 +67,6 @@ const struct command commands[] = {
         .arguments = "TOPOLOGY PROVIDER",
         .summary = "Print the JSON Schema of a configuration file",
         .details = "Editors use it to check and complete configuration files.",
-        .arguments_min = 2,
-        .arguments_max = 2,
         .words = { WORDS_TOPOLOGY, WORDS_PROVIDER },
         .run = run_schema,
     },
@@ -83,7 +74,6 @@ const struct command commands[] = {
         .name = "list",
         .arguments = "",
         .summary = "List all deployments",
-        .details = "",
         .options = { OPTION(LISTED_TOPOLOGY), OPTION(LISTED_PROVIDER), OPTION(LISTED_NAME), OPTION(LISTED_STATUS) },
         .run = run_list,
     },
@@ -91,10 +81,7 @@ const struct command commands[] = {
         .name = "show",
         .arguments = "ID",
         .summary = "Show one deployment and its resources",
-        .details = "",
         .options = { OPTION(AUDIT), OPTION(LAST), OPTION(REVEAL) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_show,
     },
@@ -104,8 +91,6 @@ const struct command commands[] = {
         .summary = "Print what was done to a deployment, and with --follow what is being done",
         .details = "A line an event, with --json as JSON. It follows work of any process, such as that of --no-wait.",
         .options = { OPTION(FOLLOW), OPTION(LAST) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_events,
     },
@@ -113,10 +98,9 @@ const struct command commands[] = {
         .name = "export",
         .arguments = "ID",
         .summary = "Print the configuration that a deployment has, as a file for update and deploy",
-        .details = "YAML, or with --json JSON. Values that may be secrets are left out; update, plan and deploy know them.",
+        .details =
+            "YAML, or with --json JSON. Values that may be secrets are left out; update, plan and deploy know them.",
         .options = { OPTION(REVEAL_VALUES) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_export,
     },
@@ -124,10 +108,7 @@ const struct command commands[] = {
         .name = "status",
         .arguments = "ID",
         .summary = "Show the state of a deployment and its members",
-        .details = "",
         .options = { OPTION(EXIT_CODE), OPTION(VERIFY) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_status,
     },
@@ -135,9 +116,6 @@ const struct command commands[] = {
         .name = "services",
         .arguments = "ID",
         .summary = "List the services that run on a deployment's nodes",
-        .details = "",
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_services,
     },
@@ -146,8 +124,6 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "Print what a shell needs to talk to a deployment",
         .details = "For eval \"$(memories env ID)\": etcdctl, docker and others then find it.",
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_env,
     },
@@ -157,8 +133,6 @@ const struct command commands[] = {
         .summary = "Run a program on a node, or in a container of a service",
         .details = "Without COMMAND it is a shell. The exit code is the program's.",
         .options = { OPTION(EXEC_NODE), OPTION(SERVICE), OPTION(INTERACTIVE), OPTION(TTY) },
-        .arguments_min = 1,
-        .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT },
         .run = run_exec,
     },
@@ -168,8 +142,6 @@ const struct command commands[] = {
         .summary = "Run a command or a job of an application",
         .details = "It gets the release's directory, account and variables. Without COMMAND it is a shell.",
         .options = { OPTION(RUN_SERVICE), OPTION(JOB) },
-        .arguments_min = 1,
-        .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT },
         .run = run_run,
     },
@@ -177,10 +149,7 @@ const struct command commands[] = {
         .name = "metrics",
         .arguments = "ID",
         .summary = "Show the metrics of a deployment's nodes",
-        .details = "",
         .options = { OPTION(METRIC), OPTION(START), OPTION(END), OPTION(PERIOD), OPTION(PLOT) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_metrics,
     },
@@ -188,12 +157,11 @@ const struct command commands[] = {
         .name = "logs",
         .arguments = "ID",
         .summary = "Print the logs of a deployment's nodes",
-        .details = "With --service, --since, --until, --timestamps or --json-lines the lines of all logs come in the order of their "
+        .details = "With --service, --since, --until, --timestamps or --json-lines the lines of all logs come in the "
+                   "order of their "
                    "times, and --json prints one object a line. Otherwise they come log by log.",
         .options = { OPTION(NODE), OPTION(LINES), OPTION(FOLLOW), OPTION(LOG_SERVICE), OPTION(SINCE), OPTION(UNTIL),
                      OPTION(TIMESTAMPS), OPTION(JSON_LINES), OPTION(CONSOLE) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_logs,
     },
@@ -201,12 +169,11 @@ const struct command commands[] = {
         .name = "update",
         .arguments = "ID [FILE]",
         .summary = "Change a deployment to what a configuration file describes",
-        .details = "Without FILE, --set and --secret change the configuration on record. Nodes that the change does not "
-                   "concern go on undisturbed. A deployment that does not become healthy goes back to its former "
-                   "configuration.",
+        .details =
+            "Without FILE, --set and --secret change the configuration on record. Nodes that the change does not "
+            "concern go on undisturbed. A deployment that does not become healthy goes back to its former "
+            "configuration.",
         .options = { CONFIG_OPTIONS, CHANGE_OPTIONS, OPTION(ROLLBACK), OPTION(NO_ROLLBACK), OPTION(REVEAL_VALUES) },
-        .arguments_min = 1,
-        .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .reads_config = true,
         .run = run_update,
@@ -216,8 +183,6 @@ const struct command commands[] = {
         .arguments = "ID",
         .summary = "List the last configurations with which a deployment has worked",
         .details = "Each has its number, when and by whom it was made, and what it has changed.",
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_releases,
     },
@@ -227,8 +192,6 @@ const struct command commands[] = {
         .summary = "Go back to an earlier release",
         .details = "Without N it is the one before the present one; after a failed update, the last that worked.",
         .options = { CHANGE_OPTIONS, OPTION(DRY_RUN), OPTION(REVEAL_VALUES), OPTION(FROM_CACHE) },
-        .arguments_min = 1,
-        .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_RELEASE },
         .run = run_rollback,
     },
@@ -238,8 +201,7 @@ const struct command commands[] = {
         .summary = "Change how many nodes a deployment has",
         .details = "Nodes that go are emptied first, while others take over what runs on them.",
         .options = { OPTION(WORKER_NODES), OPTION(MANAGER_NODES), OPTION(GROUP), CHANGE_OPTIONS },
-        .arguments_min = 1,
-        .arguments_max = 2, /* run_scale tells what a number without its option lacks */
+        .unlisted_arguments = 1, /* run_scale tells what a number without its option lacks */
         .words = { WORDS_DEPLOYMENT },
         .run = run_scale,
     },
@@ -249,8 +211,6 @@ const struct command commands[] = {
         .summary = "Let a deployment's load decide how many nodes it has",
         .details = "Goes on until Ctrl-C. Target and bounds are those of its configuration.",
         .options = { OPTION(ONCE), OPTION(DRY_RUN), OPTION(INTERVAL), OPTION(LOAD_PERIOD) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .reads_config = true,
         .run = run_autoscale,
@@ -259,10 +219,7 @@ const struct command commands[] = {
         .name = "heal",
         .arguments = "ID",
         .summary = "Replace a deployment's lost nodes, and switch on those that are off",
-        .details = "",
         .options = { OPTION(LOST_NODE), OPTION(FORCE_NEW_CLUSTER), OPTION(FORGET), OPTION(YES), CHANGE_OPTIONS },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_heal,
     },
@@ -270,10 +227,7 @@ const struct command commands[] = {
         .name = "rotate",
         .arguments = "ID",
         .summary = "Give a deployment's nodes and clients new keys and certificates, one node after the other",
-        .details = "",
         .options = { OPTION(CA), WORK_OPTIONS },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_rotate,
     },
@@ -283,8 +237,6 @@ const struct command commands[] = {
         .summary = "Reclaim free space in a cluster's databases, one member at a time",
         .details = "A cluster that is full loses its old revisions first, and then takes writes again.",
         .options = { OPTION(TIMEOUT), OPTION(EVENTS) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_defragment,
     },
@@ -294,8 +246,6 @@ const struct command commands[] = {
         .summary = "List the actions of a deployment's topology, or run one",
         .details = "If one that changes something is interrupted, memories resume finishes it.",
         .options = { OPTION(SECRET_ARGUMENT), OPTION(TIMEOUT), OPTION(EVENTS) },
-        .arguments_min = 1,
-        .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_ACTION },
         .run = run_action,
     },
@@ -303,10 +253,7 @@ const struct command commands[] = {
         .name = "stop",
         .arguments = "ID...",
         .summary = "Switch a deployment off, keeping its data and identity",
-        .details = "",
         .options = { WORK_OPTIONS, OPTION(FROM_CACHE) },
-        .arguments_min = 1,
-        .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_stop,
     },
@@ -314,10 +261,7 @@ const struct command commands[] = {
         .name = "start",
         .arguments = "ID...",
         .summary = "Switch a stopped deployment on again",
-        .details = "",
         .options = { CHANGE_OPTIONS, OPTION(FROM_CACHE) },
-        .arguments_min = 1,
-        .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_start,
     },
@@ -327,8 +271,6 @@ const struct command commands[] = {
         .summary = "Switch a deployment's nodes off and on again; a rolling restart in a cluster",
         .details = "With --service one service is restarted instead, on one node after the other.",
         .options = { OPTION(RESTARTED_NODE), OPTION(RESTARTED_SERVICE), WORK_OPTIONS, OPTION(FROM_CACHE) },
-        .arguments_min = 1,
-        .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_restart,
     },
@@ -338,8 +280,6 @@ const struct command commands[] = {
         .summary = "Return when a deployment has a status, whoever works on it",
         .details = "Without --timeout it waits for as long as it takes.",
         .options = { OPTION(FOR), OPTION(TIMEOUT) },
-        .arguments_min = 1,
-        .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_wait,
     },
@@ -349,8 +289,6 @@ const struct command commands[] = {
         .summary = "Finish what an interrupted command began",
         .details = "The deployment ends in the state that was last asked for.",
         .options = { CHANGE_OPTIONS, OPTION(FROM_CACHE) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_DEPLOYMENT },
         .run = run_resume,
     },
@@ -360,8 +298,6 @@ const struct command commands[] = {
         .summary = "Delete a deployment with everything that belongs to it, also its data",
         .details = "Typed at a shell's prompt, it asks first. In a script it does not.",
         .options = { WORK_OPTIONS, OPTION(FORGET), OPTION(YES) },
-        .arguments_min = 1,
-        .arguments_max = UINT_MAX,
         .words = { WORDS_DEPLOYMENT, WORDS_DEPLOYMENT },
         .run = run_delete,
     },
@@ -369,15 +305,14 @@ const struct command commands[] = {
         .name = "backup",
         .arguments = "ID FILE",
         .summary = "Write a deployment's data and configuration to a file",
-        .details = "A consensus cluster goes on working; services whose files are read are off for that time. FILE may "
-                   "be a URL such as s3://BUCKET/NAME, or - for standard output. "
-                   "An encrypted backup needs only its passphrase on another machine. With "
-                   "--allow-data-loss a backup without data may replace one that has some. On a terminal it asks before "
-                   "it replaces a file.",
+        .details =
+            "A consensus cluster goes on working; services whose files are read are off for that time. FILE may "
+            "be a URL such as s3://BUCKET/NAME, or - for standard output. "
+            "An encrypted backup needs only its passphrase on another machine. With "
+            "--allow-data-loss a backup without data may replace one that has some. On a terminal it asks before "
+            "it replaces a file.",
         .options = { OPTION(SEAL), OPTION(PASSPHRASE_FILE), OPTION(ALLOW_DATA_LOSS), OPTION(YES), OPTION(EVENTS),
                      OPTION(FROM_CACHE) },
-        .arguments_min = 2,
-        .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .run = run_backup,
     },
@@ -385,10 +320,9 @@ const struct command commands[] = {
         .name = "restore",
         .arguments = "ID FILE",
         .summary = "Replace a deployment's data by those of a backup",
-        .details = "If it does not work with them, its own data come back. `deploy --from FILE` makes a new deployment.",
+        .details =
+            "If it does not work with them, its own data come back. `deploy --from FILE` makes a new deployment.",
         .options = { OPTION(PASSPHRASE_FILE), OPTION(YES), WORK_OPTIONS },
-        .arguments_min = 2,
-        .arguments_max = 2,
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .run = run_restore,
     },
@@ -400,6 +334,7 @@ const struct command commands[] = {
         .options = { OPTION(INSTALL), OPTION(UNINSTALL), OPTION(LISTEN), OPTION(LINK), OPTION(MAIL),
                      OPTION(WEBHOOK_FILE), OPTION(HEARTBEAT_FILE) },
         .is_own_program = true,
+        .needs_no_context = true,
         .run = run_agent,
     },
     {
@@ -414,7 +349,6 @@ const struct command commands[] = {
                    "azblob://CONTAINER/PATH, ssh://HOST/PATH or a directory.",
         .options = { OPTION(STATE_PASSPHRASE_FILE), OPTION(YES), OPTION(EVENTS), OPTION(FROM_CACHE),
                      OPTION(ALLOW_DATA_LOSS) },
-        .arguments_max = 2,
         .words = { WORDS_STATE, WORDS_STATE },
         .run = run_state,
     },
@@ -424,7 +358,6 @@ const struct command commands[] = {
         .summary = "Find deployments that are not on record here, and put one on record",
         .details = "Without arguments it lists what is there; FILE is the configuration that ID was deployed with.",
         .options = { CONFIG_OPTIONS, OPTION(NAME), OPTION(REGION) },
-        .arguments_max = 2,
         .words = { WORDS_NONE, WORDS_FILE },
         .reads_config = true,
         .run = run_recover,
@@ -436,8 +369,6 @@ const struct command commands[] = {
         .details = "With --trial it also deploys one node. First it says what it would create, and what that costs.",
         .options = { OPTION(SET), OPTION(REGION), OPTION(TRIAL), OPTION(STAGE), OPTION(YES), OPTION(REPORT),
                      OPTION(EVENTS) },
-        .arguments_min = 1,
-        .arguments_max = 1,
         .words = { WORDS_PROVIDER },
         .run = run_doctor,
     },
@@ -445,23 +376,21 @@ const struct command commands[] = {
         .name = "plugins",
         .arguments = "",
         .summary = "List the plugins that are found, and why others are refused",
-        .details = "",
         .run = run_plugins,
     },
     {
         .name = "version",
         .arguments = "",
         .summary = "Print the versions of program, library and plugin ABI",
-        .details = "",
+        .needs_no_context = true,
         .run = run_version,
     },
     {
         .name = "help",
         .arguments = "[COMMAND]",
         .summary = "Explain the commands, or one of them",
-        .details = "",
-        .arguments_max = 1,
         .words = { WORDS_COMMAND },
+        .needs_no_context = true,
         .run = run_help,
     },
 };
@@ -473,4 +402,24 @@ const struct command *command_find(const char *name)
         if (strcmp(commands[i].name, name) == 0)
             return &commands[i];
     return NULL;
+}
+
+static unsigned count_words(const char *text, size_t length)
+{
+    unsigned count = 0;
+    for (size_t i = 0; i < length; i++)
+        count += !i || text[i - 1] == ' ';
+    return count;
+}
+
+unsigned command_arguments_min(const struct command *command)
+{
+    return count_words(command->arguments, strcspn(command->arguments, "["));
+}
+
+unsigned command_arguments_max(const struct command *command)
+{
+    if (strstr(command->arguments, "..."))
+        return UINT_MAX;
+    return count_words(command->arguments, strlen(command->arguments)) + command->unlisted_arguments;
 }

@@ -21,20 +21,25 @@ static int set_region(memories_config *config, const char *region, memories_erro
     return assignment ? memories_config_set(config, assignment, error) : MEMORIES_NO_MEMORY;
 }
 
-static int apply_options(const struct settings *settings, memories_config *config, memories_error **error)
+static int apply_options(const struct program *program, memories_config *config, memories_error **error)
 {
-    int failed = settings->environment ? memories_config_set_environment(config, settings->environment, error) : 0;
-    if (!failed && settings->topology)
-        failed = memories_config_set_topology(config, settings->topology, error);
-    if (!failed && settings->provider) {
+    static const struct {
+        enum option_id option;
+        int (*set)(memories_config *config, const char *value, memories_error **error);
+    } setters[] = {
+        { OPTION_ENV, memories_config_set_environment },
+        { OPTION_TOPOLOGY, memories_config_set_topology },
+        { OPTION_PROVIDER, memories_config_set_provider },
+        { OPTION_NAME, memories_config_set_name },
+        { OPTION_REGION, set_region },
+    };
+    if (program_has(program, OPTION_PROVIDER))
         unsetenv("MEMORIES_PROVIDER"); /* what is typed on the command line overrides the environment */
-        failed = memories_config_set_provider(config, settings->provider, error);
-    }
-    if (!failed && settings->name)
-        failed = memories_config_set_name(config, settings->name, error);
-    if (!failed && settings->region)
-        failed = set_region(config, settings->region, error);
-    for (const char **set = settings->sets; !failed && set && *set; set++)
+    int failed = 0;
+    for (size_t i = 0; !failed && i < ARRAY_COUNT(setters); i++)
+        if (program_has(program, setters[i].option))
+            failed = setters[i].set(config, program_value(program, setters[i].option), error);
+    for (const char *const *set = program_values(program, OPTION_SET); !failed && set && *set; set++)
         failed = memories_config_set(config, *set, error);
     return failed;
 }
@@ -71,38 +76,29 @@ int configuration_read_secret(struct program *program, const char *name, const c
     return code;
 }
 
-static int read_secret(struct program *program, memories_config *config, const char *name, const char *path)
-{
-    AUTO_FREE char *bytes = NULL;
-    size_t count = 0;
-    memories_error *error = NULL;
-    int code = configuration_read_secret(program, name, path, &bytes, &count);
-    if (code == EXIT_OK && memories_config_set_secret_bytes(config, name, bytes, count, &error))
-        return report_error(program, error);
-    return code;
-}
-
 /* Handles NAME=FILE, NAME=- or NAME. The name is set first, so that no message shows what is not one. */
 static int apply_secret(struct program *program, memories_config *config, const char *option)
 {
-    size_t length = strcspn(option, "=");
-    char *name = strndup(option, length);
+    size_t length = strcspn(option, "="), count = 0;
+    AUTO_FREE char *name = strndup(option, length), *bytes = NULL;
     memories_error *error = NULL;
-    int code = EXIT_OK;
     if (!name)
-        code = report_no_memory(program);
-    else if (memories_config_set_secret(config, name, NULL, &error))
-        code = report_error(program, error);
-    else if (option[length])
-        code = read_secret(program, config, name, option + length + 1);
-    free(name);
+        return report_no_memory(program);
+    if (memories_config_set_secret(config, name, NULL, &error))
+        return report_error(program, error);
+    if (!option[length])
+        return EXIT_OK;
+    int code = configuration_read_secret(program, name, option + length + 1, &bytes, &count);
+    if (code == EXIT_OK && memories_config_set_secret_bytes(config, name, bytes, count, &error))
+        return report_error(program, error);
     return code;
 }
 
 static int apply_secrets(struct program *program, memories_config *config)
 {
     int code = EXIT_OK;
-    for (const char **secret = program->settings.secrets; code == EXIT_OK && secret && *secret; secret++)
+    for (const char *const *secret = program_values(program, OPTION_SECRET); code == EXIT_OK && secret && *secret;
+         secret++)
         code = apply_secret(program, config, *secret);
     return code;
 }
@@ -110,7 +106,7 @@ static int apply_secrets(struct program *program, memories_config *config)
 /* Applies the command line to the configuration. Takes it over, or the error if there is none. */
 static int finish(struct program *program, memories_config *loaded, memories_error *error, memories_config **config)
 {
-    if (loaded && apply_options(&program->settings, loaded, &error) == 0) {
+    if (loaded && apply_options(program, loaded, &error) == 0) {
         int code = apply_secrets(program, loaded);
         if (code == EXIT_OK)
             *config = loaded;
@@ -125,12 +121,11 @@ static int finish(struct program *program, memories_config *loaded, memories_err
 int configuration_open(struct program *program, const char *path, memories_config **config)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
+    memories_context *context = program->context;
+    const char *from = program_value(program, OPTION_FROM);
     *config = NULL;
-    if (!context)
-        return EXIT_FAILED;
     memories_backup_file *backup = NULL;
-    int code = program->settings.from ? passphrase_open_backup(program, program->settings.from, &backup) : EXIT_OK;
+    int code = from ? passphrase_open_backup(program, from, &backup) : EXIT_OK;
     if (code != EXIT_OK)
         return code;
     memories_config *loaded =
@@ -147,17 +142,15 @@ int configuration_recorded(struct program *program, memories_config **config)
 {
     memories_error *error = NULL;
     *config = NULL;
-    return program_open(program) ? finish(program, memories_config_recorded(&error), error, config) : EXIT_FAILED;
+    memories_config *recorded = memories_config_recorded(&error);
+    return finish(program, recorded, error, config);
 }
 
 int configuration_parse(struct program *program, const char *text, memories_config **config)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
     *config = NULL;
-    if (!context)
-        return EXIT_FAILED;
-    memories_config *made = memories_config_parse(context, text, strlen(text), "the command line", &error);
+    memories_config *made = memories_config_parse(program->context, text, strlen(text), "the command line", &error);
     return finish(program, made, error, config);
 }
 

@@ -4,7 +4,7 @@
 
 #include "cli/command.h"
 
-/* Creates the context and reads the file; NULL: the configuration in the backup that --from names. The caller gets
+/* Reads the file; NULL: the configuration in the backup that --from names. The caller gets
  * *config. Returns the exit code; errors have been printed. */
 int configuration_open(struct program *program, const char *path, memories_config **config);
 /* The same for the configuration that a deployment has on record. */

@@ -70,7 +70,7 @@ void help_command(const struct command *command)
     FILE *out = wrap_begin(&wrap, stdout, WRAP_HELP);
     fprintf(out, "Usage: memories %s [OPTION]...%s%s\n%s.\n", command->name, *command->arguments ? " " : "",
             command->arguments, command->summary);
-    if (*command->details)
+    if (command->details)
         fprintf(out, "%s\n", command->details);
     print_options(out, "Options:", command->options);
     print_options(out, "Common options:", without_author_options(command_common_options(command)));

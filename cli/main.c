@@ -1,4 +1,5 @@
 /* main.c - the program `memories`: a thin user of <memories/memories.h> */
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
@@ -8,7 +9,6 @@
 #include "cli/arguments.h"
 #include "cli/command.h"
 #include "cli/completion/complete.h"
-#include "cli/decorate.h"
 #include "cli/passphrase.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
@@ -24,13 +24,12 @@ static void fill_standard_descriptors(void)
                                   : O_RDONLY); /* opened for the other direction, so that using it is still an error */
 }
 
-memories_context *program_open(struct program *program)
+/* false: the error has been printed. */
+static bool open_context(struct program *program)
 {
-    if (program->context)
-        return program->context;
     struct memories_context_options options = MEMORIES_CONTEXT_OPTIONS_INIT;
-    options.state_dir = program->settings.state_dir;
-    options.plugin_path = program->settings.plugin_path;
+    options.state_dir = program_value(program, OPTION_STATE_DIR);
+    options.plugin_path = program_value(program, OPTION_PLUGIN_PATH);
     options.on_event = progress_event;
     options.user_data = &program->progress;
     memories_error *error = NULL;
@@ -42,6 +41,29 @@ memories_context *program_open(struct program *program)
     return program->context;
 }
 
+/* --isolate, --fault and --trace-plugin. Faults come first, so that the trace shows what they have done. */
+static int decorate_plugins(const struct program *program)
+{
+    memories_error *error = NULL;
+    for (const char *const *plugin = program_values(program, OPTION_ISOLATE); plugin && *plugin; plugin++)
+        if (memories_isolate_plugin(program->context, *plugin, &error))
+            return report_error(program, error);
+    for (const char *const *fault = program_values(program, OPTION_FAULT); fault && *fault; fault++)
+        if (memories_fault_plugin(program->context, *fault, &error))
+            return report_error(program, error);
+    if (!program_has(program, OPTION_TRACE_PLUGIN))
+        return EXIT_OK;
+    /* The file stays open as long as the process. */
+    const char *path = program_value(program, OPTION_TRACE_FILE);
+    int fd = path ? open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600) : STDERR_FILENO;
+    if (fd < 0)
+        return report_problem(program, EXIT_FAILED, NULL, "%s: cannot write the trace: %s", path, strerror(errno));
+    for (const char *const *plugin = program_values(program, OPTION_TRACE_PLUGIN); *plugin; plugin++)
+        if (memories_trace_plugin(program->context, *plugin, fd, &error))
+            return report_error(program, error);
+    return EXIT_OK;
+}
+
 static int run(struct program *program)
 {
     progress_setup(&program->progress, (struct progress_wishes){
@@ -50,7 +72,9 @@ static int run(struct program *program)
                                            .json = program_has(program, OPTION_JSON),
                                            .events = program_has(program, OPTION_EVENTS),
                                        });
-    int code = decorate_plugins(program);
+    bool needs_context = !program->command->needs_no_context || program_has(program, OPTION_ISOLATE) ||
+                         program_has(program, OPTION_FAULT) || program_has(program, OPTION_TRACE_PLUGIN);
+    int code = needs_context && !open_context(program) ? EXIT_FAILED : decorate_plugins(program);
     if (code == EXIT_OK)
         code = program->command->run(program);
     memories_context_free(program->context);
@@ -62,9 +86,8 @@ static int run(struct program *program)
  * Codes of signals stay as they are. */
 static int detail_exit_code(const struct program *program, int argc, char **argv, int code)
 {
-    bool is_detailed = program_has(program, OPTION_DETAILED_EXITCODE);
-    for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
-        is_detailed = is_detailed || !strcmp(argv[i], "--detailed-exitcode");
+    bool is_detailed =
+        program_has(program, OPTION_DETAILED_EXITCODE) || arguments_have(argc, argv, "--detailed-exitcode");
     if (!is_detailed || code == EXIT_OK || code > 128)
         return code;
     return code == EXIT_CHANGES ? 2 : EXIT_FAILED;
@@ -81,6 +104,7 @@ int main(int argc, char **argv)
     int code = EXIT_OK;
     if (argc > 1 && strcmp(argv[1], "__complete") == 0) {
         complete(&program, argc - 2, argv + 2);
+        memories_context_free(program.context);
     } else {
         code = arguments_read(&program, argc, argv);
         if (code < 0)

@@ -196,8 +196,9 @@ static int read_file(struct program *program, const struct use *use, const char 
 static int take_given(struct program *program, const struct use *use, bool is_new, char **passphrase)
 {
     *passphrase = NULL;
-    if (program->settings.passphrase_file)
-        return read_file(program, use, program->settings.passphrase_file, is_new, passphrase);
+    const char *path = program_value(program, use == &backup ? OPTION_PASSPHRASE_FILE : OPTION_STATE_PASSPHRASE_FILE);
+    if (path)
+        return read_file(program, use, path, is_new, passphrase);
     if (!inherited(use))
         return EXIT_OK;
     if (!*inherited(use))
@@ -278,10 +279,10 @@ static int unseal(struct program *program, const char *path, memories_backup_fil
 static bool is_input_taken(const struct program *program, const char *path)
 {
     const struct settings *settings = &program->settings;
-    bool is_taken = settings->passphrase_file && !strcmp(settings->passphrase_file, "-");
+    bool is_taken = text_equals(program_value(program, OPTION_PASSPHRASE_FILE), "-");
     for (unsigned i = 0; i < settings->argument_count; i++)
         is_taken = is_taken || (settings->arguments[i] != path && !strcmp(settings->arguments[i], "-"));
-    for (const char **secret = settings->secrets; secret && *secret; secret++)
+    for (const char *const *secret = program_values(program, OPTION_SECRET); secret && *secret; secret++)
         is_taken = is_taken || !strcmp(strchrnul(*secret, '='), "=-");
     return is_taken;
 }

@@ -195,26 +195,6 @@ static const char *interrupt_news(struct progress *progress)
     return INTERRUPT_NOTICE;
 }
 
-static void wait_frame(struct progress *progress)
-{
-    struct timespec until = condition_deadline(FRAME_MS);
-    pthread_cond_timedwait(&progress->wake, &progress->lock, &until);
-}
-
-static void *painter_main(void *user_data)
-{
-    struct progress *progress = user_data;
-    pthread_mutex_lock(&progress->lock);
-    while (!progress->stop) {
-        paint(progress, interrupt_news(progress), true);
-        progress->spin++;
-        wait_frame(progress);
-    }
-    paint(progress, interrupt_news(progress), false);
-    pthread_mutex_unlock(&progress->lock);
-    return NULL;
-}
-
 /* ---- Plain lines ---- */
 
 /* What an event says about something that is waited for, without the time. 0 for other events. */
@@ -244,16 +224,23 @@ static void put_line(struct progress *progress, const char *line, uint64_t gist,
     progress->held = NULL;
 }
 
-/* Prints a line that had to wait, if no other one has come. */
-static void *teller_main(void *user_data)
+/* ---- The thread ---- */
+
+/* On a terminal it draws the region. Otherwise it prints a line that had to wait, if no other one has come. */
+static void *thread_main(void *user_data)
 {
     struct progress *progress = user_data;
     pthread_mutex_lock(&progress->lock);
-    while (!progress->stop) {
-        if (progress->held && clock_monotonic_ms() - progress->last_line_ms >= LINE_MS)
+    for (; !progress->stop; progress->spin++) {
+        if (progress->live)
+            paint(progress, interrupt_news(progress), true);
+        else if (progress->held && clock_monotonic_ms() - progress->last_line_ms >= LINE_MS)
             put_line(progress, progress->held, progress->held_gist, clock_monotonic_ms());
-        wait_frame(progress);
+        struct timespec until = condition_deadline(FRAME_MS);
+        pthread_cond_timedwait(&progress->wake, &progress->lock, &until);
     }
+    if (progress->live)
+        paint(progress, interrupt_news(progress), false);
     pthread_mutex_unlock(&progress->lock);
     return NULL;
 }
@@ -328,7 +315,7 @@ void progress_lines(struct progress *progress)
 }
 
 /* Signals go to the thread that does the work. */
-static bool start_thread(struct progress *progress, void *(*thread_main)(void *))
+static bool start_thread(struct progress *progress)
 {
     sigset_t all, before;
     sigfillset(&all);
@@ -348,21 +335,20 @@ void progress_begin(struct progress *progress, const char *title)
     copy_text(progress->phase, title);
     /* Work that ends before the first line is due needs none. */
     progress->began_ms = progress->last_line_ms = clock_monotonic_ms();
-    if (progress->live && !(progress->painting = start_thread(progress, painter_main)))
+    progress->has_thread = (progress->live || progress->plain) && start_thread(progress);
+    if (!progress->has_thread)
         progress_lines(progress);
-    else if (progress->plain)
-        progress->telling = start_thread(progress, teller_main);
 }
 
 void progress_end(struct progress *progress, bool success, const memories_error *error)
 {
-    if (progress->painting || progress->telling) {
+    if (progress->has_thread) {
         pthread_mutex_lock(&progress->lock);
         progress->stop = true;
         pthread_cond_signal(&progress->wake);
         pthread_mutex_unlock(&progress->lock);
         pthread_join(progress->thread, NULL);
-        progress->painting = progress->telling = progress->stop = false;
+        progress->has_thread = progress->stop = false;
     }
     free(progress->held); /* the result of the work is printed instead */
     progress->held = NULL;
@@ -524,7 +510,7 @@ static void show(struct progress *progress, const struct memories_event *event)
     if (progress->quiet && warning && event->operation && !strcmp(event->operation, "note"))
         return;
     if (progress->json_events || (progress->json && warning)) {
-        if (progress->painting)
+        if (progress->live && progress->has_thread)
             paint(progress, event->json, true);
         else
             fprintf(stderr, "%s\n", event->json);
@@ -549,7 +535,7 @@ static void show(struct progress *progress, const struct memories_event *event)
         progress->held_gist = gist;
         return;
     }
-    if (progress->painting)
+    if (progress->live && progress->has_thread)
         paint(progress, line, true);
     else
         put_line(progress, line, gist, now);

@@ -56,7 +56,7 @@ struct progress {
     pthread_mutex_t lock;
     pthread_cond_t wake;
     pthread_t thread;
-    bool painting, telling, stop, told_interrupt;
+    bool has_thread, stop, told_interrupt;
     unsigned spin;
     unsigned drawn_columns[PROGRESS_SLOTS + 1]; /* the length of each line of the region on the screen */
     unsigned drawn;

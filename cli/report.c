@@ -2,7 +2,6 @@
 #include "cli/report.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -12,9 +11,9 @@
 
 #include "cli/interrupt.h"
 #include "cli/terminal/screen.h"
+#include "cli/terminal/table.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "common/base/utf8.h"
 #include "common/product/wrap.h"
 
 enum { JSON_FORM = JSON_C_TO_STRING_NOSLASHESCAPE, DEPTH_MAX = 128 };
@@ -44,11 +43,6 @@ static void begin_line(FILE *out)
     fprintf(out, "%smemories:%s ", screen_colour(stderr, COLOUR_RED), screen_colour(stderr, COLOUR_NONE));
 }
 
-static void print_hint(const char *hint)
-{
-    text_put_line(stderr, "  ", hint);
-}
-
 void print_lines(FILE *stream, const char *lines)
 {
     while (lines && *lines) {
@@ -72,10 +66,10 @@ static void print_hints(const char *hint)
         char *item = strndup(hint, (size_t)(end - hint));
         if (!item)
             break;
-        print_hint(item);
+        text_put_line(stderr, "  ", item);
         free(item);
     }
-    print_hint(hint);
+    text_put_line(stderr, "  ", hint);
 }
 
 static void print_one(const memories_error *error)
@@ -144,9 +138,7 @@ int report_error(const struct program *program, memories_error *error)
 {
     int code = exit_code_of(program, error);
     if (program_has(program, OPTION_JSON)) {
-        char *text = memories_error_json(error);
-        json_object *json = text ? json_tokener_parse(text) : NULL;
-        memories_free(text);
+        json_object *json = document_take(memories_error_json(error));
         if (json)
             print_error_json(json);
     } else {
@@ -160,10 +152,8 @@ int report_error(const struct program *program, memories_error *error)
     return code;
 }
 
-static int report_formatted(const struct program *program, int exit_code, const char *hint, const char *format,
-                            va_list arguments) PRINTF_LIKE(4, 0);
-static int report_formatted(const struct program *program, int exit_code, const char *hint, const char *format,
-                            va_list arguments)
+static PRINTF_LIKE(4, 0) int report_formatted(const struct program *program, int exit_code, const char *hint,
+                                              const char *format, va_list arguments)
 {
     char *message = text_vformat(format, arguments);
     const char *text = message ? message : "out of memory";
@@ -182,7 +172,7 @@ static int report_formatted(const struct program *program, int exit_code, const 
         fputc('\n', out);
         wrap_end(&wrap);
         if (hint)
-            print_hint(hint);
+            text_put_line(stderr, "  ", hint);
     }
     free(message);
     return exit_code;
@@ -239,19 +229,8 @@ bool print_is_for_person(void)
 
 void print_field(const char *label, const char *value)
 {
-    if (!value)
-        return;
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-    fprintf(out, "%s: ", label);
-    text_put(out, value);
-    fputc('\n', out);
-    wrap_end(&wrap);
-}
-
-void print_count(const char *label, uint64_t value)
-{
-    printf("%s: %" PRIu64 "\n", label, value);
+    if (value)
+        text_format_line(stdout, "", "%s: %s", label, value);
 }
 
 /* Prints "Primary Node" for primary_node. */
@@ -287,11 +266,25 @@ void print_dns_records(json_object *json)
     json_object *records = json_get_array(json, "dns_records");
     for (size_t i = 0; i < json_count(records); i++) {
         json_object *record = json_at(records, i);
-        char *line = text_format("%s %s %s", json_get_string(record, "name"), json_get_string(record, "type"),
-                                 json_get_string(record, "value"));
-        print_field("DNS Record", line);
-        free(line);
+        text_format_line(stdout, "DNS Record: ", "%s %s %s", json_get_string(record, "name"),
+                         json_get_string(record, "type"), json_get_string(record, "value"));
     }
+}
+
+void print_check(json_object *check, const char *tail)
+{
+    const char *status = json_get_string(check, "status"), *name = json_get_string(check, "name");
+    const char *text = json_get_string(check, "text");
+    char lead[64] = "";
+    if (!text_equals(status, "ok"))
+        snprintf(lead, sizeof lead, "%s%s:%s ", screen_colour(stdout, COLOUR_YELLOW), status ? status : "unknown",
+                 screen_colour(stdout, COLOUR_NONE));
+    text_format_line(stdout, lead, "%s: %s%s", name ? name : "-", text ? text : "-", tail);
+}
+
+int print_table(const struct program *program, struct table *table, int status)
+{
+    return table_print(table, status) ? report_no_memory(program) : EXIT_OK;
 }
 
 void print_other_fields(json_object *json, const char *const *known)
@@ -328,13 +321,19 @@ int print_json_object(const struct program *program, json_object *json)
     return print_is_for_person() ? print_json_indented(program, json) : print_json_form(program, json, JSON_FORM);
 }
 
-int print_json(const struct program *program, const char *text)
+int print_document(struct program *program, const char *text, document_printer *print)
 {
-    json_object *json = document_read(program, text);
-    if (!json)
+    AUTO_JSON json_object *document = document_read(program, text);
+    if (!document)
         return EXIT_FAILED;
-    int code = print_json_object(program, json);
-    json_object_put(json);
+    return print && !program_has(program, OPTION_JSON) ? print(program, document)
+                                                       : print_json_object(program, document);
+}
+
+int print_answer(struct program *program, char *text, memories_error *error, document_printer *print)
+{
+    int code = text ? print_document(program, text, print) : report_error(program, error);
+    memories_free(text);
     return code;
 }
 
@@ -372,7 +371,7 @@ int print_finish(const struct program *program, int exit_code)
 
 bool document_put(FILE *stream, json_object *json, int form, const char *end)
 {
-    char *text = utf8_repair(json_object_to_json_string_ext(json, form | JSON_C_TO_STRING_NOSLASHESCAPE));
+    char *text = json_write(json, form);
     if (!text)
         return false;
     fprintf(stream, "%s%s", text, end);
@@ -389,4 +388,34 @@ json_object *document_read(const struct program *program, const char *text)
     if (!json)
         report_problem(program, EXIT_FAILED, NULL, "cannot read the library's answer");
     return json;
+}
+
+int answer_read(const struct program *program, char *text, memories_error *error, json_object **answer)
+{
+    *answer = text ? document_read(program, text) : NULL;
+    int code = !text ? report_error(program, error) : *answer ? EXIT_OK : EXIT_FAILED;
+    memories_free(text);
+    return code;
+}
+
+json_object *document_take(char *text)
+{
+    json_object *document = text ? json_tokener_parse(text) : NULL;
+    memories_free(text);
+    return document;
+}
+
+json_object *document_of_config(memories_config *config)
+{
+    json_object *document = config ? document_take(memories_config_json(config)) : NULL;
+    memories_config_free(config);
+    return document;
+}
+
+json_object *document_of_deployment(memories_context *context, const char *id)
+{
+    memories_deployment *deployment = memories_show(context, id, NULL);
+    json_object *document = deployment ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
+    memories_deployment_free(deployment);
+    return document;
 }

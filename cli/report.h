@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "cli/command.h"
+#include "cli/terminal/table.h"
 #include "common/base/text.h"
 
 /* Prints an error of the library with all errors that are chained to it, and frees it. Returns the exit code. */
@@ -34,16 +35,26 @@ void print_unchecked_addresses(json_object *json);
 void print_dns_records(json_object *json);
 /* Prints each line of a text, indented. */
 void print_lines(FILE *stream, const char *lines);
-void print_count(const char *label, uint64_t value);
+/* Prints "status: name: text" and `tail` for a check of the doctor or a step of a trial; the status unless it is "ok".
+ */
+void print_check(json_object *check, const char *tail);
+/* table_print, which returns the exit code here. */
+int print_table(const struct program *program, struct table *table, int status);
 /* Prints a line such as "Primary Node: primary" for each member that is not in `known` (names, with NULL at the end).
  * These are fields of a plugin that this program does not know. */
 void print_other_fields(json_object *json, const char *const *known);
 
 /* Prints a document to standard output: indented on a terminal, otherwise on one line. Returns the exit code. */
-int print_json(const struct program *program, const char *text);
 int print_json_object(const struct program *program, json_object *json);
 /* The same, always indented: for documents that people want to read. */
 int print_json_indented(const struct program *program, json_object *json);
+
+/* Prints a document for people, and returns the exit code. */
+typedef int document_printer(struct program *program, json_object *document);
+/* Prints a document of the library with `print`; as JSON with --json, or if that is NULL. Returns the exit code. */
+int print_document(struct program *program, const char *text, document_printer *print);
+/* The same for what a call has returned: it takes the text over, or prints the error if there is none. */
+int print_answer(struct program *program, char *text, memories_error *error, document_printer *print);
 
 /* To be called once, before anything is printed. From then on, if the reader of the output goes away, the program ends
  * when its work is done and not in the middle of it. */
@@ -57,5 +68,11 @@ int print_finish(const struct program *program, int exit_code);
 bool document_put(FILE *stream, json_object *json, int form, const char *end);
 /* Parses a document of the library. NULL if it can't be read; the error has been printed. */
 json_object *document_read(const struct program *program, const char *text);
+/* The same for what a call has returned, as for print_answer. Returns the exit code; after EXIT_OK there is *answer. */
+int answer_read(const struct program *program, char *text, memories_error *error, json_object **answer);
+/* New references, or NULL without a message. The first two take their argument over, which may be NULL. */
+json_object *document_take(char *text);
+json_object *document_of_config(memories_config *config);
+json_object *document_of_deployment(memories_context *context, const char *id);
 
 #endif

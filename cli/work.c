@@ -41,12 +41,8 @@ uint32_t work_flags(const struct program *program)
 
 bool work_is_over(const memories_deployment *deployment)
 {
-    static const char *const over[] = { "running", "stopped", "deleted" };
-    const char *status = memories_deployment_status(deployment);
-    for (size_t i = 0; i < ARRAY_COUNT(over); i++)
-        if (status && strcmp(status, over[i]) == 0)
-            return true;
-    return false;
+    static const char *const over[] = { "running", "stopped", "deleted", NULL };
+    return text_is_listed(memories_deployment_status(deployment), over);
 }
 
 int work_end(struct program *program, const memories_deployment *deployment, memories_error *error)

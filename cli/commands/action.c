@@ -40,22 +40,22 @@ static void print_argument(const char *key, json_object *property, bool is_requi
     buffer_clear(&line);
 }
 
-static void print_actions(const struct program *program, json_object *list)
+static int print_actions(struct program *program, json_object *list)
 {
     json_object *actions = json_get(list, "actions");
     json_each_member(actions, name, action) {
         const char *summary = json_get_string(action, "summary");
         json_object *schema = json_get(action, "schema");
-        AUTO_FREE char *line = text_format(
-            "%s (%s%s)%s%s", name, json_get_bool(action, "changes", true) ? "changes" : "read-only",
+        text_format_line(
+            stdout, "", "%s (%s%s)%s%s", name, json_get_bool(action, "changes", true) ? "changes" : "read-only",
             json_says(list, "pending", name) ? ", pending" : "", summary ? ": " : "", summary ? summary : "");
-        text_put_line(stdout, "", line ? line : name);
         json_each_member(json_get(schema, "properties"), key, property) {
             print_argument(key, property, json_has_string(json_get_array(schema, "required"), key));
         }
     }
     if (!json_first_entry(actions))
         report_advice(program, "The topology of %s has no actions.", json_get_string(list, "deployment_id"));
+    return EXIT_OK;
 }
 
 /* ---- Arguments ---- */
@@ -94,7 +94,8 @@ static int read_arguments(struct program *program, char **text)
     int code = arguments ? EXIT_OK : report_no_memory(program);
     for (unsigned i = 2; code == EXIT_OK && i < settings->argument_count; i++)
         code = add_argument(program, arguments, settings->arguments[i], false);
-    for (const char **secret = settings->secrets; code == EXIT_OK && secret && *secret; secret++)
+    for (const char *const *secret = program_values(program, OPTION_SECRET_ARGUMENT);
+         code == EXIT_OK && secret && *secret; secret++)
         code = add_argument(program, arguments, *secret, true);
     if (code != EXIT_OK)
         return code;
@@ -135,12 +136,13 @@ static int print_rows(const struct program *program, json_object *rows, json_obj
             table_add(table, json_object_get_string(json_get(json_at(rows, i), key)));
         }
     }
-    return !table || table_print(table, -1) ? report_no_memory(program) : EXIT_OK;
+    return print_table(program, table, -1);
 }
 
 /* A line for each member. If only one is a list of objects, it is a table below the others. */
-static int print_result(const struct program *program, const char *action, json_object *result)
+static int print_result(struct program *program, json_object *answer)
 {
+    json_object *result = json_get_object(answer, "result");
     const char *list = NULL;
     size_t list_count = 0;
     json_each_member(result, name, value) {
@@ -150,41 +152,21 @@ static int print_result(const struct program *program, const char *action, json_
     AUTO_JSON json_object *columns = list_count == 1 ? find_columns(json_get(result, list)) : NULL;
     print_other_fields(result, (const char *const[]){ columns ? list : NULL, NULL });
     if (!json_first_entry(result))
-        report_advice(program, "%s is done.", action);
+        report_advice(program, "%s is done.", json_get_string(answer, "action"));
     return columns ? print_rows(program, json_get(result, list), columns) : EXIT_OK;
 }
 
 /* ---- The command ---- */
 
-/* Takes the text over, or the error if there is none. */
-static int print_answer(struct program *program, char *text, memories_error *error)
-{
-    if (!text)
-        return report_error(program, error);
-    AUTO_JSON json_object *answer = document_read(program, text);
-    memories_free(text);
-    if (!answer)
-        return EXIT_FAILED;
-    if (program_has(program, OPTION_JSON))
-        return print_json_object(program, answer);
-    if (json_get_object(answer, "result"))
-        return print_result(program, json_get_string(answer, "action"), json_get(answer, "result"));
-    print_actions(program, answer);
-    return EXIT_OK;
-}
-
 int run_action(struct program *program)
 {
     char **words = program->settings.arguments;
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
     if (program->settings.argument_count == 1) {
         if (program_has(program, OPTION_SECRET_ARGUMENT))
             return report_usage(program, "--secret needs the name of an action");
-        char *list = memories_actions(context, words[0], &error);
-        return print_answer(program, list, error);
+        char *list = memories_actions(program->context, words[0], &error);
+        return print_answer(program, list, error, print_actions);
     }
     if (strchr(words[1], '='))
         return report_usage(program, "the action's name has to come before its arguments");
@@ -193,7 +175,7 @@ int run_action(struct program *program)
     if (code != EXIT_OK)
         return code;
     work_begin(program);
-    char *answer = memories_action(context, words[0], words[1], arguments, MEMORIES_ACTION_FROM_TEXT, &error);
+    char *answer = memories_action(program->context, words[0], words[1], arguments, MEMORIES_ACTION_FROM_TEXT, &error);
     progress_end(&program->progress, answer != NULL, error);
-    return print_answer(program, answer, error);
+    return print_answer(program, answer, error, print_result);
 }

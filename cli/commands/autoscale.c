@@ -9,7 +9,6 @@
 #include "cli/terminal/screen.h"
 #include "cli/work.h"
 #include "common/base/json.h"
-#include "common/product/wrap.h"
 
 struct listener {
     struct program *program;
@@ -22,13 +21,11 @@ static int64_t member_int(json_object *decision, const char *key)
     return json_object_get_int64(json_get(decision, key));
 }
 
-static void print_percent(FILE *out, json_object *decision, const char *key)
+/* "91.3 %", or "-" if it is not known. */
+static const char *percent_text(char text[32], json_object *value)
 {
-    json_object *value;
-    if (json_object_object_get_ex(decision, key, &value) && value)
-        fprintf(out, "%.4g %%", json_object_get_double(value));
-    else
-        fputc('-', out);
+    snprintf(text, 32, "%.4g %%", json_object_get_double(value));
+    return value ? text : "-";
 }
 
 /* "2026-02-25T12:34:56Z  cpu 91.3 % (target 70 %)  worker 5 -> 7  up: the load is above the target" */
@@ -37,21 +34,13 @@ static void print_decision(json_object *decision, const char *action)
     const char *at = json_get_string(decision, "at"), *group = json_get_string(decision, "group");
     const char *reason = json_get_string(decision, "reason");
     int64_t count = member_int(decision, "count"), wanted = member_int(decision, "wanted");
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-    fprintf(out, "%s  cpu ", at ? at : "-");
-    print_percent(out, decision, "utilization");
-    fputs(" (target ", out);
-    print_percent(out, decision, "target");
-    fputs(")  ", out);
-    text_put(out, group ? group : "nodes");
-    fprintf(out, " %lld", (long long)count);
+    char load[32], target[32], change[32] = "";
     if (wanted != count)
-        fprintf(out, " -> %lld", (long long)wanted);
-    fprintf(out, "  %s%s: ", action, member_int(decision, "dry_run") ? " (dry run)" : "");
-    text_put(out, reason ? reason : "-");
-    fputc('\n', out);
-    wrap_end(&wrap);
+        snprintf(change, sizeof change, " -> %lld", (long long)wanted);
+    text_format_line(stdout, "", "%s  cpu %s (target %s)  %s %lld%s  %s%s: %s", at ? at : "-",
+                     percent_text(load, json_get(decision, "utilization")),
+                     percent_text(target, json_get(decision, "target")), group ? group : "nodes", (long long)count,
+                     change, action, member_int(decision, "dry_run") ? " (dry run)" : "", reason ? reason : "-");
 }
 
 /* Whether the decision differs from the last one: other numbers of nodes, or another reason. */
@@ -81,12 +70,10 @@ static int on_decision(const char *text, void *user_data)
     struct listener *listener = user_data;
     const struct program *program = listener->program;
     interrupt_repeat(); /* a Ctrl-C that came before this call of the library would be lost */
-    json_object *decision = document_read(program, text);
-    const char *action = decision ? json_get_string(decision, "action") : NULL;
-    if (!action) {
-        json_object_put(decision);
+    AUTO_JSON json_object *decision = document_read(program, text);
+    const char *action = json_get_string(decision, "action");
+    if (!action)
         return -1;
-    }
     bool acts = strcmp(action, "none") != 0 && !member_int(decision, "dry_run");
     if (program_has(program, OPTION_JSON))
         puts(text);
@@ -94,7 +81,6 @@ static int on_decision(const char *text, void *user_data)
         print_decision(decision, action);
     fflush(stdout);
     follow_action(listener, acts);
-    json_object_put(decision);
     return ferror(stdout) ? -1 : 0;
 }
 
@@ -110,9 +96,6 @@ int run_autoscale(struct program *program)
 {
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
     struct listener listener = { .program = program };
     struct memories_autoscale_options options = MEMORIES_AUTOSCALE_OPTIONS_INIT;
     options.flags = (program_has(program, OPTION_ONCE) ? MEMORIES_AUTOSCALE_ONCE : 0) |
@@ -123,7 +106,7 @@ int run_autoscale(struct program *program)
     options.user_data = &listener;
     progress_lines(&program->progress);
     work_catch_interrupts(program);
-    int failed = memories_autoscale(context, settings->arguments[0], &options, &error);
+    int failed = memories_autoscale(program->context, settings->arguments[0], &options, &error);
     bool is_error = failed && !is_wanted_end(error);
     if (listener.acting)
         progress_end(&program->progress, !failed, is_error ? error : NULL);

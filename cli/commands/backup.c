@@ -13,41 +13,23 @@
 #include "cli/work.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "common/product/wrap.h"
 
-static void print_kept(json_object *kept)
-{
-    for (size_t i = 0; kept && i < json_object_array_length(kept); i++) {
-        json_object *file = json_object_array_get_idx(kept, i);
-        struct wrap wrap;
-        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-        fputs("Keep Too: ", out);
-        text_put(out, json_get_string(file, "path"));
-        fputs(" (", out);
-        text_put(out, json_get_string(file, "why"));
-        fputs(")\n", out);
-        wrap_end(&wrap);
-    }
-}
-
-static int print_backup(struct program *program, const char *text, bool has_own_passphrase)
+static int print_backup(const struct program *program, json_object *backup, bool has_own_passphrase)
 {
     static const char *const known[] = { "deployment_id", "file", "bytes", "sealed", "keep", "warnings", NULL };
     if (program_has(program, OPTION_JSON))
-        return print_json(program, text);
-    json_object *backup = document_read(program, text), *bytes;
-    if (!backup)
-        return EXIT_FAILED;
+        return print_json_object(program, backup);
     print_field("Deployment ID", json_get_string(backup, "deployment_id"));
     print_field("Backup", json_get_string(backup, "file"));
-    if (json_object_object_get_ex(backup, "bytes", &bytes))
-        print_field("Bytes", json_object_get_string(bytes));
-    if (json_object_get_boolean(json_object_object_get(backup, "sealed")))
+    print_field("Bytes", json_object_get_string(json_get(backup, "bytes")));
+    if (json_get_bool(backup, "sealed", false))
         print_field("Sealed", has_own_passphrase ? "yes; it can't be restored without its passphrase"
                                                  : "yes, with the passphrase of the shared state");
     print_other_fields(backup, known);
-    print_kept(json_get_array(backup, "keep"));
-    json_object_put(backup);
+    json_object *kept = json_get_array(backup, "keep");
+    for (size_t i = 0; i < json_count(kept); i++)
+        text_format_line(stdout, "Keep Too: ", "%s (%s)", json_get_string(json_at(kept, i), "path"),
+                         json_get_string(json_at(kept, i), "why"));
     return EXIT_OK;
 }
 
@@ -70,9 +52,9 @@ static int back_up(struct program *program, const char *passphrase)
     progress_end(&program->progress, text != NULL, error);
     if (is_standard_output(path))
         dup2(STDERR_FILENO, STDOUT_FILENO); /* the result must not become a part of the backup */
-    int code = text ? print_backup(program, text, passphrase != NULL) : report_error(program, error);
-    memories_free(text);
-    return code;
+    AUTO_JSON json_object *backup = NULL;
+    int code = answer_read(program, text, error, &backup);
+    return code == EXIT_OK ? print_backup(program, backup, passphrase != NULL) : code;
 }
 
 static bool confirms_replacing(const struct program *program, const char *path)
@@ -91,7 +73,7 @@ int run_backup(struct program *program)
     if (!confirms_replacing(program, program->settings.arguments[1]))
         return report_problem(program, EXIT_FAILED, "name another file", "no backup was made");
     char *passphrase = NULL;
-    int code = program_open(program) ? passphrase_for_writing(program, &passphrase) : EXIT_FAILED;
+    int code = passphrase_for_writing(program, &passphrase);
     if (code == EXIT_OK)
         code = back_up(program, passphrase);
     text_wipe(&passphrase);

@@ -61,8 +61,8 @@ static void advise_on_mcp(const struct program *program, json_object *document)
 {
     if (!json_get_string(json_get(document, "variables"), "MEMORIES_SERVER_URL") || program_has(program, OPTION_QUIET))
         return;
-    const char *given_dir = program->settings.state_dir;
-    bool is_elsewhere = given_dir || text_of_variable("MEMORIES_STATE_DIR") || text_of_variable("XDG_STATE_HOME");
+    bool is_elsewhere = program_has(program, OPTION_STATE_DIR) || text_of_variable("MEMORIES_STATE_DIR") ||
+                        text_of_variable("XDG_STATE_HOME");
     AUTO_FREE char *state_dir = is_elsewhere ? realpath(memories_context_state_dir(program->context), NULL) : NULL;
     AUTO_FREE char *self = realpath("/proc/self/exe", NULL);
     AUTO_FREE char *bridge = self ? text_format("%s-mcp", self) : NULL;
@@ -83,29 +83,18 @@ static void advise_on_mcp(const struct program *program, json_object *document)
     puts("]}}}");
 }
 
+static int print_environment(struct program *program, json_object *document)
+{
+    json_each_member(json_get(document, "variables"), name, value)
+        print_variable(name, json_object_get_string(value));
+    advise_on_mcp(program, document);
+    advise(program, document);
+    return EXIT_OK;
+}
+
 int run_env(struct program *program)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    char *text = memories_environment(context, program->settings.arguments[0], &error);
-    if (!text)
-        return report_error(program, error);
-    json_object *document = document_read(program, text), *variables = NULL;
-    memories_free(text);
-    if (!document)
-        return EXIT_FAILED;
-    int code = EXIT_OK;
-    if (program_has(program, OPTION_JSON)) {
-        code = print_json_object(program, document);
-    } else if (json_object_object_get_ex(document, "variables", &variables)) {
-        json_object_object_foreach(variables, name, value) {
-            print_variable(name, value ? json_object_get_string(value) : NULL);
-        }
-        advise_on_mcp(program, document);
-        advise(program, document);
-    }
-    json_object_put(document);
-    return code;
+    char *text = memories_environment(program->context, program->settings.arguments[0], &error);
+    return print_answer(program, text, error, print_environment);
 }

@@ -9,15 +9,6 @@
 #include "common/base/json.h"
 #include "common/product/wrap.h"
 
-/* "agent: replacing node2, which has been lost for 2m" */
-static void print_remark(FILE *out, json_object *detail)
-{
-    text_put(out, json_get_string(detail, "program"));
-    fputs(": ", out);
-    text_put(out, json_get_string(detail, "text"));
-    fputc('\n', out);
-}
-
 /* The text of an event: "node/node1: done" for an operation of the engine, the message of an error, or otherwise who
  * has done it, and to which keys. */
 static void print_entry(FILE *out, json_object *entry)
@@ -28,7 +19,11 @@ static void print_entry(FILE *out, json_object *entry)
     const char *actor = json_get_string(entry, "actor"), *message = json_get_string(error ? error : detail, "message");
     fprintf(out, "%s  ", at ? at : "-");
     if (event && !strcmp(event, "remark") && json_get_string(detail, "program") && json_get_string(detail, "text")) {
-        print_remark(out, detail);
+        /* "agent: replacing node2, which has been lost for 2m" */
+        text_put(out, json_get_string(detail, "program"));
+        fputs(": ", out);
+        text_put(out, json_get_string(detail, "text"));
+        fputc('\n', out);
         return;
     }
     text_put(out, event ? event : "-");
@@ -86,15 +81,12 @@ int run_events(struct program *program)
 {
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
     struct printer printer = { .json = program_has(program, OPTION_JSON),
                                .follows = program_has(program, OPTION_FOLLOW) };
     if (printer.follows)
-        interrupt_catch(context, NULL, NULL);
-    int failed =
-        memories_events(context, settings->arguments[0], settings->last, printer.follows, on_entry, &printer, &error);
+        interrupt_catch(program->context, NULL, NULL);
+    int failed = memories_events(program->context, settings->arguments[0], settings->last, printer.follows, on_entry,
+                                 &printer, &error);
     if (printer.json && !printer.follows && printer.count)
         puts("]");
     return failed ? report_error(program, error) : EXIT_OK;

@@ -45,31 +45,24 @@ static int run_words(const struct program *program, json_object *words, bool has
     return code;
 }
 
-/* text: the library's answer, which is taken over. */
-static int run_answer(struct program *program, char *text, bool has_input)
+/* Takes the library's answer over, or the error if there is none. */
+static int run_answer(struct program *program, char *text, memories_error *error, bool has_input)
 {
-    json_object *document = document_read(program, text);
-    memories_free(text);
-    if (!document)
-        return EXIT_FAILED;
-    int code;
-    if (program_has(program, OPTION_JSON)) {
-        code = print_json_object(program, document);
-    } else {
-        memories_context_free(program->context);
-        program->context = NULL;
-        code = run_words(program, json_get_array(document, "command"), has_input);
-    }
-    json_object_put(document);
-    return code;
+    if (!text || program_has(program, OPTION_JSON))
+        return print_answer(program, text, error, NULL);
+    AUTO_JSON json_object *document = NULL;
+    int code = answer_read(program, text, error, &document);
+    memories_context_free(STEAL(program->context));
+    return code == EXIT_OK ? run_words(program, json_get_array(document, "command"), has_input) : code;
 }
 
-static struct memories_exec_options options_of(const struct settings *settings, uint32_t flags)
+static struct memories_exec_options options_of(const struct program *program, enum option_id service, uint32_t flags)
 {
+    const struct settings *settings = &program->settings;
     struct memories_exec_options options = MEMORIES_EXEC_OPTIONS_INIT;
     options.flags = flags;
-    options.node = settings->node;
-    options.service = settings->service;
+    options.node = program_value(program, OPTION_EXEC_NODE);
+    options.service = program_value(program, service);
     if (settings->argument_count > 1)
         options.command = (const char *const *)settings->arguments + 1; /* argv ends with NULL */
     return options;
@@ -81,28 +74,23 @@ int run_exec(struct program *program)
     if (program_has(program, OPTION_TTY) && !isatty(STDIN_FILENO))
         return report_usage(program, "--tty: standard input is not a terminal");
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    const struct memories_exec_options options = options_of(settings, flags_of(program));
-    char *text = memories_exec_command(context, settings->arguments[0], &options, &error);
-    return text ? run_answer(program, text, options.flags & MEMORIES_EXEC_INPUT) : report_error(program, error);
+    const struct memories_exec_options options = options_of(program, OPTION_SERVICE, flags_of(program));
+    char *text = memories_exec_command(program->context, settings->arguments[0], &options, &error);
+    return run_answer(program, text, error, options.flags & MEMORIES_EXEC_INPUT);
 }
 
 int run_run(struct program *program)
 {
     const struct settings *settings = &program->settings;
-    if (settings->job && (settings->argument_count > 1 || settings->service))
+    const char *job = program_value(program, OPTION_JOB);
+    if (job && (settings->argument_count > 1 || program_has(program, OPTION_RUN_SERVICE)))
         return report_usage(program, "--job: a job has its own command and service");
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
     /* A terminal would mix the two outputs, and change the line ends of what is redirected. */
     bool has_terminal = isatty(STDIN_FILENO) && isatty(STDOUT_FILENO) && isatty(STDERR_FILENO);
     const struct memories_exec_options options =
-        options_of(settings, MEMORIES_EXEC_INPUT | (has_terminal ? MEMORIES_EXEC_TERMINAL : 0));
-    char *text = settings->job ? memories_job_command(context, settings->arguments[0], settings->job, &error)
-                               : memories_run_command(context, settings->arguments[0], &options, &error);
-    return text ? run_answer(program, text, !settings->job) : report_error(program, error);
+        options_of(program, OPTION_RUN_SERVICE, MEMORIES_EXEC_INPUT | (has_terminal ? MEMORIES_EXEC_TERMINAL : 0));
+    char *text = job ? memories_job_command(program->context, settings->arguments[0], job, &error)
+                     : memories_run_command(program->context, settings->arguments[0], &options, &error);
+    return run_answer(program, text, error, !job);
 }

@@ -36,30 +36,20 @@ static void print_alike(json_object *notes, size_t first)
     wrap_end(&wrap);
 }
 
-static int print_import(struct program *program, const char *text)
+static int print_import(struct program *program, json_object *answer)
 {
-    json_object *answer = document_read(program, text), *notes = json_get_array(answer, "notes");
-    if (!answer)
-        return EXIT_FAILED;
+    json_object *notes = json_get_array(answer, "notes");
     fputs(json_get_string(answer, "yaml"), stdout);
     fflush(stdout);
     for (size_t i = 0; i < json_object_array_length(notes); i++)
         if (json_get_string(json_object_array_get_idx(notes, i), "key"))
             print_alike(notes, i);
-    json_object_put(answer);
     return EXIT_OK;
 }
 
 int run_import(struct program *program)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    char *text = memories_import(context, program->settings.arguments[0], &error);
-    if (!text)
-        return report_error(program, error);
-    int code = program_has(program, OPTION_JSON) ? print_json(program, text) : print_import(program, text);
-    memories_free(text);
-    return code;
+    char *text = memories_import(program->context, program->settings.arguments[0], &error);
+    return print_answer(program, text, error, print_import);
 }

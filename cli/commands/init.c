@@ -11,6 +11,7 @@
 #include "cli/report.h"
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
+#include "common/base/json.h"
 
 #define CONFIGURATION "memories.yaml"
 #define IGNORE_FILE ".memoriesignore"
@@ -112,11 +113,8 @@ static int read_domain(struct program *program, struct project *project)
     int code = configuration_empty(program, &config);
     if (code != EXIT_OK)
         return code;
-    char *text = memories_config_json(config);
-    json_object *given = project_keep(project, text ? json_tokener_parse(text) : NULL);
+    json_object *given = project_keep(project, document_of_config(config));
     project->domain = json_get_string(json_get(json_get(given, "config"), "network"), "domain");
-    memories_free(text);
-    memories_config_free(config);
     return given ? EXIT_OK : report_no_memory(program);
 }
 
@@ -189,7 +187,8 @@ static int create_files(const struct program *program, json_object *files)
 /* A wrong option leaves no file, so that the command can be repeated. It shows only now: validation reads the files. */
 static int check_options(struct program *program, json_object *files)
 {
-    if (!program->settings.provider && !program->settings.name && !program_has(program, OPTION_SET))
+    if (!program_has(program, OPTION_PROVIDER) && !program_has(program, OPTION_NAME) &&
+        !program_has(program, OPTION_SET))
         return EXIT_OK;
     const char *yaml = json_get_string(files, CONFIGURATION);
     memories_error *error = NULL;
@@ -229,8 +228,6 @@ int run_init(struct program *program)
 {
     const char *directory = program->settings.argument_count ? program->settings.arguments[0] : ".";
     struct stat info;
-    if (!program_open(program))
-        return EXIT_FAILED;
     if (chdir(directory))
         return report_problem(program, EXIT_FAILED, NULL, "can't enter %s: %s", directory, strerror(errno));
     if (!lstat(CONFIGURATION, &info))

@@ -1,15 +1,15 @@
-/* logs.c - the command logs: the logs of the nodes, each line with its node's name */
+/* logs.c - the command logs: the lines of the nodes' logs, in the order of their times or log by log */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "cli/command.h"
-#include "cli/commands/log_lines.h"
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
-#include "common/base/array.h"
+#include "common/base/buffer.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
@@ -19,99 +19,157 @@
 struct source {
     char *node;
     char *log; /* with --json or --service: the log that the text belongs to, according to the last header */
-    char *bytes;
-    size_t count, capacity;
-    enum colour colour;
+    struct buffer held;
 };
 
 struct printer {
-    bool prefixed, json, follow, failed, terminal;
-    bool is_array;       /* the JSON is one array, and not an object a line */
-    unsigned width;      /* the length of the longest node name so far */
-    bool first;          /* nothing was printed yet */
-    const char *service; /* the only log to print; or NULL */
+    const struct program *program;
+    const char *node, *service; /* the only ones to print; or NULL */
+    bool json, follow, terminal;
+    bool failed;    /* nobody reads the output any more */
+    bool is_array;  /* the JSON is one array, and not an object a line */
+    unsigned width; /* the length of the longest origin so far */
+    bool first;     /* nothing was printed yet */
+    /* Log by log: */
     bool has_met_service;
     struct source *sources;
     size_t source_count, last; /* last: the node of the last piece, because the next one is often from the same node */
 };
+
+/* ---- A line ---- */
+
+struct line {
+    const char *time, *node, *log; /* the first and the last may be NULL */
+    const char *origin;            /* what stands before the text, or NULL */
+    size_t hue;                    /* any number, which chooses the origin's colour */
+    const char *text;
+    size_t length;
+};
+
+static void print_object(struct printer *printer, const struct line *line)
+{
+    AUTO_JSON json_object *json = json_object_new_object();
+    if (line->time)
+        json_set_string(json, "time", line->time);
+    json_set_string(json, "node", line->node);
+    if (line->log)
+        json_set_string(json, "log", line->log);
+    json_set(json, "line", json_object_new_string_len(line->text, (int)line->length));
+    if (printer->is_array)
+        fputs(printer->first ? "[\n  " : ",\n  ", stdout);
+    document_put(stdout, json, JSON_C_TO_STRING_PLAIN, printer->is_array ? "" : "\n");
+    printer->first = false;
+}
+
+static void print_line(struct printer *printer, const struct line *line)
+{
+    static const enum colour colours[] = { COLOUR_CYAN, COLOUR_YELLOW, COLOUR_GREEN, COLOUR_MAGENTA, COLOUR_BLUE };
+    if (printer->json) {
+        print_object(printer, line);
+        return;
+    }
+    if (line->origin) {
+        unsigned width = text_columns(line->origin);
+        printer->width = MAX(printer->width, width);
+        fputs(screen_colour(stdout, colours[line->hue % ARRAY_COUNT(colours)]), stdout);
+        text_put(stdout, line->origin);
+        text_pad(stdout, printer->width - width);
+        printf(" |%s ", screen_colour(stdout, COLOUR_NONE));
+    }
+    if (program_has(printer->program, OPTION_TIMESTAMPS))
+        printf("%s ", line->time);
+    if (printer->terminal)
+        text_put_output(stdout, line->text, line->length);
+    else
+        fwrite(line->text, 1, line->length, stdout);
+    putchar('\n');
+}
+
+/* What a callback returns: non-zero when nobody reads the output any more. */
+static int go_on(struct printer *printer)
+{
+    if (printer->follow)
+        fflush(stdout);
+    printer->failed |= ferror(stdout) != 0;
+    return printer->failed;
+}
+
+/* Whether the end was asked for here, and is not an error. */
+static bool is_wanted_end(const struct printer *printer)
+{
+    return printer->failed || (printer->follow && interrupt_signal());
+}
+
+/* ---- In the order of their times ---- */
+
+/* The origin is "node1/etcd", without the parts that the options have fixed. */
+static int on_line(const struct memories_log_line *given, void *user_data)
+{
+    struct printer *printer = user_data;
+    interrupt_repeat();
+    bool has_node = !printer->node, has_log = *given->log && !text_equals(printer->service, given->log);
+    char origin[512];
+    snprintf(origin, sizeof origin, "%s%s%s", has_node ? given->node : "", has_node && has_log ? "/" : "",
+             has_log ? given->log : "");
+    unsigned sum = 0;
+    for (const char *at = origin; *at; at++)
+        sum = sum * 31 + (unsigned char)*at;
+    print_line(printer, &(struct line){ given->timestamp, given->node, *given->log ? given->log : NULL,
+                                        has_node || has_log ? origin : NULL, sum, given->text, given->length });
+    return go_on(printer);
+}
+
+static int print_by_time(struct printer *printer, memories_error **error)
+{
+    const struct program *program = printer->program;
+    const struct settings *settings = &program->settings;
+    bool is_bounded = settings->start_time || settings->end_time;
+    struct memories_log_options options = MEMORIES_LOG_OPTIONS_INIT;
+    options.flags = printer->follow ? MEMORIES_LOG_FOLLOW : 0;
+    options.flags |= program_has(program, OPTION_CONSOLE) ? MEMORIES_LOG_CONSOLE : 0;
+    options.node = printer->node;
+    options.service = printer->service;
+    options.since = settings->start_time;
+    options.until = settings->end_time;
+    /* with --since or --until all lines are wanted, unless --lines says how many */
+    options.lines = is_bounded && !program_has(program, OPTION_LINES) ? 0 : settings->lines;
+    if (printer->follow)
+        interrupt_catch(program->context, NULL, NULL);
+    return memories_log_lines(program->context, settings->arguments[0], &options, on_line, printer, error);
+}
+
+/* ---- Log by log ---- */
 
 /* Longer lines are printed in parts, so that a node can't fill the memory of this process. */
 enum { LINE_MAX_BYTES = 64 * 1024 };
 
 static struct source *source_of(struct printer *printer, const char *node)
 {
-    static const enum colour colours[] = { COLOUR_CYAN, COLOUR_YELLOW, COLOUR_GREEN, COLOUR_MAGENTA, COLOUR_BLUE };
     if (printer->last < printer->source_count && strcmp(printer->sources[printer->last].node, node) == 0)
         return &printer->sources[printer->last];
-    for (size_t i = 0; i < printer->source_count; i++) {
-        if (strcmp(printer->sources[i].node, node) != 0)
-            continue;
-        printer->last = i;
-        return &printer->sources[i];
-    }
+    for (printer->last = 0; printer->last < printer->source_count; printer->last++)
+        if (strcmp(printer->sources[printer->last].node, node) == 0)
+            return &printer->sources[printer->last];
     struct source *more = reallocarray(printer->sources, printer->source_count + 1, sizeof *more);
     if (!more)
         return NULL;
     printer->sources = more;
-    struct source *source = &more[printer->source_count];
-    *source = (struct source){ .node = strdup(node), .colour = colours[printer->source_count % ARRAY_COUNT(colours)] };
-    if (!source->node)
+    more[printer->last] = (struct source){ .node = strdup(node) };
+    if (!more[printer->last].node)
         return NULL;
-    printer->last = printer->source_count++;
-    unsigned width = text_columns(node);
-    printer->width = width > printer->width ? width : printer->width;
-    return source;
-}
-
-static void print_json_line(struct printer *printer, const struct source *source, const char *bytes, size_t count)
-{
-    json_object *json = json_object_new_object();
-    json_object_object_add(json, "node", json_object_new_string(source->node));
-    if (source->log)
-        json_object_object_add(json, "log", json_object_new_string(source->log));
-    json_object_object_add(json, "line", json_object_new_string_len(bytes, (int)count));
-    if (printer->is_array)
-        fputs(printer->first ? "[\n  " : ",\n  ", stdout);
-    document_put(stdout, json, JSON_C_TO_STRING_PLAIN, printer->is_array ? "" : "\n");
-    json_object_put(json);
-    printer->first = false;
-}
-
-static void print_line(struct printer *printer, const struct source *source, const char *bytes, size_t count)
-{
-    if (printer->json) {
-        print_json_line(printer, source, bytes, count);
-        return;
-    }
-    if (printer->prefixed) {
-        fputs(screen_colour(stdout, source->colour), stdout);
-        text_put(stdout, source->node);
-        text_pad(stdout, printer->width - text_columns(source->node));
-        printf(" |%s ", screen_colour(stdout, COLOUR_NONE));
-    }
-    if (printer->terminal)
-        text_put_output(stdout, bytes, count);
-    else
-        fwrite(bytes, 1, count, stdout);
-    putchar('\n');
-}
-
-static bool hold(struct source *source, const char *bytes, size_t count)
-{
-    if (!ARRAY_RESERVE(source->bytes, source->capacity, source->count + count + 1))
-        return false;
-    memcpy(source->bytes + source->count, bytes, count);
-    source->count += count;
-    return true;
+    printer->width = MAX(printer->width, text_columns(node));
+    return &more[printer->source_count++];
 }
 
 /* Prints so many of the bytes that are held, as a line. */
 static void release(struct printer *printer, struct source *source, size_t count)
 {
-    print_line(printer, source, source->bytes ? source->bytes : "", count);
-    source->count -= count;
-    if (source->count)
-        memmove(source->bytes, source->bytes + count, source->count);
+    struct buffer *held = &source->held;
+    print_line(printer, &(struct line){ NULL, source->node, source->log, printer->node ? NULL : source->node,
+                                        (size_t)(source - printer->sources), held->data ? held->data : "", count });
+    if (held->length > count)
+        memmove(held->data, held->data + count, held->length - count);
+    buffer_truncate(held, held->length - count);
 }
 
 static int on_log(const char *node, const char *bytes, size_t count, void *user_data)
@@ -119,100 +177,101 @@ static int on_log(const char *node, const char *bytes, size_t count, void *user_
     struct printer *printer = user_data;
     interrupt_repeat();
     struct source *source = source_of(printer, node ? node : "");
-    char *header = source && (printer->json || printer->service) ? log_header_name(bytes, count) : NULL;
+    if (!source)
+        return printer->failed = true;
+    char *header = printer->json || printer->service ? log_header_name(bytes, count) : NULL;
     if (header) {
         free(source->log);
         source->log = header;
         return 0;
     }
-    if (source && printer->service && !text_equals(source->log, printer->service))
+    if (printer->service && !text_equals(source->log, printer->service))
         return 0;
     printer->has_met_service = true;
-    while (source && count) {
+    for (struct buffer *held = &source->held; count;) {
         const char *end = memchr(bytes, '\n', count);
         size_t part = end ? (size_t)(end - bytes) : count;
-        if (!hold(source, bytes, part)) {
-            source = NULL;
-            break;
-        }
-        if (end || source->count >= LINE_MAX_BYTES)
-            release(printer, source, end ? source->count : utf8_uncut_bytes(source->bytes, source->count));
+        buffer_add_bytes(held, bytes, part);
+        if (held->failed)
+            return printer->failed = true;
+        if (end || held->length >= LINE_MAX_BYTES)
+            release(printer, source, end ? held->length : utf8_uncut_bytes(held->data, held->length));
         part += end != NULL;
         bytes += part;
         count -= part;
     }
-    if (printer->follow)
-        fflush(stdout);
-    printer->failed = !source || ferror(stdout);
-    return printer->failed; /* non-zero when nobody reads the output any more */
+    return go_on(printer);
 }
 
 /* complete: whether the JSON document gets its end, also if there were no lines. */
-static void printer_finish(struct printer *printer, bool complete)
+static void finish_sources(struct printer *printer, bool complete)
 {
     for (size_t i = 0; i < printer->source_count; i++) {
-        if (printer->sources[i].count)
-            release(printer, &printer->sources[i], printer->sources[i].count);
-        free(printer->sources[i].node);
-        free(printer->sources[i].bytes);
-        free(printer->sources[i].log);
+        struct source *source = &printer->sources[i];
+        if (source->held.length)
+            release(printer, source, source->held.length);
+        free(source->node);
+        free(source->log);
+        buffer_clear(&source->held);
     }
     free(printer->sources);
-    if (!printer->is_array)
-        return;
-    if (!printer->first)
-        puts("\n]");
-    else if (complete)
-        puts("[]");
+    if (printer->is_array && (complete || !printer->first))
+        puts(printer->first ? "[]" : "\n]");
 }
 
 /* Reads the names of all nodes before the first line, so that the lines are aligned from the beginning. If this fails,
  * the column grows when a longer name appears. */
 static void learn_nodes(struct printer *printer, memories_context *context, const char *id)
 {
-    memories_deployment *deployment = memories_show(context, id, NULL);
-    json_object *json = deployment ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
-    json_object *resources = json_get_array(json, "resources");
-    for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
-        const char *node = json_get_string(json_object_array_get_idx(resources, i), "node");
-        if (node)
-            source_of(printer, node);
-    }
-    json_object_put(json);
-    memories_deployment_free(deployment);
+    AUTO_JSON json_object *deployment = document_of_deployment(context, id);
+    json_object *resources = json_get_array(deployment, "resources");
+    for (size_t i = 0; i < json_count(resources); i++)
+        if (json_get_string(json_at(resources, i), "node"))
+            source_of(printer, json_get_string(json_at(resources, i), "node"));
 }
+
+static int print_by_log(struct printer *printer, memories_error **error)
+{
+    const struct program *program = printer->program;
+    const char *id = program->settings.arguments[0];
+    if (!printer->node && !printer->json)
+        learn_nodes(printer, program->context, id);
+    if (printer->follow)
+        interrupt_catch(program->context, NULL, NULL);
+    int failed = memories_logs(program->context, id, printer->node, program->settings.lines, printer->follow, on_log,
+                               printer, error);
+    finish_sources(printer, !failed || is_wanted_end(printer));
+    return failed;
+}
+
+/* ---- The command ---- */
 
 int run_logs(struct program *program)
 {
-    const struct settings *settings = &program->settings;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    int code = log_lines_wanted(program) ? log_lines_print(program, context) : LOG_LINES_UNTIMED;
-    if (code != LOG_LINES_UNTIMED)
-        return code;
-    struct printer printer = { .prefixed = settings->node == NULL,
+    struct printer printer = { .program = program,
+                               .node = program_value(program, OPTION_NODE),
+                               .service = program_value(program, OPTION_LOG_SERVICE),
                                .json = program_has(program, OPTION_JSON) || program_has(program, OPTION_JSON_LINES),
                                .follow = program_has(program, OPTION_FOLLOW),
                                .terminal = isatty(STDOUT_FILENO),
-                               .first = true,
-                               .service = settings->service };
-    printer.is_array = printer.json && !printer.follow && !log_lines_wanted(program);
-    if (printer.prefixed && !printer.json)
-        learn_nodes(&printer, context, settings->arguments[0]);
-    if (printer.follow)
-        interrupt_catch(context, NULL, NULL);
+                               .first = true };
+    bool needs_times = program_has(program, OPTION_SINCE) || program_has(program, OPTION_UNTIL) ||
+                       program_has(program, OPTION_TIMESTAMPS) || program_has(program, OPTION_CONSOLE);
+    bool wants_times = needs_times || printer.service || program_has(program, OPTION_JSON_LINES);
+    printer.is_array = printer.json && !printer.follow && !wants_times;
+
     memories_error *error = NULL;
-    int failed = memories_logs(context, settings->arguments[0], settings->node, settings->lines, printer.follow, on_log,
-                               &printer, &error);
-    bool wanted = printer.failed ||
-                  (printer.follow && interrupt_signal()); /* whether the end was asked for here, and is not an error */
-    printer_finish(&printer, !failed || wanted);
-    if (failed && !wanted)
+    int failed = wants_times ? print_by_time(&printer, &error) : 0;
+    bool is_by_log = !wants_times || (failed == MEMORIES_UNSUPPORTED && !needs_times); /* not all logs have times */
+    if (is_by_log) {
+        memories_error_free(STEAL(error));
+        failed = print_by_log(&printer, &error);
+    }
+    if (failed && !is_wanted_end(&printer))
         return report_error(program, error);
     memories_error_free(error);
-    if (printer.service && !printer.has_met_service && !printer.follow)
+    if (is_by_log && printer.service && !printer.has_met_service && !printer.follow)
         return report_problem(program, EXIT_FAILED, "leave out --service to see all logs",
-                              "%s has no logs of a service \"%s\"", settings->arguments[0], printer.service);
+                              "%s has no logs of a service \"%s\"", program->settings.arguments[0], printer.service);
     return EXIT_OK;
 }

@@ -14,11 +14,6 @@
 #include "common/base/json.h"
 #include "common/product/wrap.h"
 
-static int print_table(const struct program *program, struct table *table, int status)
-{
-    return table_print(table, status) == 0 ? EXIT_OK : report_no_memory(program);
-}
-
 /* ---- list ---- */
 
 static bool matches(const char *wanted, const char *found)
@@ -28,44 +23,36 @@ static bool matches(const char *wanted, const char *found)
 
 static bool is_listed(const struct program *program, const memories_deployment *deployment)
 {
-    const struct settings *settings = &program->settings;
-    return matches(settings->topology, memories_deployment_type(deployment)) &&
-           matches(settings->provider, memories_deployment_provider(deployment)) &&
-           matches(settings->name, memories_deployment_name(deployment)) &&
-           matches(settings->status, memories_deployment_status(deployment));
+    return matches(program_value(program, OPTION_LISTED_TOPOLOGY), memories_deployment_type(deployment)) &&
+           matches(program_value(program, OPTION_LISTED_PROVIDER), memories_deployment_provider(deployment)) &&
+           matches(program_value(program, OPTION_LISTED_NAME), memories_deployment_name(deployment)) &&
+           matches(program_value(program, OPTION_LISTED_STATUS), memories_deployment_status(deployment));
 }
 
 static int print_listed(struct program *program, const memories_deployment_list *list)
 {
-    json_object *all = document_read(program, memories_deployment_list_json(list));
-    json_object *listed = json_object_new_array();
+    AUTO_JSON json_object *all = document_read(program, memories_deployment_list_json(list));
+    AUTO_JSON json_object *listed = json_object_new_array();
     for (size_t i = 0; all && i < memories_deployment_list_count(list); i++)
         if (is_listed(program, memories_deployment_list_at(list, i)))
-            json_object_array_add(listed, json_object_get(json_object_array_get_idx(all, i)));
-    int code = all ? print_json(program, json_object_to_json_string(listed)) : EXIT_FAILED;
-    json_object_put(listed);
-    json_object_put(all);
-    return code;
+            json_add(listed, json_ref(json_at(all, i)));
+    return all ? print_json_object(program, listed) : EXIT_FAILED;
 }
 
 /* What a program such as the agent is doing of its own accord. */
 static void add_activity(struct table *table, const memories_deployment *deployment)
 {
-    json_object *json = json_tokener_parse(memories_deployment_json(deployment));
+    AUTO_JSON json_object *json = json_tokener_parse(memories_deployment_json(deployment));
     json_object *holder = json_object_object_get(json, "holder");
     const char *name = json_get_string(holder, "program"), *reason = json_get_string(holder, "reason");
-    char *text = name && reason ? text_format("%s: %s", name, reason) : NULL;
+    AUTO_FREE char *text = name && reason ? text_format("%s: %s", name, reason) : NULL;
     table_add(table, text);
-    free(text);
-    json_object_put(json);
 }
 
 static int print_list(const struct program *program, const memories_deployment_list *list)
 {
     static const char *const headings[] = { "ID", "NAME", "TYPE", "PROVIDER", "STATUS", "CREATED", "ACTIVITY", NULL };
-    static const int droppable[] = {
-        5, 3, 2, 1, -1
-    }; /* columns that may be left out on a narrow terminal; id and status always stay */
+    static const int droppable[] = { 5, 3, 2, 1, -1 }; /* on a narrow terminal; id and status always stay */
     size_t count = memories_deployment_list_count(list);
     if (count == 0) {
         report_advice(program, "There are no deployments; \"memories deploy FILE\" makes one.");
@@ -99,10 +86,7 @@ static int print_list(const struct program *program, const memories_deployment_l
 int run_list(struct program *program)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    memories_deployment_list *list = memories_list(context, &error);
+    memories_deployment_list *list = memories_list(program->context, &error);
     if (!list)
         return report_error(program, error);
     int code = program_has(program, OPTION_JSON) ? print_listed(program, list) : print_list(program, list);
@@ -117,8 +101,7 @@ static int print_audit(const struct program *program, json_object *audit)
     static const char *const headings[] = { "AT", "EVENT", "ACTOR", "DETAIL", NULL };
     struct table *table = table_new(headings);
     for (size_t i = 0; i < json_object_array_length(audit); i++) {
-        json_object *entry = json_object_array_get_idx(audit, i), *detail = NULL;
-        json_object_object_get_ex(entry, "detail", &detail);
+        json_object *entry = json_at(audit, i), *detail = json_get(entry, "detail");
         table_add(table, json_get_string(entry, "at"));
         table_add(table, json_get_string(entry, "event"));
         table_add(table, json_get_string(entry, "actor"));
@@ -140,27 +123,17 @@ static void print_interrupted(const char *id)
 /* Prints which process works on the deployment, and why if it has a purpose. */
 static void print_holder(json_object *json)
 {
-    json_object *holder = NULL, *pid = NULL;
-    json_object_object_get_ex(json, "holder", &holder);
-    if (!holder || !json_object_object_get_ex(holder, "pid", &pid))
+    json_object *holder = json_get(json, "holder");
+    const char *reason = json_get_string(holder, "reason"), *since = json_get_string(holder, "since");
+    long long pid = json_get_int(holder, "pid", 0);
+    if (!json_object_object_get_ex(holder, "pid", NULL))
         return;
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-    if (json_get_string(holder, "reason")) {
-        fputs("In progress: the ", out);
-        text_put(out, json_get_string(holder, "program"));
-        fputs(" is ", out);
-        text_put(out, json_get_string(holder, "reason"));
-        fprintf(out, " (process %lld, since %s)\n", (long long)json_object_get_int64(pid),
-                json_get_string(holder, "since"));
-    } else {
-        fprintf(out, "In progress: process %lld of ", (long long)json_object_get_int64(pid));
-        text_put(out, json_get_string(holder, "user"));
-        fputc('@', out);
-        text_put(out, json_get_string(holder, "host"));
-        fprintf(out, " changes it since %s\n", json_get_string(holder, "since"));
-    }
-    wrap_end(&wrap);
+    if (reason)
+        text_format_line(stdout, "In progress: ", "the %s is %s (process %lld, since %s)",
+                         json_get_string(holder, "program"), reason, pid, since);
+    else
+        text_format_line(stdout, "In progress: ", "process %lld of %s@%s changes it since %s", pid,
+                         json_get_string(holder, "user"), json_get_string(holder, "host"), since);
 }
 
 static int print_details(const struct program *program, const memories_deployment *deployment)
@@ -176,7 +149,7 @@ static int print_details(const struct program *program, const memories_deploymen
     print_field("Status", memories_deployment_status(deployment));
     if (!strcmp(memories_deployment_status(deployment), "interrupted"))
         print_interrupted(memories_deployment_id(deployment));
-    json_object *json = document_read(program, memories_deployment_json(deployment));
+    AUTO_JSON json_object *json = document_read(program, memories_deployment_json(deployment));
     print_field("Pending Action", json_get_string(json, "pending_action"));
     if (json_get_string(json_object_object_get(json, "holder"), "reason"))
         print_holder(json);
@@ -186,42 +159,33 @@ static int print_details(const struct program *program, const memories_deploymen
         print_field("Gateway", json_string_at(gateways, i));
     print_dns_records(json);
     printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
-    if (!count) {
-        json_object_put(json);
+    if (!count)
         return EXIT_OK;
-    }
     json_object *resources = json_get_array(json, "resources");
     struct table *table = table_new(headings);
     for (size_t i = 0; i < count; i++) {
-        json_object *outputs = NULL;
-        json_object_object_get_ex(json_object_array_get_idx(resources, i), "outputs", &outputs);
         table_add(table, memories_deployment_resource_key(deployment, i));
         table_add(table, memories_deployment_resource_type(deployment, i));
         table_add(table, memories_deployment_resource_state(deployment, i));
-        table_add(table, json_get_string(outputs, "address"));
+        table_add(table, json_get_string(json_get(json_at(resources, i), "outputs"), "address"));
     }
-    json_object_put(json);
     table_may_drop(table, droppable);
     putchar('\n');
     return print_table(program, table, 2);
 }
 
-/* The deployment and its audit trail, or only the audit trail if the deployment was deleted. Takes `audit` over. */
+/* The deployment and its audit trail, or only the audit trail if the deployment was deleted. */
 static int print_show_json(const struct program *program, const memories_deployment *deployment, json_object *audit)
 {
-    json_object *json =
+    AUTO_JSON json_object *json =
         deployment ? document_read(program, memories_deployment_json(deployment)) : json_object_new_object();
-    if (!json) {
-        json_object_put(audit);
+    if (!json)
         return EXIT_FAILED;
-    }
     if (!deployment)
-        json_object_object_add(json, "id", json_object_new_string(program->settings.arguments[0]));
+        json_set_string(json, "id", program->settings.arguments[0]);
     if (audit)
-        json_object_object_add(json, "audit", audit);
-    int code = print_json_object(program, json);
-    json_object_put(json);
-    return code;
+        json_set(json, "audit", json_ref(audit));
+    return print_json_object(program, json);
 }
 
 /* NULL with *error if there is no audit trail, not even of a deleted deployment. */
@@ -236,18 +200,17 @@ static json_object *read_audit(struct program *program, memories_error **error)
     return audit;
 }
 
-static int reveal(struct program *program, memories_context *context, const char *name)
+static int reveal(struct program *program, const char *name)
 {
     memories_error *error = NULL;
-    char *value = memories_secret(context, program->settings.arguments[0], name, &error);
+    char *value = memories_secret(program->context, program->settings.arguments[0], name, &error);
     if (!value)
         return report_error(program, error);
     int code = EXIT_OK;
     if (program_has(program, OPTION_JSON)) {
-        json_object *object = json_object_new_object();
-        json_object_object_add(object, name, json_object_new_string(value));
+        AUTO_JSON json_object *object = json_object_new_object();
+        json_set_string(object, name, value);
         code = print_json_object(program, object);
-        json_object_put(object);
     } else {
         printf("%s%s", value, *value && value[strlen(value) - 1] == '\n' ? "" : "\n");
     }
@@ -258,19 +221,15 @@ static int reveal(struct program *program, memories_context *context, const char
 int run_show(struct program *program)
 {
     memories_error *error = NULL;
-    json_object *audit = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    if (program->settings.revealed)
-        return reveal(program, context, program->settings.revealed);
-    memories_deployment *deployment = memories_show(context, program->settings.arguments[0], &error);
+    AUTO_JSON json_object *audit = NULL;
+    if (program_has(program, OPTION_REVEAL))
+        return reveal(program, program_value(program, OPTION_REVEAL));
+    memories_deployment *deployment = memories_show(program->context, program->settings.arguments[0], &error);
     bool gone = !deployment && memories_error_code(error) == MEMORIES_NOT_FOUND;
     if (program_has(program, OPTION_AUDIT) && (deployment || gone))
         audit = read_audit(program, deployment ? &error : NULL);
     if (error && !(gone && audit && json_object_array_length(audit))) {
         memories_deployment_free(deployment);
-        json_object_put(audit);
         return report_error(program, error);
     }
     memories_error_free(error);
@@ -284,7 +243,6 @@ int run_show(struct program *program)
             printf("Deployment %s is gone.\n", program->settings.arguments[0]);
         if (audit && code == EXIT_OK)
             code = print_audit(program, audit);
-        json_object_put(audit);
     }
     memories_deployment_free(deployment);
     return code;
@@ -298,11 +256,10 @@ static int print_members(const struct program *program, json_object *members)
     static const int droppable[] = { 3, -1 };
     struct table *table = table_new(headings);
     for (size_t i = 0; i < json_object_array_length(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i), *healthy;
-        bool known = json_object_object_get_ex(member, "healthy", &healthy) && healthy;
+        json_object *member = json_at(members, i), *healthy = json_get(member, "healthy");
         table_add(table, json_get_string(member, "name"));
         table_add(table, json_get_string(member, "role"));
-        table_add(table, !known ? NULL : json_object_get_boolean(healthy) ? "yes" : "no");
+        table_add(table, !healthy ? NULL : json_object_get_boolean(healthy) ? "yes" : "no");
         table_add(table, json_get_string(member, "address"));
         table_add(table, json_get_string(member, "message"));
     }
@@ -377,52 +334,31 @@ static int print_jobs(const struct program *program, json_object *jobs)
 /* Prints a number, or nothing if it is unknown. */
 static void print_known(json_object *json, const char *label, const char *key, uint64_t value)
 {
-    json_object *known;
-    if (json_object_object_get_ex(json, key, &known) && known)
-        print_count(label, value);
+    if (json_get(json, key))
+        printf("%s: %llu\n", label, (unsigned long long)value);
 }
 
 /* Prints the warnings, and that the certificates end soon. If they have ended, the status message says so. */
 static void print_warnings(json_object *status)
 {
-    json_object *certificates = NULL, *warnings = json_get_array(status, "warnings");
+    json_object *certificates = json_get(status, "certificates"), *warnings = json_get_array(status, "warnings");
     for (size_t i = 0; warnings && i < json_object_array_length(warnings); i++)
         print_field("Warning", json_object_get_string(json_object_array_get_idx(warnings, i)));
-    json_object_object_get_ex(status, "certificates", &certificates);
     const char *warning = json_get_string(certificates, "warning"), *message = json_get_string(status, "message");
     if (warning && (!message || strcmp(message, warning)))
         print_field("Warning", warning);
 }
 
-/* "Last lines of web on node1:", or without the node for a service of a swarm. */
-static void print_title(FILE *out, const char *what, json_object *entry)
-{
-    const char *node = json_get_string(entry, "node");
-    fprintf(out, "\nLast %s of ", what);
-    text_put(out, json_get_string(entry, "name"));
-    if (node) {
-        fputs(" on ", out);
-        text_put(out, node);
-    }
-    fputc(':', out);
-}
-
 /* key: the member with the time, in milliseconds since 1970. */
-static void print_last_time(const char *what, json_object *entry, const char *key)
+static void print_last_time(const char *what, const char *subject, json_object *entry, const char *key)
 {
-    time_t seconds = (time_t)(json_object_get_int64(json_object_object_get(entry, key)) / 1000);
-    char text[WHEN_TEXT_BYTES];
-    if (!seconds || !when_format(seconds, text))
-        return;
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-    print_title(out, what, entry);
-    int64_t endings = json_object_get_int64(json_object_object_get(entry, "endings"));
-    fprintf(out, " %s", text);
+    time_t seconds = (time_t)(json_get_int(entry, key, 0) / 1000);
+    long long endings = json_get_int(entry, "endings", 0);
+    char text[WHEN_TEXT_BYTES], often[80] = "";
     if (endings > 1)
-        fprintf(out, " (its containers have ended at least %lld times)", (long long)endings);
-    fputc('\n', out);
-    wrap_end(&wrap);
+        snprintf(often, sizeof often, " (its containers have ended at least %lld times)", endings);
+    if (seconds && when_format(seconds, text))
+        text_format_line(stdout, "\n", "Last %s of %s: %s%s", what, subject, text, often);
 }
 
 /* Prints what is known of programs or services that keep failing: their last start or failure, and their last lines. */
@@ -430,15 +366,19 @@ static void print_troubles(json_object *entries)
 {
     for (size_t i = 0; entries && i < json_object_array_length(entries); i++) {
         json_object *entry = json_object_array_get_idx(entries, i);
-        const char *lines = json_get_string(entry, "last_lines");
+        const char *lines = json_get_string(entry, "last_lines"), *node = json_get_string(entry, "node");
+        /* "web on node1", or without the node for a service of a swarm */
+        AUTO_FREE char *subject =
+            text_format("%s%s%s", json_get_string(entry, "name"), node ? " on " : "", node ? node : "");
+        if (!subject)
+            return;
         bool has_started = !json_get_bool(entry, "launcher", false) || json_get_int(entry, "restarts", 0);
         if (has_started)
-            print_last_time("start", entry, "started_ms");
-        print_last_time("failure", entry, "failed_ms");
+            print_last_time("start", subject, entry, "started_ms");
+        print_last_time("failure", subject, entry, "failed_ms");
         if (!lines)
             continue;
-        print_title(stdout, "lines", entry);
-        putchar('\n');
+        text_format_line(stdout, "\n", "Last lines of %s:", subject);
         print_lines(stdout, lines);
     }
 }
@@ -454,7 +394,7 @@ static void print_alerts(json_object *alerts)
         printf("Alert: and %zu more\n", count - shown_max);
 }
 
-static int print_status(const struct program *program, const memories_cluster_status *status)
+static int print_status(struct program *program, const memories_cluster_status *status)
 {
     static const char *const known[] = {
         "deployment_id",   "status",        "leader",         "leader_node", "term",
@@ -464,7 +404,7 @@ static int print_status(const struct program *program, const memories_cluster_st
         "warnings",        "load_balancer", "address_checks", "room",        "site_certificates",
         "sites",           "jobs",          "uses",           "purge",       NULL,
     };
-    json_object *json = document_read(program, memories_cluster_status_json(status));
+    AUTO_JSON json_object *json = document_read(program, memories_cluster_status_json(status));
     if (!json)
         return EXIT_FAILED;
     const char *leader = memories_cluster_status_leader(status);
@@ -505,22 +445,19 @@ static int print_status(const struct program *program, const memories_cluster_st
     }
     print_troubles(services);
     print_troubles(json_get_array(json, "programs"));
-    json_object_put(json);
     return code;
 }
 
 int run_status(struct program *program)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
     const char *id = program->settings.arguments[0];
-    memories_cluster_status *status = program_has(program, OPTION_VERIFY) ? memories_verify(context, id, &error)
-                                                                          : memories_status(context, id, &error);
+    memories_cluster_status *status = program_has(program, OPTION_VERIFY)
+                                          ? memories_verify(program->context, id, &error)
+                                          : memories_status(program->context, id, &error);
     if (!status)
         return report_error(program, error);
-    int code = program_has(program, OPTION_JSON) ? print_json(program, memories_cluster_status_json(status))
+    int code = program_has(program, OPTION_JSON) ? print_document(program, memories_cluster_status_json(status), NULL)
                                                  : print_status(program, status);
     const char *word = memories_cluster_status_status(status);
     if (!code && program_has(program, OPTION_EXIT_CODE) && (!word || strcmp(word, "running")))

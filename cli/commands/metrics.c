@@ -141,17 +141,15 @@ int run_metrics(struct program *program)
 {
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
     struct span span = { .start_time = settings->start_time, .period_seconds = settings->period_seconds };
     if (program_has(program, OPTION_PLOT) && !span.start_time)
         fit_span(program, &span);
-    memories_metrics *metrics = memories_metrics_get(context, settings->arguments[0], settings->metrics,
-                                                     span.start_time, settings->end_time, span.period_seconds, &error);
+    memories_metrics *metrics =
+        memories_metrics_get(program->context, settings->arguments[0], program_values(program, OPTION_METRIC),
+                             span.start_time, settings->end_time, span.period_seconds, &error);
     if (!metrics)
         return report_error(program, error);
-    int code = program_has(program, OPTION_JSON) ? print_json(program, memories_metrics_json(metrics))
+    int code = program_has(program, OPTION_JSON) ? print_document(program, memories_metrics_json(metrics), NULL)
                                                  : print_metrics(program, &span, metrics);
     memories_metrics_free(metrics);
     return code;

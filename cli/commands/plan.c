@@ -23,17 +23,10 @@ static void print_notes(json_object *document)
         json_object *note = json_object_array_get_idx(notes, i);
         const char *where = json_get_string(note, "where"), *text = json_get_string(note, "text");
         bool is_warning = json_object_get_boolean(json_object_object_get(note, "warning"));
-        struct wrap wrap;
-        FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
-        fprintf(out, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW), is_warning ? "warning" : "note",
-                screen_colour(stderr, COLOUR_NONE));
-        if (where) {
-            text_put(out, where);
-            fputs(": ", out);
-        }
-        text_put(out, text ? text : "");
-        fputc('\n', out);
-        wrap_end(&wrap);
+        char lead[64];
+        snprintf(lead, sizeof lead, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW),
+                 is_warning ? "warning" : "note", screen_colour(stderr, COLOUR_NONE));
+        text_format_line(stderr, lead, "%s%s%s", where ? where : "", where ? ": " : "", text ? text : "");
     }
 }
 
@@ -42,7 +35,7 @@ static void print_notes(json_object *document)
  * operations in an order that can be executed. */
 
 struct node {
-    const char *key, *type, *operation, *reason;
+    const char *key, *type, *operation;
     json_object *changes;
     size_t first_child, last_child, next; /* indexes, or NONE */
 };
@@ -93,7 +86,6 @@ static bool tree_build(struct tree *tree, json_object *operations)
         *node = (struct node){ .key = json_get_string(operation, "key"),
                                .type = json_get_string(operation, "type"),
                                .operation = json_get_string(operation, "operation"),
-                               .reason = json_get_string(operation, "reason"),
                                .changes = json_get_array(operation, "changes"),
                                .first_child = NONE,
                                .last_child = NONE,
@@ -290,33 +282,22 @@ static int print_part(struct program *program, json_object *plan, const char *pa
     return print_json_indented(program, value);
 }
 
-static void add_call(struct table *table, json_object *line)
-{
-    json_object *count;
-    char number[32] = "-";
-    if (json_object_object_get_ex(line, "count", &count))
-        snprintf(number, sizeof number, "%lld", (long long)json_object_get_int64(count));
-    table_add(table, json_get_string(line, "step"));
-    table_add(table, json_get_string(line, "action"));
-    table_add(table, number);
-}
-
 static int print_calls(struct program *program, json_object *plan)
 {
     static const char *const headings[] = { "STEP", "ACTION", "CALLS", NULL };
-    json_object *estimate = NULL, *total = NULL;
-    json_object_object_get_ex(plan, "calls", &estimate);
-    json_object *calls = json_get_array(estimate, "calls");
+    json_object *estimate = json_get(plan, "calls"), *calls = json_get_array(estimate, "calls"), *total;
     if (!calls || !json_object_object_get_ex(estimate, "total", &total))
         return report_problem(program, EXIT_FAILED, NULL, "the provider %s can't tell how many calls a plan takes",
                               json_get_string(plan, "provider"));
     if (program_has(program, OPTION_JSON))
         return print_json_object(program, estimate);
     struct table *table = table_new(headings);
-    if (!table)
-        return report_no_memory(program);
-    for (size_t i = 0; i < json_object_array_length(calls); i++)
-        add_call(table, json_object_array_get_idx(calls, i));
+    for (size_t i = 0; i < json_count(calls); i++) {
+        const char *count = json_object_get_string(json_get(json_at(calls, i), "count"));
+        table_add(table, json_get_string(json_at(calls, i), "step"));
+        table_add(table, json_get_string(json_at(calls, i), "action"));
+        table_add(table, count ? count : "-");
+    }
     if (table_print(table, -1))
         return report_no_memory(program);
     const char *more = json_get_string(estimate, "more");
@@ -349,16 +330,14 @@ static int require_deployment(struct program *program, const char *word)
 int run_plan(struct program *program)
 {
     const struct settings *settings = &program->settings;
-    const char *id = settings->argument_count == 2 ? settings->arguments[0] : settings->deployment;
+    const char *id = settings->argument_count == 2 ? settings->arguments[0] : program_value(program, OPTION_DEPLOYMENT);
     const char *file = settings->argument_count ? settings->arguments[settings->argument_count - 1] : NULL;
     memories_error *error = NULL;
     memories_config *config;
     if (!file && !id)
         return report_usage(program, "plan needs a FILE or an ID");
-    if (settings->argument_count == 2 && settings->deployment)
+    if (settings->argument_count == 2 && program_has(program, OPTION_DEPLOYMENT))
         return report_usage(program, "plan takes an ID or --deployment, not both");
-    if (!program_open(program))
-        return EXIT_FAILED;
     int code = EXIT_OK;
     if (!id && !names_file(file)) {
         id = file;
@@ -372,13 +351,11 @@ int run_plan(struct program *program)
     char *text = id ? memories_plan_update(program->context, id, config, &error)
                     : memories_plan(program->context, config, &error);
     memories_config_free(config);
-    if (!text)
-        return report_error(program, error);
-    json_object *plan = document_read(program, text);
-    memories_free(text);
-    if (!plan)
-        code = EXIT_FAILED;
-    else if (program_has(program, OPTION_SPEC))
+    AUTO_JSON json_object *plan = NULL;
+    code = answer_read(program, text, error, &plan);
+    if (code != EXIT_OK)
+        return code;
+    if (program_has(program, OPTION_SPEC))
         code = print_part(program, plan, "spec");
     else if (program_has(program, OPTION_RESOURCES))
         code = print_part(program, plan, "resources");
@@ -391,11 +368,18 @@ int run_plan(struct program *program)
     if (code == EXIT_OK && program_has(program, OPTION_DETAILED_EXITCODE) &&
         (has_items(plan, "operations") || is_true(plan, "has_effect")))
         code = EXIT_CHANGES;
-    json_object_put(plan);
     return code;
 }
 
 /* ---- validate, schema, export ---- */
+
+static int print_validity(struct program *program, json_object *answer)
+{
+    print_notes(answer);
+    printf("%s: valid (%s on %s)\n", program->settings.arguments[0], json_get_string(answer, "topology"),
+           json_get_string(answer, "provider"));
+    return EXIT_OK;
+}
 
 int run_validate(struct program *program)
 {
@@ -405,36 +389,19 @@ int run_validate(struct program *program)
     int code = configuration_open(program, program->settings.arguments[0], &config);
     if (code != EXIT_OK)
         return code;
-    if (memories_validate(program->context, config, &text, &error) != 0) {
-        code = report_error(program, error);
-    } else if (program_has(program, OPTION_JSON)) {
-        code = print_json(program, text);
-    } else {
-        json_object *answer = document_read(program, text);
-        print_notes(answer);
-        printf("%s: valid (%s on %s)\n", program->settings.arguments[0], json_get_string(answer, "topology"),
-               json_get_string(answer, "provider"));
-        json_object_put(answer);
-    }
-    memories_free(text);
+    memories_validate(program->context, config, &text, &error);
     memories_config_free(config);
-    return code;
+    return print_answer(program, text, error, print_validity);
 }
 
 int run_schema(struct program *program)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    char *text = memories_schema(context, program->settings.arguments[0], program->settings.arguments[1], &error);
-    if (!text)
-        return report_error(program, error);
-    json_object *schema = document_read(program, text);
-    memories_free(text);
-    int code = schema ? print_json_indented(program, schema) : EXIT_FAILED;
-    json_object_put(schema);
-    return code;
+    char *text =
+        memories_schema(program->context, program->settings.arguments[0], program->settings.arguments[1], &error);
+    AUTO_JSON json_object *schema = NULL;
+    int code = answer_read(program, text, error, &schema);
+    return code == EXIT_OK ? print_json_indented(program, schema) : code;
 }
 
 /* Whether the text refers to a secret value of another deployment: secret:ID/FINGERPRINT. */
@@ -452,15 +419,12 @@ static bool leaves_out(const char *text)
 int run_export(struct program *program)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    memories_config *config = memories_export(context, program->settings.arguments[0], &error);
+    memories_config *config = memories_export(program->context, program->settings.arguments[0], &error);
     if (!config)
         return report_error(program, error);
     bool as_json = program_has(program, OPTION_JSON);
     char *text = as_json ? memories_config_json(config) : memories_config_yaml(config);
-    int code = !text ? report_no_memory(program) : as_json ? print_json(program, text) : EXIT_OK;
+    int code = !text ? report_no_memory(program) : as_json ? print_document(program, text, NULL) : EXIT_OK;
     if (text && !as_json) {
         if (leaves_out(text))
             puts("# secret:ID/... stands for a value that this deployment has on record: update, plan and deploy put "

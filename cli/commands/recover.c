@@ -8,6 +8,7 @@
 #include "cli/report.h"
 #include "cli/terminal/table.h"
 #include "cli/work.h"
+#include "common/base/buffer.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 
@@ -16,21 +17,14 @@
 /* "node1 ready, node2 stopped"; NULL if there are no nodes, or without memory. */
 static char *nodes_text(json_object *resources)
 {
-    char *text = NULL;
-    for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    struct buffer text = { 0 };
+    for (size_t i = 0; i < json_count(resources); i++) {
+        json_object *resource = json_at(resources, i);
         const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
-        const char *key = json_get_string(resource, "key");
-        if (!node && key && strncmp(key, "node/", strlen("node/")) == 0)
-            node = key + strlen("node/");
-        char *longer =
-            node ? text_format("%s%s%s %s", text ? text : "", text ? ", " : "", node, state ? state : "-") : NULL;
-        if (!longer)
-            continue;
-        free(text);
-        text = longer;
+        if (node || (node = text_after(json_get_string(resource, "key"), "node/")))
+            buffer_printf(&text, "%s%s %s", text.length ? ", " : "", node, state ? state : "-");
     }
-    return text;
+    return text.length ? buffer_take(&text) : NULL;
 }
 
 static bool is_recorded(json_object *entry)
@@ -43,13 +37,11 @@ static int print_found(struct program *program, json_object *list)
     static const char *const headings[] = { "DEPLOYMENT", "TYPE", "RESOURCES", "ON RECORD", "NODES", NULL };
     size_t count = json_object_array_length(list), unknown = 0;
     if (!count) {
-        const char *region = program->settings.region;
+        const char *region = program_value(program, OPTION_REGION);
         printf("No deployments were found%s%s.\n", region ? " in " : "", region ? region : "");
         return EXIT_OK;
     }
     struct table *table = table_new(headings);
-    if (!table)
-        return report_no_memory(program);
     for (size_t i = 0; i < count; i++) {
         json_object *entry = json_object_array_get_idx(list, i), *resources = json_get_array(entry, "resources");
         char number[32], *nodes = nodes_text(resources);
@@ -79,18 +71,7 @@ static int list_found(struct program *program)
         return code;
     char *text = memories_discover(program->context, config, &error);
     memories_config_free(config);
-    if (!text)
-        return report_error(program, error);
-    json_object *list = json_tokener_parse(text);
-    if (!list)
-        code = report_no_memory(program);
-    else if (program_has(program, OPTION_JSON))
-        code = print_json_object(program, list);
-    else
-        code = print_found(program, list);
-    json_object_put(list);
-    memories_free(text);
-    return code;
+    return print_answer(program, text, error, print_found);
 }
 
 /* ---- On record ---- */
@@ -113,7 +94,7 @@ int run_recover(struct program *program)
     memories_config_free(config);
     code = work_end(program, deployment, error);
     if (code == EXIT_OK && program_has(program, OPTION_JSON))
-        code = print_json(program, memories_deployment_json(deployment));
+        code = print_document(program, memories_deployment_json(deployment), NULL);
     else if (code == EXIT_OK)
         printf("Recovered deployment %s: %s\n", memories_deployment_id(deployment),
                memories_deployment_status(deployment));

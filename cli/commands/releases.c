@@ -3,12 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/arguments.h"
 #include "cli/command.h"
 #include "cli/commands/plan.h"
 #include "cli/report.h"
 #include "cli/terminal/table.h"
+#include "cli/terminal/when.h"
 #include "cli/work.h"
+#include "common/base/buffer.h"
 #include "common/base/json.h"
 
 /* A row names so many keys; a single change has its values too, if it is this short. */
@@ -20,37 +21,26 @@ static int64_t number_of(json_object *release, const char *member)
     return json_object_get_int64(json_object_object_get(release, member));
 }
 
-static void put_changes(FILE *stream, json_object *release)
-{
-    json_object *changes = json_get_array(release, "changes");
-    size_t count = changes ? json_object_array_length(changes) : 0;
-    for (size_t i = 0; i < count && i < KEYS_MAX; i++) {
-        json_object *change = json_object_array_get_idx(changes, i);
-        const char *text = json_get_string(change, "text");
-        bool fits = count == 1 && strlen(text) <= CHANGE_BYTES_MAX;
-        fprintf(stream, "%s%s", i ? ", " : ": ", fits ? text : json_get_string(change, "input"));
-    }
-    if (count > KEYS_MAX)
-        fprintf(stream, " and %lld more", (long long)(count - KEYS_MAX) + number_of(release, "more_changes"));
-}
-
 /* "rollback to 2: workload.command[1]". A new string; NULL without memory. */
 static char *describe(json_object *release)
 {
     const char *reason = json_get_string(release, "reason");
-    char *text = NULL;
-    size_t length;
-    FILE *stream = open_memstream(&text, &length);
-    if (!stream)
-        return NULL;
-    fputs(reason ? reason : "-", stream);
+    json_object *changes = json_get_array(release, "changes");
+    size_t count = json_count(changes);
+    struct buffer what = { 0 };
+    buffer_add(&what, reason ? reason : "-");
     if (number_of(release, "restores"))
-        fprintf(stream, " to %lld", (long long)number_of(release, "restores"));
-    put_changes(stream, release);
-    if (json_object_object_get(release, "scaled"))
-        fputs("; then scaled", stream);
-    fclose(stream);
-    return text;
+        buffer_printf(&what, " to %lld", (long long)number_of(release, "restores"));
+    for (size_t i = 0; i < count && i < KEYS_MAX; i++) {
+        const char *text = json_get_string(json_at(changes, i), "text");
+        bool fits = count == 1 && strlen(text) <= CHANGE_BYTES_MAX;
+        buffer_printf(&what, "%s%s", i ? ", " : ": ", fits ? text : json_get_string(json_at(changes, i), "input"));
+    }
+    if (count > KEYS_MAX)
+        buffer_printf(&what, " and %lld more", (long long)(count - KEYS_MAX) + number_of(release, "more_changes"));
+    if (json_get(release, "scaled"))
+        buffer_add(&what, "; then scaled");
+    return buffer_take(&what);
 }
 
 static void add_row(struct table *table, json_object *release, const char *label)
@@ -78,29 +68,12 @@ static int print_releases(struct program *program, json_object *answer)
     if (untried)
         add_row(table, untried, "(has not worked yet)");
     table_may_fold(table);
-    return table_print(table, -1) ? report_no_memory(program) : EXIT_OK;
-}
-
-/* Prints the library's answer or its error, and frees it. */
-static int print_answer(struct program *program, char *text, memories_error *error,
-                        int (*print)(struct program *program, json_object *answer))
-{
-    if (!text)
-        return report_error(program, error);
-    json_object *answer = document_read(program, text);
-    int code = !answer                             ? EXIT_FAILED
-               : program_has(program, OPTION_JSON) ? print_json_object(program, answer)
-                                                   : print(program, answer);
-    json_object_put(answer);
-    memories_free(text);
-    return code;
+    return print_table(program, table, -1);
 }
 
 int run_releases(struct program *program)
 {
     memories_error *error = NULL;
-    if (!program_open(program))
-        return EXIT_FAILED;
     char *text = memories_releases(program->context, program->settings.arguments[0], &error);
     return print_answer(program, text, error, print_releases);
 }
@@ -113,8 +86,6 @@ int run_rollback(struct program *program)
     uint32_t number = 0;
     if (settings->argument_count > 1 && (!read_count(settings->arguments[1], &number) || !number))
         return report_usage(program, "\"%s\" is not the number of a release", settings->arguments[1]);
-    if (!program_open(program))
-        return EXIT_FAILED;
     if (program_has(program, OPTION_DRY_RUN)) {
         char *text = memories_plan_roll_back(program->context, id, number, &error);
         return print_answer(program, text, error, print_plan);

@@ -6,10 +6,12 @@
 #include "cli/command.h"
 #include "cli/report.h"
 #include "cli/work.h"
+#include "common/base/json.h"
 
-/* Prints a line such as "New Worker Count: 8" for each number on the command line. */
-static void print_counts(const struct settings *settings, json_object *deployment)
+/* Prints a line such as "New Worker Count: 8" for each number on the command line, and the status. */
+static int print_scaling(struct program *program, json_object *deployment)
 {
+    const struct settings *settings = &program->settings;
     for (size_t i = 0; i < settings->size_count; i++) {
         const char *group = settings->sizes[i].group;
         char key[80];
@@ -18,18 +20,7 @@ static void print_counts(const struct settings *settings, json_object *deploymen
         if (json_object_object_get_ex(deployment, key, &count))
             printf("New %c%s Count: %s\n", toupper((unsigned char)*group), group + 1, json_object_get_string(count));
     }
-}
-
-static int print_scaling(struct program *program, const memories_deployment *deployment)
-{
-    if (program_has(program, OPTION_JSON))
-        return print_json(program, memories_deployment_json(deployment));
-    json_object *json = document_read(program, memories_deployment_json(deployment));
-    if (!json)
-        return EXIT_FAILED;
-    print_counts(&program->settings, json);
-    print_field("Scaling Status", memories_deployment_status(deployment));
-    json_object_put(json);
+    print_field("Scaling Status", json_get_string(deployment, "status"));
     return EXIT_OK;
 }
 
@@ -53,15 +44,12 @@ int run_scale(struct program *program)
         return refuse_argument(program, settings->arguments[0], settings->arguments[1]);
     if (!settings->size_count)
         return report_usage(program, "scale needs a number of nodes: --worker-nodes, --manager-nodes or --group");
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
     work_begin(program);
-    memories_deployment *deployment = memories_scale(context, settings->arguments[0], settings->sizes,
+    memories_deployment *deployment = memories_scale(program->context, settings->arguments[0], settings->sizes,
                                                      settings->size_count, work_flags(program), &error);
     int code = work_end(program, deployment, error);
     if (code == EXIT_OK)
-        code = print_scaling(program, deployment);
+        code = print_document(program, memories_deployment_json(deployment), print_scaling);
     memories_deployment_free(deployment);
     return code;
 }

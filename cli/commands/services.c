@@ -6,32 +6,23 @@
 #include "cli/commands/services.h"
 #include "cli/report.h"
 #include "cli/terminal/table.h"
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 
 /* Of a service's addresses, and of its nodes. */
 enum { SHOWN_MAX = 6 };
 
-static void add_number(struct table *table, json_object *service, const char *key)
-{
-    json_object *number;
-    table_add(table, json_object_object_get_ex(service, key, &number) ? json_object_get_string(number) : NULL);
-}
-
 /* "10.0.0.4:8000 10.0.0.5:8000 +2": the first `shown` strings of an array, and the number of the others. */
 static void add_some(struct table *table, json_object *strings, size_t shown)
 {
-    AUTO_FREE char *text = NULL;
-    size_t count = json_count(strings), length;
-    FILE *stream = count && shown ? open_memstream(&text, &length) : NULL;
-    if (stream) {
-        for (size_t i = 0; i < count && i < shown; i++)
-            fprintf(stream, "%s%s", i ? " " : "", json_string_at(strings, i));
-        if (count > shown)
-            fprintf(stream, " +%zu", count - shown);
-        fclose(stream);
-    }
-    table_add(table, text);
+    AUTO_BUFFER struct buffer text = { 0 };
+    size_t count = json_count(strings);
+    for (size_t i = 0; i < count && i < shown; i++)
+        buffer_printf(&text, "%s%s", i ? " " : "", json_string_at(strings, i));
+    if (shown && count > shown)
+        buffer_printf(&text, " +%zu", count - shown);
+    table_add(table, text.length ? buffer_text(&text) : NULL);
 }
 
 /* The names of the nodes that have tasks of a service, each once. A new array. */
@@ -56,8 +47,8 @@ static struct table *tabulate(json_object *services, size_t addresses_shown, siz
         json_object *service = json_object_array_get_idx(services, i);
         AUTO_JSON json_object *nodes = nodes_of(service);
         table_add(table, json_get_string(service, "name"));
-        add_number(table, service, "replicas");
-        add_number(table, service, "running");
+        table_add(table, json_object_get_string(json_get(service, "replicas")));
+        table_add(table, json_object_get_string(json_get(service, "running")));
         table_add(table, json_get_string(service, "status"));
         add_some(table, json_get_array(service, "addresses"), addresses_shown);
         add_some(table, nodes, nodes_shown);
@@ -86,35 +77,24 @@ int services_print(const struct program *program, json_object *services)
     struct table *table = print_is_for_person() ? tabulate_to_fit(services) : tabulate(services, 1, 0);
     table_may_fold(table);
     table_may_drop(table, droppable);
-    return table_print(table, 3) == 0 ? EXIT_OK : report_no_memory(program);
+    return print_table(program, table, 3);
 }
 
-static int print_services(struct program *program, const memories_services *services)
+static int print_services(struct program *program, json_object *services)
 {
-    if (program_has(program, OPTION_JSON))
-        return print_json(program, memories_services_json(services));
-    json_object *list = document_read(program, memories_services_json(services));
-    if (!list)
-        return EXIT_FAILED;
-    int code = EXIT_OK;
-    if (json_object_array_length(list))
-        code = services_print(program, list);
-    else
-        report_advice(program, "No services run on it.");
-    json_object_put(list);
-    return code;
+    if (json_count(services))
+        return services_print(program, services);
+    report_advice(program, "No services run on it.");
+    return EXIT_OK;
 }
 
 int run_services(struct program *program)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
-    memories_services *services = memories_services_get(context, program->settings.arguments[0], &error);
+    memories_services *services = memories_services_get(program->context, program->settings.arguments[0], &error);
     if (!services)
         return report_error(program, error);
-    int code = print_services(program, services);
+    int code = print_document(program, memories_services_json(services), print_services);
     memories_services_free(services);
     return code;
 }

@@ -41,11 +41,8 @@ static const struct {
                 "Go on without what only this machine's cache has?" },
 };
 
-static int print_state(struct program *program, const char *text)
+static int print_state(struct program *program, json_object *state)
 {
-    AUTO_JSON json_object *state = document_read(program, text);
-    if (!state)
-        return EXIT_FAILED;
     const char *address = json_get_string(state, "address");
     print_field("State Directory", json_get_string(state, "state_dir"));
     print_field("Shared State", address ? address : "none");
@@ -59,18 +56,14 @@ static int print_state(struct program *program, const char *text)
         table_add(table, json_get_string(deployment, "name"));
         table_add(table, json_get_bool(deployment, "shared", false) ? "shared" : "this machine");
     }
-    return table && !table_print(table, -1) ? EXIT_OK : report_no_memory(program);
+    return print_table(program, table, -1);
 }
 
 static int show(struct program *program)
 {
     memories_error *error = NULL;
     char *text = memories_state(program->context, &error);
-    if (!text)
-        return report_error(program, error);
-    int code = program_has(program, OPTION_JSON) ? print_json(program, text) : print_state(program, text);
-    memories_free(text);
-    return code;
+    return print_answer(program, text, error, print_state);
 }
 
 static int call(memories_context *context, enum verb verb, const char *argument, const char *passphrase, uint32_t flags,
@@ -118,8 +111,9 @@ static int read_passphrase(struct program *program, enum verb verb, char **passp
         return passphrase_for_state(program, verb == INIT, passphrase);
     if (verb == REKEY)
         return passphrase_for_rekey(program, passphrase);
-    return program->settings.passphrase_file ? report_usage(program, "--passphrase-file is for init, join and rekey")
-                                             : EXIT_OK;
+    return program_has(program, OPTION_STATE_PASSPHRASE_FILE)
+               ? report_usage(program, "--passphrase-file is for init, join and rekey")
+               : EXIT_OK;
 }
 
 static int run_verb(struct program *program, const char *name, const char *argument)
@@ -152,8 +146,6 @@ static int run_verb(struct program *program, const char *name, const char *argum
 int run_state(struct program *program)
 {
     const struct settings *settings = &program->settings;
-    if (!program_open(program))
-        return EXIT_FAILED;
     if (!settings->argument_count)
         return show(program);
     return run_verb(program, settings->arguments[0], settings->argument_count > 1 ? settings->arguments[1] : NULL);

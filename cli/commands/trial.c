@@ -121,30 +121,15 @@ static int confirm(struct program *program, json_object *offer)
 
 /* ---- What it found ---- */
 
-static void print_step(json_object *step)
-{
-    const char *status = json_get_string(step, "status"), *text = json_get_string(step, "text");
-    const char *name = json_get_string(step, "name");
-    json_object *error = json_get(step, "error");
-    bool is_ok = status && !strcmp(status, "ok");
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-    if (!is_ok)
-        fprintf(out, "%s%s:%s ", screen_colour(stdout, COLOUR_YELLOW), status ? status : "unknown",
-                screen_colour(stdout, COLOUR_NONE));
-    text_put(out, name ? name : "-");
-    fputs(": ", out);
-    text_put(out, text ? text : "-");
-    fprintf(out, " (%.1f s)\n", (double)json_object_get_int64(json_get(step, "ms")) / 1000);
-    wrap_end(&wrap);
-    print_advice(stdout, error);
-}
-
 static void print_steps(json_object *found)
 {
     json_object *steps = json_get_array(found, "steps");
-    for (size_t i = 0; i < json_count(steps); i++)
-        print_step(json_at(steps, i));
+    for (size_t i = 0; i < json_count(steps); i++) {
+        char took[40];
+        snprintf(took, sizeof took, " (%.1f s)", (double)json_get_int(json_at(steps, i), "ms", 0) / 1000);
+        print_check(json_at(steps, i), took);
+        print_advice(stdout, json_get(json_at(steps, i), "error"));
+    }
 }
 
 static void print_stage(json_object *stage)
@@ -174,7 +159,7 @@ static void print_found(json_object *found)
 /* Creates the file for the report before the trial begins, so that an error shows at once. */
 static int open_report(const struct program *program, const char *provider, char **path)
 {
-    const char *asked = program->settings.report;
+    const char *asked = program_value(program, OPTION_REPORT);
     *path = asked ? strdup(asked) : text_format("memories-trial-%s.json", provider);
     if (!*path) {
         report_no_memory(program);
@@ -191,14 +176,8 @@ static int open_report(const struct program *program, const char *provider, char
 static int write_report(const struct program *program, int fd, const char *path, json_object *found)
 {
     const char *text = json_object_to_json_string_ext(found, JSON_C_TO_STRING_PRETTY | JSON_C_TO_STRING_NOSLASHESCAPE);
-    FILE *file = text && ftruncate(fd, 0) == 0 ? fdopen(fd, "w") : NULL;
-    if (!file) {
-        close(fd);
-        return report_problem(program, EXIT_FAILED, NULL, "%s: cannot write the report: %s", path, strerror(errno));
-    }
-    int failed = fprintf(file, "%s\n", text) < 0;
-    failed |= fclose(file) != 0;
-    if (failed)
+    bool failed = !text || ftruncate(fd, 0) || dprintf(fd, "%s\n", text) < 0;
+    if (close(fd) || failed)
         return report_problem(program, EXIT_FAILED, NULL, "%s: cannot write the report: %s", path, strerror(errno));
     report_advice(program, "The report is in %s. It names neither the account nor secrets: attach it to a bug.", path);
     return EXIT_OK;
@@ -206,19 +185,16 @@ static int write_report(const struct program *program, int fd, const char *path,
 
 /* ---- The run ---- */
 
-static json_object *ask(struct program *program, const memories_config *config, uint32_t flags, int *code)
+static int ask(struct program *program, const memories_config *config, uint32_t flags, json_object **answer)
 {
     memories_error *error = NULL;
     struct memories_trial_options options = MEMORIES_TRIAL_OPTIONS_INIT;
     options.flags = flags;
-    options.stages = program->settings.stages;
+    options.stages = program_values(program, OPTION_STAGE);
     char *text = memories_trial(program->context, config, &options, &error);
     if (!(flags & MEMORIES_TRIAL_DRY_RUN))
         progress_end(&program->progress, text != NULL, error);
-    *code = text ? EXIT_FAILED : report_error(program, error);
-    json_object *document = text ? document_read(program, text) : NULL;
-    memories_free(text);
-    return document;
+    return answer_read(program, text, error, answer);
 }
 
 static int try_provider(struct program *program, const memories_config *config, int fd, const char *path)
@@ -226,16 +202,15 @@ static int try_provider(struct program *program, const memories_config *config, 
     static const char first[] = "stopping, and removing what was made (once more: at once)\n";
     static const char second[] =
         "\nmemories: stopped at once; \"memories list\" shows what is left, \"memories delete ID\" removes it\n";
-    int code;
     progress_begin(&program->progress, "trial");
     interrupt_catch(program->context, program->progress.live ? NULL : first, second);
-    json_object *found = ask(program, config, 0, &code);
-    if (!found) {
+    AUTO_JSON json_object *found = NULL;
+    int code = ask(program, config, 0, &found);
+    if (code != EXIT_OK) {
         if (fd >= 0)
             close(fd);
         return code;
     }
-    code = EXIT_OK;
     if (program_has(program, OPTION_JSON))
         code = print_json_object(program, found);
     else
@@ -244,26 +219,20 @@ static int try_provider(struct program *program, const memories_config *config, 
         code = EXIT_FAILED;
     if (code == EXIT_OK && !json_object_get_boolean(json_get(found, "well")))
         code = interrupt_signal() ? 128 + interrupt_signal() : EXIT_FAILED;
-    json_object_put(found);
     return code;
 }
 
 int run_trial(struct program *program, const memories_config *config)
 {
-    int code, fd = -1;
-    char *path = NULL;
-    json_object *offer = ask(program, config, MEMORIES_TRIAL_DRY_RUN, &code);
-    if (!offer)
-        return code;
-    code = confirm(program, offer);
-    bool wants_file = !program_has(program, OPTION_JSON) || program->settings.report;
+    AUTO_FREE char *path = NULL;
+    AUTO_JSON json_object *offer = NULL;
+    int fd = -1, code = ask(program, config, MEMORIES_TRIAL_DRY_RUN, &offer);
+    if (code == EXIT_OK)
+        code = confirm(program, offer);
+    bool wants_file = !program_has(program, OPTION_JSON) || program_has(program, OPTION_REPORT);
     if (code == EXIT_OK && wants_file) {
         fd = open_report(program, json_get_string(offer, "provider"), &path);
         code = fd < 0 ? EXIT_FAILED : EXIT_OK;
     }
-    if (code == EXIT_OK)
-        code = try_provider(program, config, fd, path);
-    json_object_put(offer);
-    free(path);
-    return code;
+    return code == EXIT_OK ? try_provider(program, config, fd, path) : code;
 }

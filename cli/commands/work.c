@@ -46,13 +46,12 @@ static int print_topology_fields(struct program *program, const memories_deploym
                                          "services",      "topology",
                                          "forgotten",     "address_checks",
                                          "dns_records",   NULL };
-    json_object *json = document_read(program, memories_deployment_json(deployment));
+    AUTO_JSON json_object *json = document_read(program, memories_deployment_json(deployment));
     if (!json)
         return EXIT_FAILED;
     print_other_fields(json, known);
     print_dns_records(json);
     print_unchecked_addresses(json);
-    json_object_put(json);
     return EXIT_OK;
 }
 
@@ -77,21 +76,20 @@ static int print_deployment(struct program *program, const memories_deployment *
 /* What a result in one line must not hide. */
 static void print_remarks(const memories_deployment *deployment)
 {
-    json_object *json = json_tokener_parse(memories_deployment_json(deployment));
+    AUTO_JSON json_object *json = json_tokener_parse(memories_deployment_json(deployment));
     if (json_get_object(json, "action_result"))
         print_other_fields(json_get(json, "action_result"), (const char *const[]){ NULL });
     json_object *forgotten = json_get_array(json, "forgotten");
     for (size_t i = 0; i < json_count(forgotten); i++)
         print_field("Forgotten, may still exist", json_get_string(json_at(forgotten, i), "key"));
     print_unchecked_addresses(json);
-    json_object_put(json);
 }
 
 /* done: a word such as "Stopped", to print only one line; NULL: print all fields. */
 static int print_outcome(struct program *program, const memories_deployment *deployment, const char *done)
 {
     if (program_has(program, OPTION_JSON))
-        return print_json(program, memories_deployment_json(deployment));
+        return print_document(program, memories_deployment_json(deployment), NULL);
     if (!done)
         return print_deployment(program, deployment);
     const char *id = memories_deployment_id(deployment), *status = memories_deployment_status(deployment);
@@ -139,9 +137,7 @@ static int change_one(struct program *program, change_fn *function, const char *
 static int change(struct program *program, change_fn *function, const char *done)
 {
     const struct settings *settings = &program->settings;
-    if (!program_open(program))
-        return EXIT_FAILED;
-    unsigned count = program->command->arguments_max > 2 ? settings->argument_count : 1;
+    unsigned count = command_arguments_max(program->command) > 2 ? settings->argument_count : 1;
     json_object *all = count > 1 && program_has(program, OPTION_JSON) ? json_object_new_array() : NULL;
     int code = EXIT_OK;
     for (unsigned i = 0; i < count && !interrupt_signal(); i++) {
@@ -149,7 +145,7 @@ static int change(struct program *program, change_fn *function, const char *done
         code = code == EXIT_OK ? one : code;
     }
     if (all && json_object_array_length(all)) {
-        int printed = print_json(program, json_object_to_json_string(all));
+        int printed = print_json_object(program, all);
         code = code == EXIT_OK ? printed : code;
     }
     json_object_put(all);
@@ -161,7 +157,7 @@ int run_deploy(struct program *program)
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
     memories_config *config;
-    if (!settings->argument_count && !settings->from)
+    if (!settings->argument_count && !program_has(program, OPTION_FROM))
         return report_usage(program, "deploy needs FILE, or --from BACKUP");
     int code = configuration_open(program, settings->argument_count ? settings->arguments[0] : NULL, &config);
     if (code != EXIT_OK)
@@ -177,9 +173,10 @@ int run_update(struct program *program)
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
     memories_config *config;
-    if (settings->argument_count < 2 && settings->environment)
+    if (settings->argument_count < 2 && program_has(program, OPTION_ENV))
         return report_usage(program, "--env chooses from a file: memories update ID FILE --env NAME");
-    if (settings->argument_count < 2 && !settings->sets && !settings->secrets && program_has(program, OPTION_ROLLBACK))
+    if (settings->argument_count < 2 && !program_has(program, OPTION_SET) && !program_has(program, OPTION_SECRET) &&
+        program_has(program, OPTION_ROLLBACK))
         return change(program, memories_roll_back, NULL);
     int code = settings->argument_count < 2 ? configuration_recorded(program, &config)
                                             : configuration_open(program, settings->arguments[1], &config);
@@ -207,9 +204,9 @@ static bool confirms_heal(struct program *program, const struct memories_heal_op
         (!options->nodes && !options->force_new_cluster))
         return true;
     memories_error *error = NULL;
-    char *text = memories_plan_heal(program->context, program->settings.arguments[0], options, &error);
-    json_object *plan = text ? json_tokener_parse(text) : NULL, *losses = json_get_array(plan, "data_loss");
-    json_object *first = losses ? json_object_array_get_idx(losses, 0) : NULL;
+    AUTO_JSON json_object *plan =
+        document_take(memories_plan_heal(program->context, program->settings.arguments[0], options, &error));
+    json_object *losses = json_get_array(plan, "data_loss"), *first = json_at(losses, 0);
     bool confirmed = true;
     if (first)
         confirmed =
@@ -219,8 +216,6 @@ static bool confirms_heal(struct program *program, const struct memories_heal_op
         confirmed = confirm_ask("what would be lost is not known (%s); go on?", memories_error_message(error));
     if (first && confirmed)
         *flags |= MEMORIES_ALLOW_DATA_LOSS;
-    json_object_put(plan);
-    memories_free(text);
     memories_error_free(error);
     return confirmed;
 }
@@ -229,17 +224,14 @@ int run_heal(struct program *program)
 {
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
     struct memories_heal_options options = MEMORIES_HEAL_OPTIONS_INIT;
-    options.nodes = settings->lost_nodes;
-    options.force_new_cluster = settings->force_new_cluster;
+    options.nodes = program_values(program, OPTION_LOST_NODE);
+    options.force_new_cluster = program_value(program, OPTION_FORCE_NEW_CLUSTER);
     uint32_t flags = work_flags(program);
     if (!confirms_heal(program, &options, &flags))
         return report_problem(program, EXIT_FAILED, "`memories backup` saves the data first", "nothing was replaced");
     work_begin(program);
-    memories_deployment *deployment = memories_heal(context, settings->arguments[0], &options, flags, &error);
+    memories_deployment *deployment = memories_heal(program->context, settings->arguments[0], &options, flags, &error);
     return work_finish(program, deployment, "Healed", error);
 }
 
@@ -277,7 +269,7 @@ int run_restore(struct program *program)
     struct memories_restore_options options = MEMORIES_RESTORE_OPTIONS_INIT;
     memories_error *error = NULL;
     memories_backup_file *file = NULL;
-    int code = program_open(program) ? passphrase_open_backup(program, settings->arguments[1], &file) : EXIT_FAILED;
+    int code = passphrase_open_backup(program, settings->arguments[1], &file);
     if (code == EXIT_OK)
         code = confirm_restore(program, file);
     if (code != EXIT_OK) {
@@ -295,14 +287,11 @@ int run_restore(struct program *program)
 int run_rotate(struct program *program)
 {
     memories_error *error = NULL;
-    memories_context *context = program_open(program);
-    if (!context)
-        return EXIT_FAILED;
     struct memories_rotate_options options = MEMORIES_ROTATE_OPTIONS_INIT;
     options.flags = program_has(program, OPTION_CA) ? MEMORIES_ROTATE_AUTHORITY : 0;
     work_begin(program);
     memories_deployment *deployment =
-        memories_rotate(context, program->settings.arguments[0], &options, work_flags(program), &error);
+        memories_rotate(program->context, program->settings.arguments[0], &options, work_flags(program), &error);
     return work_finish(program, deployment, "Rotated the keys of", error);
 }
 
@@ -318,22 +307,22 @@ int run_start(struct program *program)
 
 /* The functions for restart and wait need more than an id and flags. The command line does not change while they run.
  */
-static const struct settings *wanted;
+static const struct program *wanted;
 
 static memories_deployment *restart(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
     struct memories_restart_options options = MEMORIES_RESTART_OPTIONS_INIT;
-    options.nodes = wanted->lost_nodes;
-    options.service = wanted->service;
+    options.nodes = program_values(wanted, OPTION_RESTARTED_NODE);
+    options.service = program_value(wanted, OPTION_RESTARTED_SERVICE);
     return memories_restart(context, id, &options, flags, error);
 }
 
 int run_restart(struct program *program)
 {
-    wanted = &program->settings;
-    if (wanted->lost_nodes && wanted->argument_count > 1)
+    wanted = program;
+    if (program_has(program, OPTION_RESTARTED_NODE) && program->settings.argument_count > 1)
         return report_usage(program, "--node needs one ID alone");
-    if (wanted->service && wanted->argument_count > 1)
+    if (program_has(program, OPTION_RESTARTED_SERVICE) && program->settings.argument_count > 1)
         return report_usage(program, "--service needs one ID alone");
     return change(program, restart, "Restarted");
 }
@@ -341,12 +330,13 @@ int run_restart(struct program *program)
 static memories_deployment *await(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
     (void)flags;
-    return memories_wait(context, id, wanted->status ? wanted->status : "running", error);
+    const char *status = text_after(program_value(wanted, OPTION_FOR), "status=");
+    return memories_wait(context, id, status ? status : "running", error);
 }
 
 int run_wait(struct program *program)
 {
-    wanted = &program->settings;
+    wanted = program;
     return change(program, await, "Waited for");
 }
 
@@ -403,8 +393,6 @@ static bool confirms_delete(struct program *program)
 
 int run_delete(struct program *program)
 {
-    if (!program_open(program))
-        return EXIT_FAILED;
     if (!confirms_delete(program))
         return report_problem(program, EXIT_FAILED, "`memories stop` switches it off and keeps its data",
                               "nothing was deleted");

@@ -3,8 +3,10 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
+#include "cli/arguments.h"
 #include "cli/completion/complete_set.h"
 #include "cli/passphrase.h"
 #include "cli/report.h"
@@ -22,9 +24,10 @@ static const char *const listed_statuses[] = { "running",     "stopped",    "deg
                                                "deleting",    NULL };
 static const char *const metrics[] = { "cpu_utilization", "memory_usage", "disk_io", "network_traffic", NULL };
 
+/* word: NULL offers nothing. */
 static void offer(const char *prefix, const char *typed, const char *word, const char *description)
 {
-    if (strncmp(word, typed, strlen(typed)) == 0)
+    if (text_begins_with(word, typed))
         printf("%s%s\t%s\n", prefix, word, description ? description : "");
 }
 
@@ -58,12 +61,15 @@ static void offer_options(const char *typed, struct option_set options)
             offer("--", typed, option_descriptions[id].name, option_descriptions[id].help);
 }
 
+/* The program's context, without progress and errors; created at the first call. NULL if there can be none. */
 static memories_context *quiet_context(struct program *program)
 {
     struct memories_context_options options = MEMORIES_CONTEXT_OPTIONS_INIT;
-    options.state_dir = program->settings.state_dir;
-    options.plugin_path = program->settings.plugin_path;
-    return passphrase_new_context(&options, NULL);
+    options.state_dir = program_value(program, OPTION_STATE_DIR);
+    options.plugin_path = program_value(program, OPTION_PLUGIN_PATH);
+    if (!program->context)
+        program->context = passphrase_new_context(&options, NULL);
+    return program->context;
 }
 
 static void offer_deployments(memories_context *context, const char *prefix, const char *typed, bool with_ids)
@@ -86,98 +92,63 @@ static void offer_deployments(memories_context *context, const char *prefix, con
 
 static void offer_plugins(memories_context *context, const char *prefix, const char *typed, const char *kind)
 {
-    char *text = memories_plugins(context, NULL);
-    json_object *list = text ? json_tokener_parse(text) : NULL;
-    for (size_t i = 0; list && i < json_object_array_length(list); i++) {
-        json_object *plugin = json_object_array_get_idx(list, i);
-        const char *its_kind = json_get_string(plugin, "kind"), *status = json_get_string(plugin, "status");
-        const char *name = json_get_string(plugin, "name");
-        if (its_kind && status && name && strcmp(its_kind, kind) == 0 && strcmp(status, "ok") == 0)
-            offer(prefix, typed, name, kind);
-    }
-    json_object_put(list);
-    memories_free(text);
+    AUTO_JSON json_object *list = document_take(memories_plugins(context, NULL));
+    for (size_t i = 0; i < json_count(list); i++)
+        if (json_says(json_at(list, i), "kind", kind) && json_says(json_at(list, i), "status", "ok"))
+            offer(prefix, typed, json_get_string(json_at(list, i), "name"), kind);
 }
 
-static void offer_nodes(json_object *deployment, const char *prefix, const char *typed)
+static void offer_nodes(memories_context *context, const char *id, const char *prefix, const char *typed)
 {
+    AUTO_JSON json_object *deployment = document_of_deployment(context, id);
     json_object *resources = json_get_array(deployment, "resources");
-    for (size_t i = 0; resources && i < json_object_array_length(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
-        const char *node = json_get_string(resource, "node");
-        if (node)
-            offer(prefix, typed, node, json_get_string(resource, "state"));
-    }
+    for (size_t i = 0; i < json_count(resources); i++)
+        offer(prefix, typed, json_get_string(json_at(resources, i), "node"),
+              json_get_string(json_at(resources, i), "state"));
 }
 
-static void offer_services(json_object *deployment, const char *prefix, const char *typed)
+static void offer_services(memories_context *context, const char *id, const char *prefix, const char *typed)
 {
+    AUTO_JSON json_object *deployment = document_of_deployment(context, id);
     json_object *names = json_get_array(deployment, "service_names");
-    for (size_t i = 0; names && i < json_object_array_length(names); i++)
-        offer(prefix, typed, json_object_get_string(json_object_array_get_idx(names, i)), NULL);
-}
-
-/* Offers the nodes or the services of a deployment. */
-static void offer_parts(memories_context *context, const char *id, enum words kind, const char *prefix,
-                        const char *typed)
-{
-    memories_deployment *deployment = memories_show(context, id, NULL);
-    json_object *json = deployment ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
-    if (kind == WORDS_NODE)
-        offer_nodes(json, prefix, typed);
-    else
-        offer_services(json, prefix, typed);
-    json_object_put(json);
-    memories_deployment_free(deployment);
+    for (size_t i = 0; i < json_count(names); i++)
+        offer(prefix, typed, json_string_at(names, i), NULL);
 }
 
 static void offer_jobs(memories_context *context, const char *id, const char *prefix, const char *typed)
 {
-    memories_config *config = memories_export(context, id, NULL);
-    char *text = config ? memories_config_json(config) : NULL;
-    json_object *document = text ? json_tokener_parse(text) : NULL;
+    AUTO_JSON json_object *document = document_of_config(memories_export(context, id, NULL));
     json_each_member(json_get(json_get(json_get(document, "config"), "workload"), "jobs"), name, job) {
         offer(prefix, typed, name, json_get_string(job, "at"));
     }
-    json_object_put(document);
-    memories_free(text);
-    memories_config_free(config);
 }
 
 static void offer_releases(memories_context *context, const char *id, const char *prefix, const char *typed)
 {
-    char *text = memories_releases(context, id, NULL);
-    json_object *answer = text ? json_tokener_parse(text) : NULL, *releases = json_get_array(answer, "releases");
+    AUTO_JSON json_object *answer = document_take(memories_releases(context, id, NULL));
+    json_object *releases = json_get_array(answer, "releases");
     for (size_t i = 0; releases && i < json_object_array_length(releases); i++) {
         json_object *release = json_object_array_get_idx(releases, i);
         offer(prefix, typed, json_object_get_string(json_object_object_get(release, "number")),
               json_get_string(release, "at"));
     }
-    json_object_put(answer);
-    memories_free(text);
 }
 
 static void offer_environments(memories_context *context, const char *file, const char *prefix, const char *typed)
 {
     struct stat info;
-    memories_config *config =
-        !stat(file, &info) && S_ISREG(info.st_mode) ? memories_config_load(context, file, NULL) : NULL;
-    char *text = config ? memories_config_json(config) : NULL;
-    json_object *whole = text ? json_tokener_parse(text) : NULL;
+    if (stat(file, &info) || !S_ISREG(info.st_mode))
+        return;
+    AUTO_JSON json_object *whole = document_of_config(memories_config_load(context, file, NULL));
     json_each_member(json_get_object(whole, "environments"), name, overlay)
         offer(prefix, typed, name, NULL);
-    json_object_put(whole);
-    memories_free(text);
-    memories_config_free(config);
 }
 
 /* path: as for complete_set. */
 static void offer_assignments(struct program *program, const char *prefix, const char *path, const char *typed)
 {
-    memories_context *context = quiet_context(program);
-    if (context)
-        complete_set(program, context, prefix, path, typed);
-    memories_context_free(context);
+    if (quiet_context(program))
+        complete_set(program, program->context, prefix, path, typed);
 }
 
 /* Offers the words that only the library knows. */
@@ -197,16 +168,13 @@ static void offer_from_library(struct program *program, enum words kind, const c
     else if (program->settings.argument_count && kind == WORDS_JOB)
         offer_jobs(context, program->settings.arguments[0], prefix, typed);
     else if (program->settings.argument_count)
-        offer_parts(context, program->settings.arguments[0], kind, prefix, typed);
-    memories_context_free(context);
+        (kind == WORDS_NODE ? offer_nodes : offer_services)(context, program->settings.arguments[0], prefix, typed);
 }
 
 static void offer_action(struct program *program, const struct action_word *word)
 {
-    memories_context *context = quiet_context(program);
-    if (context)
-        complete_action(program, context, word);
-    memories_context_free(context);
+    if (quiet_context(program))
+        complete_action(program, program->context, word);
 }
 
 static void offer_state(struct program *program, const char *typed)
@@ -284,20 +252,6 @@ static int option_in(const char *word, struct option_set options, const char **v
     return OPTION_COUNT;
 }
 
-static void keep(struct program *program, int option, const char *value)
-{
-    if (option == OPTION_STATE_DIR)
-        program->settings.state_dir = value;
-    if (option == OPTION_PLUGIN_PATH)
-        program->settings.plugin_path = value;
-    if (option == OPTION_TOPOLOGY)
-        program->settings.topology = value;
-    if (option == OPTION_PROVIDER)
-        program->settings.provider = value;
-    if (option == OPTION_DEPLOYMENT)
-        program->settings.deployment = value;
-}
-
 /* Bash splits a word at each "=", which becomes a word of its own: --for=status=running is five words. */
 static bool is_equals(const char *word)
 {
@@ -312,7 +266,7 @@ static struct option_set options_of(const struct program *program)
 /* How many arguments can be completed. Those of a program that is to be run can't. */
 static unsigned words_max(const struct command *command)
 {
-    return command->arguments_max < ARRAY_COUNT(command->words) ? command->arguments_max : ARRAY_COUNT(command->words);
+    return MIN(command_arguments_max(command), ARRAY_COUNT(command->words));
 }
 
 /* Where on the command line a word stands. */
@@ -328,7 +282,7 @@ static void read_option(struct program *program, const char *word, struct place 
     const char *value;
     int option = option_in(word, options_of(program), &value);
     if (value)
-        keep(program, option, value);
+        settings_add(&program->settings, (enum option_id)option, value);
     else if (option != OPTION_COUNT && option_descriptions[option].argument)
         *place = (struct place){ .option = option, .is_value = true };
 }
@@ -342,7 +296,7 @@ static bool read_word(struct program *program, char *word, struct place *place)
         return true;
     }
     if (place->is_value) {
-        keep(program, place->option, word);
+        settings_add(&program->settings, (enum option_id)place->option, word);
         place->is_value = false;
         place->part = word;
         return true;
@@ -405,7 +359,6 @@ void complete(struct program *program, int count, char **words)
         offer_action(program, &(struct action_word){ .prefix = "", .typed = typed, .before = words, .count = before });
     else if (program->settings.argument_count < words_max(command))
         offer_words(program, command->words[program->settings.argument_count], "", typed);
-    else if (command->arguments_max >
-             ARRAY_COUNT(command->words)) /* if there is no limit, as many as the array holds */
+    else if (command_arguments_max(command) > ARRAY_COUNT(command->words)) /* all further ones are like the last */
         offer_words(program, command->words[ARRAY_COUNT(command->words) - 1], "", typed);
 }

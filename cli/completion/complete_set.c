@@ -75,10 +75,7 @@ static void add_word(struct search *search, const char *word, const char *end, c
 
 static void add_keys(struct search *search, json_object *root, json_object *schema)
 {
-    json_object *properties = json_get_object(schema, "properties");
-    if (!properties)
-        return;
-    json_object_object_foreach(properties, key, written) {
+    json_each_member(json_get(schema, "properties"), key, written) {
         json_object *property = resolve(root, written);
         const char *description = json_get_string(json_get(written, "description") ? written : property, "description");
         bool has_keys = json_get(property, "properties");
@@ -102,9 +99,7 @@ static void add_values(struct search *search, json_object *schema)
 
 static void search_schema(struct search *search, memories_context *context, const char *topology, const char *provider)
 {
-    char *text = memories_schema(context, topology, provider, NULL);
-    AUTO_JSON json_object *root = text ? json_tokener_parse(text) : NULL;
-    memories_free(text);
+    AUTO_JSON json_object *root = document_take(memories_schema(context, topology, provider, NULL));
     json_object *schema = follow_path(root, search->path);
     if (search->is_value)
         add_values(search, schema);
@@ -119,7 +114,8 @@ static void search_schema(struct search *search, memories_context *context, cons
 static memories_config *open_named(const struct program *program, memories_context *context)
 {
     const struct settings *settings = &program->settings;
-    memories_config *config = settings->deployment ? memories_export(context, settings->deployment, NULL) : NULL;
+    const char *id = program_value(program, OPTION_DEPLOYMENT);
+    memories_config *config = id ? memories_export(context, id, NULL) : NULL;
     for (unsigned i = 0; !config && i < settings->argument_count; i++) {
         enum words kind = program->command->words[i];
         struct stat file;
@@ -134,13 +130,10 @@ static memories_config *open_named(const struct program *program, memories_conte
 
 static void search_all_topologies(struct search *search, memories_context *context, const char *provider)
 {
-    char *text = memories_plugins(context, NULL);
-    AUTO_JSON json_object *plugins = text ? json_tokener_parse(text) : NULL;
-    memories_free(text);
+    AUTO_JSON json_object *plugins = document_take(memories_plugins(context, NULL));
     for (size_t i = 0; i < json_count(plugins); i++) {
-        const char *kind = json_get_string(json_object_array_get_idx(plugins, i), "kind");
-        const char *name = json_get_string(json_object_array_get_idx(plugins, i), "name");
-        if (kind && name && !strcmp(kind, "topology"))
+        const char *name = json_get_string(json_at(plugins, i), "name");
+        if (name && json_says(json_at(plugins, i), "kind", "topology"))
             search_schema(search, context, name, provider);
     }
 }
@@ -149,7 +142,7 @@ static void search_schemas(struct search *search, const struct program *program,
 {
     const struct settings *settings = &program->settings;
     memories_config *config = open_named(program, context);
-    const char *topology = settings->topology, *provider = settings->provider;
+    const char *topology = program_value(program, OPTION_TOPOLOGY), *provider = program_value(program, OPTION_PROVIDER);
     if (!topology && config)
         topology = memories_config_topology(config);
     if (!provider && config)
@@ -203,9 +196,7 @@ static bool is_given(const struct action_word *word, const char *key)
 
 static void add_nodes(struct search *search, memories_context *context, const char *id)
 {
-    memories_deployment *deployment = memories_show(context, id, NULL);
-    AUTO_JSON json_object *json = deployment ? json_tokener_parse(memories_deployment_json(deployment)) : NULL;
-    memories_deployment_free(deployment);
+    AUTO_JSON json_object *json = document_of_deployment(context, id);
     json_object *resources = json_get(json, "resources");
     for (size_t i = 0; i < json_count(resources); i++) {
         json_object *resource = json_at(resources, i);
@@ -230,9 +221,8 @@ void complete_action(const struct program *program, memories_context *context, c
 {
     bool is_split = word->count > 1 && !strcmp(word->before[word->count - 1], "=");
     const char *key = is_split ? word->before[word->count - 2] : NULL, *typed = word->typed;
-    char *text = memories_actions(context, program->settings.arguments[0], NULL);
-    AUTO_JSON json_object *list = text ? json_tokener_parse(text) : NULL, *offered = json_object_new_object();
-    memories_free(text);
+    AUTO_JSON json_object *list = document_take(memories_actions(context, program->settings.arguments[0], NULL));
+    AUTO_JSON json_object *offered = json_object_new_object();
     const char *equals = key ? NULL : strchr(typed, '=');
     AUTO_FREE char *whole = key ? strdup(key) : strndup(typed, strcspn(typed, "="));
     if (!whole || !offered)

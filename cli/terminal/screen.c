@@ -15,12 +15,6 @@
 static bool unicode, terminal_capable;
 static bool has_colours[STDERR_FILENO + 1]; /* for each descriptor: determined once, and not for each line of a log */
 
-static bool environment_set(const char *name)
-{
-    const char *value = getenv(name);
-    return value && *value;
-}
-
 void screen_setup(void)
 {
     /* Only the character set: numbers keep their form for programs. */
@@ -30,7 +24,7 @@ void screen_setup(void)
         setlocale(LC_CTYPE, "C.UTF-8"); /* our texts are UTF-8, whatever the terminal uses */
     const char *term = getenv("TERM");
     terminal_capable = term && *term && strcmp(term, "dumb") != 0;
-    bool wanted = terminal_capable && !environment_set("NO_COLOR"); /* https://no-color.org/ */
+    bool wanted = terminal_capable && !text_of_variable("NO_COLOR"); /* https://no-color.org/ */
     for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO; fd++)
         has_colours[fd] = wanted && isatty(fd);
 }
@@ -171,6 +165,16 @@ void text_put_line(FILE *stream, const char *lead, const char *text)
     text_put(out, text);
     fputc('\n', out);
     wrap_end(&wrap);
+}
+
+void text_format_line(FILE *stream, const char *lead, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    char *text = text_vformat(format, arguments);
+    va_end(arguments);
+    text_put_line(stream, lead, text ? text : "out of memory");
+    free(text);
 }
 
 /* The length of a sequence that sets a colour ("\033[1;31m"), or 0. */

@@ -11,6 +11,8 @@
 #include <stddef.h>
 #include <stdio.h>
 
+#include "common/base/text.h"
+
 enum colour {
     COLOUR_NONE,
     COLOUR_RED,
@@ -50,6 +52,8 @@ void text_put(FILE *stream, const char *text);
 /* Writes a line of a message: `lead` as it is, then the text without control characters. On a terminal it is broken
  * between words. */
 void text_put_line(FILE *stream, const char *lead, const char *text);
+/* The same for a text that is formatted. */
+void text_format_line(FILE *stream, const char *lead, const char *format, ...) PRINTF_LIKE(3, 4);
 /* Removes the sequences that set colours, in place. */
 void text_strip_colours(char *text);
 /* Writes the output of a program. Tabs and colours stay, all other control characters are removed. */

@@ -1,5 +1,6 @@
 /* when.c - parses and formats times and durations, see when.h */
 #include "cli/terminal/when.h"
+#include "common/base/clock.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,6 +19,12 @@ static const char *read_number(const char *text, uint32_t *number)
     }
     *number = (uint32_t)value;
     return at == text ? NULL : at;
+}
+
+bool read_count(const char *text, uint32_t *count)
+{
+    const char *end = read_number(text, count);
+    return end && !*end;
 }
 
 static uint32_t unit_seconds(char unit)
@@ -58,96 +65,19 @@ uint32_t duration_parse(const char *text)
 {
     const char *end;
     uint32_t seconds;
-    end = read_number(text, &seconds);
-    if (end && !*end)
+    if (read_count(text, &seconds))
         return seconds;
     seconds = read_duration(text, &end);
     return seconds && !*end ? seconds : 0;
 }
 
-/* Reads exactly this many digits. */
-static const char *read_digits(const char *text, int count, int *number)
-{
-    *number = 0;
-    for (int i = 0; i < count; i++, text++) {
-        if (*text < '0' || *text > '9')
-            return NULL;
-        *number = *number * 10 + (*text - '0');
-    }
-    return text;
-}
-
-static const char *read_expected(const char *text, char expected)
-{
-    return text && *text == expected ? text + 1 : NULL;
-}
-
-static const char *read_date(const char *at, struct tm *tm)
-{
-    at = read_digits(at, 4, &tm->tm_year);
-    at = read_expected(at, '-');
-    at = at ? read_digits(at, 2, &tm->tm_mon) : NULL;
-    at = read_expected(at, '-');
-    at = at ? read_digits(at, 2, &tm->tm_mday) : NULL;
-    tm->tm_year -= 1900;
-    tm->tm_mon -= 1;
-    return at;
-}
-
-static const char *read_clock(const char *at, struct tm *tm)
-{
-    at = read_digits(at, 2, &tm->tm_hour);
-    at = read_expected(at, ':');
-    at = at ? read_digits(at, 2, &tm->tm_min) : NULL;
-    at = read_expected(at, ':');
-    at = at ? read_digits(at, 2, &tm->tm_sec) : NULL;
-    if (!at || *at != '.')
-        return at;
-    do /* fractions of a second are skipped, because no metric has them */
-        at++;
-    while (*at >= '0' && *at <= '9');
-    return at;
-}
-
-/* Reads "Z" or "+01:00". */
-static const char *read_offset(const char *at, int *seconds)
-{
-    *seconds = 0;
-    if (*at == 'Z' || *at == 'z')
-        return at + 1;
-    if (*at != '+' && *at != '-')
-        return NULL;
-    int sign = *at == '-' ? -1 : 1, hours, minutes;
-    at = read_digits(at + 1, 2, &hours);
-    at = read_expected(at, ':');
-    at = at ? read_digits(at, 2, &minutes) : NULL;
-    if (!at || hours > 23 || minutes > 59)
-        return NULL;
-    *seconds = sign * (hours * 3600 + minutes * 60);
-    return at;
-}
-
-/* timegm turns 31 April into 1 May, so the result is compared with what was given. */
-static bool real_date(struct tm tm, time_t *seconds)
-{
-    struct tm normal = tm;
-    *seconds = timegm(&normal);
-    return normal.tm_mon == tm.tm_mon && normal.tm_mday == tm.tm_mday && normal.tm_hour == tm.tm_hour &&
-           normal.tm_min == tm.tm_min && normal.tm_sec == tm.tm_sec;
-}
-
+/* Fractions of a second are dropped, because no metric has them. */
 static bool read_absolute(const char *text, time_t *seconds)
 {
-    struct tm tm = { 0 };
-    int offset = 0;
-    const char *at = read_date(text, &tm);
-    if (at && (*at == 'T' || *at == 't' || *at == ' ')) {
-        at = read_clock(at + 1, &tm);
-        at = at ? read_offset(at, &offset) : NULL;
-    }
-    if (!at || *at || !real_date(tm, seconds))
+    int64_t ms;
+    if (clock_parse(text, &ms))
         return false;
-    *seconds -= offset;
+    *seconds = (time_t)(ms / 1000 - (ms % 1000 < 0));
     return true;
 }
 

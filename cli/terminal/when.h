@@ -17,6 +17,9 @@ bool when_format(time_t seconds, char text[WHEN_TEXT_BYTES]);
  * for anything else. */
 char *when_parse(const char *text, time_t now);
 
+/* Reads a number. Accepts digits only. */
+bool read_count(const char *text, uint32_t *count);
+
 /* Accepts "300", "5m" and "1h30m". Returns 1 to UINT32_MAX seconds, or 0 for anything else. */
 uint32_t duration_parse(const char *text);
 

@@ -63,6 +63,15 @@ void clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES])
         snprintf(text + length, CLOCK_TEXT_BYTES - length, "Z");
 }
 
+/* Whether the text begins like `form`, in which a 9 stands for any digit. sscanf would also take spaces and signs. */
+static bool has_form(const char *text, const char *form)
+{
+    for (; *form; form++, text++)
+        if (*form == '9' ? !isdigit((unsigned char)*text) : *text != *form)
+            return false;
+    return true;
+}
+
 /* ".25" -> 250; moves *at after it. */
 static int parse_fraction(const char **at)
 {
@@ -77,12 +86,12 @@ static int parse_fraction(const char **at)
 /* "Z" or "+01:30" -> minutes east; -1 when neither. */
 static int parse_offset(const char *at, int *minutes)
 {
-    int hours, rest, used = 0;
+    int hours, rest;
     *minutes = 0;
     if (!strcmp(at, "Z") || !strcmp(at, "z"))
         return 0;
-    if ((*at != '+' && *at != '-') || sscanf(at + 1, "%2d:%2d%n", &hours, &rest, &used) != 2 || used != 5 || at[6] ||
-        hours > 23 || rest > 59)
+    if ((*at != '+' && *at != '-') || !has_form(at + 1, "99:99") || at[6] ||
+        sscanf(at + 1, "%2d:%2d", &hours, &rest) != 2 || hours > 23 || rest > 59)
         return -1;
     *minutes = (hours * 60 + rest) * (*at == '-' ? -1 : 1);
     return 0;
@@ -91,16 +100,16 @@ static int parse_offset(const char *at, int *minutes)
 int clock_parse(const char *text, int64_t *ms)
 {
     struct tm parts = { 0 };
-    int used = 0, fraction = 0, offset = 0;
-    if (sscanf(text, "%4d-%2d-%2d%n", &parts.tm_year, &parts.tm_mon, &parts.tm_mday, &used) != 3 || used != 10)
+    int fraction = 0, offset = 0;
+    if (!has_form(text, "9999-99-99") ||
+        sscanf(text, "%4d-%2d-%2d", &parts.tm_year, &parts.tm_mon, &parts.tm_mday) != 3)
         return -1;
-    const char *at = text + used;
+    const char *at = text + strlen("9999-99-99");
     if (*at) {
-        used = 0;
-        if ((*at != 'T' && *at != 't' && *at != ' ') ||
-            sscanf(at + 1, "%2d:%2d:%2d%n", &parts.tm_hour, &parts.tm_min, &parts.tm_sec, &used) != 3 || used != 8)
+        if ((*at != 'T' && *at != 't' && *at != ' ') || !has_form(at + 1, "99:99:99") ||
+            sscanf(at + 1, "%2d:%2d:%2d", &parts.tm_hour, &parts.tm_min, &parts.tm_sec) != 3)
             return -1;
-        at += 1 + used;
+        at += strlen("T99:99:99");
         fraction = parse_fraction(&at);
         if (parse_offset(at, &offset))
             return -1;
