@@ -14,6 +14,7 @@ base_sources += %D%/clock.c
 base_sources += %D%/clock.h
 base_sources += %D%/condition.c
 base_sources += %D%/condition.h
+base_sources += %D%/digits.h
 base_sources += %D%/embedded.h
 base_sources += %D%/encoding.c
 base_sources += %D%/encoding.h

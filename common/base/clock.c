@@ -6,6 +6,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/digits.h"
+
 #define CANCEL_LOOK_MS 50
 
 static int64_t read_us(clockid_t id)
@@ -63,15 +65,6 @@ void clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES])
         snprintf(text + length, CLOCK_TEXT_BYTES - length, "Z");
 }
 
-/* Whether the text begins like `form`, in which a 9 stands for any digit. sscanf would also take spaces and signs. */
-static bool has_form(const char *text, const char *form)
-{
-    for (; *form; form++, text++)
-        if (*form == '9' ? !isdigit((unsigned char)*text) : *text != *form)
-            return false;
-    return true;
-}
-
 /* ".25" -> 250; moves *at after it. */
 static int parse_fraction(const char **at)
 {
@@ -86,14 +79,16 @@ static int parse_fraction(const char **at)
 /* "Z" or "+01:30" -> minutes east; -1 when neither. */
 static int parse_offset(const char *at, int *minutes)
 {
-    int hours, rest;
+    int hours, rest, sign = *at == '-' ? -1 : 1;
     *minutes = 0;
     if (!strcmp(at, "Z") || !strcmp(at, "z"))
         return 0;
-    if ((*at != '+' && *at != '-') || !has_form(at + 1, "99:99") || at[6] ||
-        sscanf(at + 1, "%2d:%2d", &hours, &rest) != 2 || hours > 23 || rest > 59)
+    if (*at != '+' && *at != '-')
         return -1;
-    *minutes = (hours * 60 + rest) * (*at == '-' ? -1 : 1);
+    at++;
+    if (!digits_read(&at, 2, &hours) || *at++ != ':' || !digits_read(&at, 2, &rest) || *at || hours > 23 || rest > 59)
+        return -1;
+    *minutes = (hours * 60 + rest) * sign;
     return 0;
 }
 
@@ -101,15 +96,14 @@ int clock_parse(const char *text, int64_t *ms)
 {
     struct tm parts = { 0 };
     int fraction = 0, offset = 0;
-    if (!has_form(text, "9999-99-99") ||
-        sscanf(text, "%4d-%2d-%2d", &parts.tm_year, &parts.tm_mon, &parts.tm_mday) != 3)
+    const char *at = text;
+    if (!digits_read(&at, 4, &parts.tm_year) || *at++ != '-' || !digits_read(&at, 2, &parts.tm_mon) || *at++ != '-' ||
+        !digits_read(&at, 2, &parts.tm_mday))
         return -1;
-    const char *at = text + strlen("9999-99-99");
     if (*at) {
-        if ((*at != 'T' && *at != 't' && *at != ' ') || !has_form(at + 1, "99:99:99") ||
-            sscanf(at + 1, "%2d:%2d:%2d", &parts.tm_hour, &parts.tm_min, &parts.tm_sec) != 3)
+        if (!strchr("Tt ", *at++) || !digits_read(&at, 2, &parts.tm_hour) || *at++ != ':' ||
+            !digits_read(&at, 2, &parts.tm_min) || *at++ != ':' || !digits_read(&at, 2, &parts.tm_sec))
             return -1;
-        at += strlen("T99:99:99");
         fraction = parse_fraction(&at);
         if (parse_offset(at, &offset))
             return -1;

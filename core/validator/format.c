@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/digits.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/validator/address.h"
@@ -107,18 +108,6 @@ static char *advise_ports(const char *text)
 
 /* ---- Times (RFC 3339) -------------------------------------------------------------------------------------------- */
 
-/* Reads exactly this many digits; -1 if there are fewer. */
-static int parse_digits(const char **at, int digits)
-{
-    int number = 0;
-    for (int i = 0; i < digits; i++, ++*at) {
-        if (**at < '0' || **at > '9')
-            return -1;
-        number = number * 10 + (**at - '0');
-    }
-    return number;
-}
-
 static bool skip(const char **at, char expected)
 {
     if (toupper((unsigned char)**at) != expected)
@@ -130,13 +119,10 @@ static bool skip(const char **at, char expected)
 static bool parse_date(const char **at)
 {
     static const int days[] = { 31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31 };
-    int year = parse_digits(at, 4);
-    if (year < 0 || !skip(at, '-'))
+    int year, month, day;
+    if (!digits_read(at, 4, &year) || !skip(at, '-') || !digits_read(at, 2, &month) || month < 1 || month > 12 ||
+        !skip(at, '-') || !digits_read(at, 2, &day))
         return false;
-    int month = parse_digits(at, 2);
-    if (month < 1 || month > 12 || !skip(at, '-'))
-        return false;
-    int day = parse_digits(at, 2);
     bool leap = (year % 4 == 0 && year % 100 != 0) || year % 400 == 0;
     return day >= 1 && day <= days[month - 1] + (month == 2 && leap);
 }
@@ -144,11 +130,10 @@ static bool parse_date(const char **at)
 /* "12:34" as minutes of the day, or -1. */
 static int parse_minutes(const char **at)
 {
-    int hour = parse_digits(at, 2);
-    if (hour < 0 || hour > 23 || !skip(at, ':'))
+    int hour, minute;
+    if (!digits_read(at, 2, &hour) || hour > 23 || !skip(at, ':') || !digits_read(at, 2, &minute) || minute > 59)
         return -1;
-    int minute = parse_digits(at, 2);
-    return minute < 0 || minute > 59 ? -1 : hour * 60 + minute;
+    return hour * 60 + minute;
 }
 
 /* "Z" or "+01:30" as minutes east of UTC. */
@@ -168,11 +153,8 @@ static bool parse_zone(const char **at, int *east)
 
 static bool parse_time(const char **at)
 {
-    int minutes = parse_minutes(at), east;
-    if (minutes < 0 || !skip(at, ':'))
-        return false;
-    int second = parse_digits(at, 2);
-    if (second < 0 || second > 60)
+    int minutes = parse_minutes(at), second, east;
+    if (minutes < 0 || !skip(at, ':') || !digits_read(at, 2, &second) || second > 60)
         return false;
     if (skip(at, '.')) {
         size_t fraction = strspn(*at, "0123456789");

@@ -4,6 +4,7 @@
 #include <strings.h>
 #include <time.h>
 
+#include "common/base/digits.h"
 #include "server/notes/filter.h"
 
 #define SECOND_US INT64_C(1000000)
@@ -40,13 +41,6 @@ static bool take(const char **at, const char *bytes)
     return is_there;
 }
 
-static bool take_digits(const char **at, int count, int *value)
-{
-    for (*value = 0; count && is_digit(**at); count--)
-        *value = *value * 10 + (*(*at)++ - '0');
-    return !count;
-}
-
 static int days_of_month(int year, int month)
 {
     static const int days[] = { 31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31 };
@@ -67,8 +61,8 @@ static const char *take_days(const char **at, struct moment *moment)
 {
     int year, month = 1, day = 1;
     bool has_month, has_day;
-    if (!take_digits(at, 4, &year) || ((has_month = take(at, "-")) && !take_digits(at, 2, &month)) ||
-        ((has_day = take(at, "-")) && !take_digits(at, 2, &day)))
+    if (!digits_read(at, 4, &year) || ((has_month = take(at, "-")) && !digits_read(at, 2, &month)) ||
+        ((has_day = take(at, "-")) && !digits_read(at, 2, &day)))
         return malformed;
     if (month < 1 || month > 12 || day < 1 || day > days_of_month(year, month))
         return "the calendar has no such day; the order is year, month, day";
@@ -83,7 +77,7 @@ static const char *take_days(const char **at, struct moment *moment)
 static bool take_hours_and_minutes(const char **at, int64_t *us)
 {
     int hours, minutes;
-    if (!take_digits(at, 2, &hours) || !take(at, ":") || !take_digits(at, 2, &minutes))
+    if (!digits_read(at, 2, &hours) || !take(at, ":") || !digits_read(at, 2, &minutes))
         return false;
     *us = (hours * 60 + minutes) * MINUTE_US;
     return hours < 24 && minutes < 60;
@@ -93,7 +87,7 @@ static const char *take_time_of_day(const char **at, int64_t *us, bool *has_seco
 {
     int seconds = 0;
     int64_t fraction_us = 0;
-    if (!take_hours_and_minutes(at, us) || ((*has_seconds = take(at, ":")) && !take_digits(at, 2, &seconds)) ||
+    if (!take_hours_and_minutes(at, us) || ((*has_seconds = take(at, ":")) && !digits_read(at, 2, &seconds)) ||
         seconds > LEAP_SECOND)
         return "the time of day must be from 00:00:00 to 23:59:59";
     if (*has_seconds && take(at, ".")) {
@@ -115,8 +109,8 @@ static const char *take_offset(const char **at, int64_t *us)
     if (**at == ' ' && is_digit((*at)[1]))
         return "its offset has no sign; in a URL, write + as %2B";
     int hours, minutes = 0;
-    if (!take(at, "+-") || !take_digits(at, 2, &hours) ||
-        ((take(at, ":") || is_digit(**at)) && !take_digits(at, 2, &minutes)) || hours >= 24 || minutes >= 60)
+    if (!take(at, "+-") || !digits_read(at, 2, &hours) ||
+        ((take(at, ":") || is_digit(**at)) && !digits_read(at, 2, &minutes)) || hours >= 24 || minutes >= 60)
         return "it must end in its zone: Z for UTC, or an offset such as +02:00";
     *us = (hours * 60 + minutes) * (is_behind ? -MINUTE_US : MINUTE_US);
     return NULL;

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/digits.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/log_expiry.h"
@@ -39,17 +40,6 @@ void line_times_close(struct line_times *times)
 
 /* ---- Times within lines ---- */
 
-static bool read_digits(const char **at, int count, int *number)
-{
-    *number = 0;
-    for (; count; count--, ++*at) {
-        if (**at < '0' || **at > '9')
-            return false;
-        *number = *number * 10 + (**at - '0');
-    }
-    return true;
-}
-
 static int64_t read_fraction_ms(const char **at)
 {
     int64_t ms = 0, unit = 100;
@@ -66,18 +56,18 @@ static int64_t read_time(const char *at)
 {
     struct tm parts = { 0 };
     int hours = 0, minutes = 0;
-    if (!read_digits(&at, 4, &parts.tm_year) || *at++ != '-' || !read_digits(&at, 2, &parts.tm_mon) || *at++ != '-' ||
-        !read_digits(&at, 2, &parts.tm_mday) || (*at != 'T' && *at != ' '))
+    if (!digits_read(&at, 4, &parts.tm_year) || *at++ != '-' || !digits_read(&at, 2, &parts.tm_mon) || *at++ != '-' ||
+        !digits_read(&at, 2, &parts.tm_mday) || (*at != 'T' && *at != ' '))
         return 0;
     at++;
-    if (!read_digits(&at, 2, &parts.tm_hour) || *at++ != ':' || !read_digits(&at, 2, &parts.tm_min) || *at++ != ':' ||
-        !read_digits(&at, 2, &parts.tm_sec))
+    if (!digits_read(&at, 2, &parts.tm_hour) || *at++ != ':' || !digits_read(&at, 2, &parts.tm_min) || *at++ != ':' ||
+        !digits_read(&at, 2, &parts.tm_sec))
         return 0;
     int64_t ms = read_fraction_ms(&at);
     char zone = *at++;
     if (zone != 'Z' && zone != '+' && zone != '-')
         return 0;
-    if (zone != 'Z' && (!read_digits(&at, 2, &hours) || (*at == ':' && !*++at) || !read_digits(&at, 2, &minutes)))
+    if (zone != 'Z' && (!digits_read(&at, 2, &hours) || (*at == ':' && !*++at) || !digits_read(&at, 2, &minutes)))
         return 0;
     parts.tm_year -= 1900;
     parts.tm_mon -= 1;

@@ -24,7 +24,10 @@ START_TEST(offsets_count_and_a_date_is_its_midnight)
 }
 END_TEST
 
-static const char *const no_times[] = { "", "2026-02-31", "2026-02-25T12:34:56", "2026-02-25T24:00:00Z", "2026-2-25" };
+static const char *const no_times[] = {
+    "",          "2026-02-31", "2026-02-25T12:34:56",  "2026-02-25T24:00:00Z",
+    "2026-2-25", "2026- 2-25", "2026-02-25T+1:00:00Z", "2026-02-25T12:00:00+-1:00"
+};
 
 START_TEST(what_is_no_time_is_refused)
 {
