@@ -16,6 +16,7 @@
 #include "agent/backups/series.h"
 #include "agent/backups/slots.h"
 #include "agent/visit/act.h"
+#include "common/base/buffer.h"
 #include "common/base/clock.h"
 #include "common/base/fs.h"
 #include "common/base/path.h"
@@ -27,22 +28,15 @@ static struct slots slots = SLOTS_INIT;
 
 char *copy_expand(const char *word, const char *path)
 {
-    char *text = NULL;
-    size_t bytes;
-    FILE *stream = open_memstream(&text, &bytes);
-    if (!stream)
-        return NULL;
+    struct buffer text = { 0 };
     for (const char *at = word; *at; at++) {
         bool is_placeholder = at[0] == '%' && (at[1] == 'f' || at[1] == '%');
         if (is_placeholder && *++at == 'f')
-            fputs(path, stream);
+            buffer_add(&text, path);
         else
-            fputc(*at, stream);
+            buffer_add_bytes(&text, at, 1);
     }
-    bool has_failed = ferror(stream);
-    if (fclose(stream) != 0 || has_failed)
-        free(STEAL(text));
-    return text;
+    return buffer_take(&text);
 }
 
 static void cleanup_words(char ***words)

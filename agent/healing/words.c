@@ -1,9 +1,8 @@
 /* words.c - how the decisions of healing are put to people, see words.h */
 #include "agent/healing/words.h"
 
-#include <stdio.h>
-
 #include "agent/base/clock.h"
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 
@@ -61,7 +60,7 @@ static const char *in_spite_of(const struct patient *patient)
 }
 
 /* "node1, which has been lost for 2m, and node2, which …". Returns the first of them. */
-static const struct patient *print_patients(FILE *text, const struct triage *triage, enum decision decision)
+static const struct patient *add_patients(struct buffer *text, const struct triage *triage, enum decision decision)
 {
     const struct patient *first = NULL;
     size_t named = 0;
@@ -69,20 +68,13 @@ static const struct patient *print_patients(FILE *text, const struct triage *tri
         const struct patient *patient = &triage->patients[i];
         if (patient->decision != decision)
             continue;
-        fprintf(text, "%s%s, which has been %s for %s%s", named++ ? ", and " : "", patient->name,
-                finding_words(patient->finding), clock_duration_text(patient->for_ms).text, in_spite_of(patient));
+        buffer_printf(text, "%s%s, which has been %s for %s%s", named++ ? ", and " : "", patient->name,
+                      finding_words(patient->finding), clock_duration_text(patient->for_ms).text, in_spite_of(patient));
         first = first ? first : patient;
     }
     if (triage->decisions[decision] > named)
-        fprintf(text, ", and %zu more", triage->decisions[decision] - named);
+        buffer_printf(text, ", and %zu more", triage->decisions[decision] - named);
     return first;
-}
-
-/* Closes a stream of open_memstream, and returns its text. */
-static char *take_text(FILE *text, char **buffer)
-{
-    bool has_failed = ferror(text);
-    return fclose(text) || has_failed ? NULL : STEAL(*buffer);
 }
 
 char *remedies_text(const struct triage *triage)
@@ -92,32 +84,24 @@ char *remedies_text(const struct triage *triage)
         [DECISION_RESTART] = "restarting",
         [DECISION_REPLACE] = "replacing",
     };
-    AUTO_FREE char *buffer = NULL;
-    size_t bytes;
-    FILE *text = open_memstream(&buffer, &bytes);
-    if (!text)
-        return NULL;
+    struct buffer text = { 0 };
     for (enum decision remedy = DECISION_START; remedy <= DECISION_REPLACE; remedy++) {
         if (!triage->decisions[remedy])
             continue;
-        fprintf(text, "%s%s ", ftell(text) ? "; " : "", verbs[remedy]);
-        print_patients(text, triage, remedy);
+        buffer_printf(&text, "%s%s ", text.length ? "; " : "", verbs[remedy]);
+        add_patients(&text, triage, remedy);
     }
-    return take_text(text, &buffer);
+    return buffer_take(&text);
 }
 
 char *refusal_text(const struct triage *triage, enum decision refusal, const char *id)
 {
-    AUTO_FREE char *buffer = NULL;
-    size_t bytes;
-    FILE *text = open_memstream(&buffer, &bytes);
-    if (!text)
-        return NULL;
-    fputs("the agent does not heal ", text);
-    const struct patient *first = print_patients(text, triage, refusal);
-    fprintf(text, ": %s; %s: memories %s %s", refusals[refusal].why, refusals[refusal].advice,
-            refusals[refusal].command, id);
+    struct buffer text = { 0 };
+    buffer_add(&text, "the agent does not heal ");
+    const struct patient *first = add_patients(&text, triage, refusal);
+    buffer_printf(&text, ": %s; %s: memories %s %s", refusals[refusal].why, refusals[refusal].advice,
+                  refusals[refusal].command, id);
     if (first && refusals[refusal].names_node)
-        fprintf(text, " --node %s", first->name);
-    return take_text(text, &buffer);
+        buffer_printf(&text, " --node %s", first->name);
+    return buffer_take(&text);
 }

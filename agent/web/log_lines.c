@@ -10,9 +10,7 @@
 #include "common/base/io.h"
 #include "common/base/json.h"
 #include "common/base/utf8.h"
-
-#define HEADER_BEGIN "==> "
-#define HEADER_END " <=="
+#include "common/product/log_header.h"
 
 static int write_object(const struct log_writer *writer, json_object *object)
 {
@@ -50,15 +48,6 @@ static int end_open_line(struct log_writer *writer)
     return writer->line.length ? end_line(writer) : 0;
 }
 
-/* "==> etcd <==", which comes as a piece of its own before each log. */
-static bool is_header(const char *bytes, size_t count)
-{
-    size_t end_bytes = strlen(HEADER_END "\n");
-    return count > strlen(HEADER_BEGIN) + end_bytes && !memcmp(bytes, HEADER_BEGIN, strlen(HEADER_BEGIN)) &&
-           memchr(bytes, '\n', count) == bytes + count - 1 &&
-           !memcmp(bytes + count - end_bytes, HEADER_END "\n", end_bytes);
-}
-
 /* One byte more than is shown is kept of a line, to tell that it was cut. */
 static int add_text(struct log_writer *writer, const char *bytes, size_t count)
 {
@@ -78,15 +67,14 @@ int log_write_text(const char *node, const char *bytes, size_t count, void *argu
     struct log_writer *writer = argument;
     if (!count)
         return 0;
-    bool begins_log = is_header(bytes, count);
-    if (!begins_log && !strcmp(node, writer->node))
+    AUTO_FREE char *log = log_header_name(bytes, count);
+    if (!log && !strcmp(node, writer->node))
         return add_text(writer, bytes, count);
     if (end_open_line(writer))
         return 1;
-    int name_bytes = begins_log ? (int)(count - strlen(HEADER_BEGIN HEADER_END "\n")) : 0;
     snprintf(writer->node, sizeof writer->node, "%s", node);
-    snprintf(writer->log, sizeof writer->log, "%.*s", name_bytes, begins_log ? bytes + strlen(HEADER_BEGIN) : "");
-    return begins_log ? 0 : add_text(writer, bytes, count);
+    snprintf(writer->log, sizeof writer->log, "%s", log ? log : "");
+    return log ? 0 : add_text(writer, bytes, count);
 }
 
 void log_writer_finish(struct log_writer *writer, const memories_error *error)
