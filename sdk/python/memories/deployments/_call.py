@@ -308,13 +308,19 @@ def make_call(
             progress.close()
 
 
-def find_record(settings: Settings, deployment: str) -> Optional[Document]:
-    """The one deployment that an id, a name or the beginning of an id means. No plugin is needed for it."""
+def ask_list(settings: Settings, function: str) -> List[Document]:
+    """function: as in memories_FUNCTION."""
 
     def work(call: Call) -> Any:
-        return call.ask("records")
+        return call.ask(function)
 
-    records: List[Document] = make_call(settings, work)
+    documents: List[Document] = make_call(settings, work)
+    return documents
+
+
+def find_record(settings: Settings, deployment: str) -> Optional[Document]:
+    """The one deployment that an id, a name or the beginning of an id means. No plugin is needed for it."""
+    records = ask_list(settings, "records")
     found = [one for one in records if deployment in (one["id"], one.get("name"))]
     found = found or [one for one in records if one["id"].startswith(deployment)]
     return found[0] if len(found) == 1 else None

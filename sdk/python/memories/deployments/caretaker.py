@@ -5,7 +5,7 @@ import os
 from contextlib import contextmanager
 from typing import Iterator, List, Sequence
 
-from ._call import Call, Document, Purpose, encode, make_call, strings
+from ._call import Call, Document, Purpose, ask_list, encode, make_call, strings
 from .manager import DeploymentManager
 
 
@@ -36,20 +36,17 @@ class Caretaker(DeploymentManager):
         """Like list_deployments, but no provider and no node is asked. Each also has its goal ("running", "stopped"
         or "deleted") and its revision, a number that grows whenever somebody begins to work on it; while nobody
         does, last_work tells of the work that began last (memories/care.h)."""
-        records: List[Document] = self._ask("records")
-        return records
+        return ask_list(self._settings, "records")
 
     def get_care(self, deployment: str) -> Document:
         """What its configuration asks for: healing, scaling, backup, notify and alerts, with defaults filled in,
         times in seconds, and the values of secrets."""
-        care: Document = self._ask("care", encode(deployment))
-        return care
+        return self._ask("care", encode(deployment))
 
     def get_alerts(self, deployment: str) -> Document:
         """{"alerts"}: those of `monitoring.alerts` that are raised, judged by the provider's metrics; and a "warning"
         if some can't be judged. For deployments whose care has "alerts_need_metrics"."""
-        alerts: Document = self._ask("alerts", encode(deployment))
-        return alerts
+        return self._ask("alerts", encode(deployment))
 
     def add_remark(self, deployment: str, program: str, text: str) -> None:
         """Adds a line to its events, also while others work on it. The text must not contain secrets."""

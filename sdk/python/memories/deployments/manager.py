@@ -19,6 +19,7 @@ from ._call import (
     Seconds,
     Settings,
     SharedState,
+    ask_list,
     encode,
     find_record,
     make_call,
@@ -143,8 +144,7 @@ class DeploymentManager:
 
     def get_state(self) -> Document:
         """The "state_dir", the "address" of the shared state or None, and the "deployments" with id, name, shared."""
-        result: Document = self._ask("state")
-        return result
+        return self._ask("state")
 
     def init_state(self, address: Path, passphrase: str) -> None:
         """Creates shared state at an address such as s3://BUCKET/PATH, and joins it. New deployments then go there."""
@@ -222,30 +222,22 @@ class DeploymentManager:
                 call.do("validate", made, ctypes.byref(text))
             return json.loads(take_text(text.value))
 
-        result: Document = make_call(self._settings, work)
-        return result
+        return self._work(work)
 
     def get_schema(self, topology: str, provider: str = "local") -> Document:
         """The JSON Schema of a configuration file."""
-        schema: Document = self._ask("schema", encode(topology), encode(provider))
-        return schema
+        return self._ask("schema", encode(topology), encode(provider))
 
     def import_compose(self, file: Path) -> Document:
         """The configuration of the topology swarmed for a Compose file. result["configuration"]["config"] is what
         `deploy` takes; "notes" name what could not be carried over, and "secrets" what stands for passwords."""
-        result: Document = self._ask("import", encode(file))
-        return result
+        return self._ask("import", encode(file))
 
     def get_config(self, deployment: str, *, reveal: bool = False) -> Document:
         """The configuration that a deployment has: topology, provider, name, config. References stand for values that
         may be secrets; `update_deployment` and `deploy` put them in again. reveal: arguments, variables and files are
         there as they were given; the value of a secret:NAME never is."""
-
-        def work(call: Call) -> Document:
-            call.library.memories_context_set_reveal(call.context, reveal)
-            return config_document(call, call.get("export", encode(deployment)))
-
-        return make_call(self._settings, work)
+        return self._work(lambda call: config_document(call, call.get("export", encode(deployment))), reveal=reveal)
 
     def get_secret(self, deployment: str, name: str) -> str:
         """The value of secret:NAME."""
@@ -291,8 +283,7 @@ class DeploymentManager:
     def get_environment(self, deployment: str) -> Document:
         """How programs connect to it: endpoints, services, client (files), and variables, for the environment of
         other programs (None: must not be set)."""
-        environment: Document = self._ask("environment", encode(deployment))
-        return environment
+        return self._ask("environment", encode(deployment))
 
     def get_metrics(
         self,
@@ -466,14 +457,8 @@ class DeploymentManager:
     ) -> Document:
         """What `deploy` would do: spec, resources, operations, notes, and calls. Nothing is changed. reveal: as in
         `get_config`."""
-
-        def work(call: Call) -> Any:
-            call.library.memories_context_set_reveal(call.context, reveal)
-            with new_config(call, config, Overrides(topology, provider, name, changes, secrets, env)) as made:
-                return call.ask("plan", made)
-
-        plan: Document = make_call(self._settings, work)
-        return plan
+        overrides = Overrides(topology, provider, name, changes, secrets, env)
+        return self._work(_question_about("plan", config, overrides), reveal=reveal)
 
     def plan_update(
         self,
@@ -489,50 +474,34 @@ class DeploymentManager:
         data_loss, deleted_data and has_effect. Nothing is changed. reveal: as in `get_config`."""
 
         def work(call: Call) -> Any:
-            call.library.memories_context_set_reveal(call.context, reveal)
             with changed_config(call, config, Overrides(changes=changes, secrets=secrets, environment=env)) as made:
                 return call.ask("plan_update", encode(deployment), made)
 
-        plan: Document = make_call(self._settings, work)
-        return plan
+        return self._work(work, reveal=reveal)
 
     def plan_roll_back(self, deployment: str, release: Optional[int] = None, *, reveal: bool = False) -> Document:
         """What `roll_back_to_release` would do, in the form of `plan_update`. Nothing is changed."""
         number = _release_number(release)
-
-        def work(call: Call) -> Any:
-            call.library.memories_context_set_reveal(call.context, reveal)
-            return call.ask("plan_roll_back", encode(deployment), number)
-
-        plan: Document = make_call(self._settings, work)
-        return plan
+        return self._work(lambda call: call.ask("plan_roll_back", encode(deployment), number), reveal=reveal)
 
     def plan_heal(
         self, deployment: str, nodes: Optional[Iterable[str]] = None, *, force_new_cluster: Optional[str] = None
     ) -> Document:
         """What `heal_deployment` would do: the nodes that are replaced, and data_loss. Nothing is changed."""
-        plan: Document = self._ask("plan_heal", encode(deployment), _heal_options(nodes, force_new_cluster))
-        return plan
+        return self._ask("plan_heal", encode(deployment), _heal_options(nodes, force_new_cluster))
 
     # ---- Providers and plugins ----
 
     def list_plugins(self) -> List[Document]:
         """The plugins that are found: kind, name, version, path, status, and the error of those that are refused."""
-        plugins: List[Document] = self._ask("plugins")
-        return plugins
+        return ask_list(self._settings, "plugins")
 
     def check_provider(
         self, provider: str, config: Optional[Config] = None, *, changes: Optional[Changes] = None
     ) -> Document:
         """Whether a provider can work from this machine: well, checks. Nothing is changed. config: where it is to work,
         {"region": "us-west-2"}."""
-
-        def work(call: Call) -> Any:
-            with new_config(call, config, Overrides(provider=provider, changes=changes)) as made:
-                return call.ask("doctor", made)
-
-        report: Document = make_call(self._settings, work)
-        return report
+        return self._work(_question_about("doctor", config, Overrides(provider=provider, changes=changes)))
 
     def try_provider(
         self,
@@ -548,24 +517,15 @@ class DeploymentManager:
         would be made, and its cost: per_hour at most, or None where nobody knows. stages: those of the full trial,
         "all" or some of "server", "swarm", "cluster" and "private"; the report then has an entry for each."""
         options = options_of(TrialOptions, TRIAL_DRY_RUN if dry_run else 0, strings(stages))
-
-        def work(call: Call) -> Any:
-            with new_config(call, config, Overrides(provider=provider, changes=changes)) as made:
-                return call.ask("trial", made, options)
-
-        report: Document = make_call(self._settings, work, None if dry_run else "trial")
-        return report
+        work = _question_about("trial", config, Overrides(provider=provider, changes=changes), options)
+        return self._work(work, None if dry_run else "trial")
 
     def discover_deployments(
         self, provider: str, config: Optional[Config] = None, *, changes: Optional[Changes] = None
     ) -> List[Document]:
         """What a provider finds by the tags of deployments, on record here or not: deployment_id, type, recorded,
         resources. config: where to look, {"region": "us-west-2"}."""
-
-        def work(call: Call) -> Any:
-            with new_config(call, config, Overrides(provider=provider, changes=changes)) as made:
-                return call.ask("discover", made)
-
+        work = _question_about("discover", config, Overrides(provider=provider, changes=changes))
         found: List[Document] = make_call(self._settings, work)
         return found
 
@@ -798,8 +758,7 @@ class DeploymentManager:
         allow_data_loss: a backup without data may replace one that has some."""
         options = options_of(BackupOptions, _loss(allow_data_loss) | _cache(from_cache), encode_passphrase(passphrase))
         _background.settle(self._settings, deployment)
-        backup: Document = self._ask("backup", encode(deployment), encode(file), options, title="backup")
-        return backup
+        return self._ask("backup", encode(deployment), encode(file), options, title="backup")
 
     def restore_deployment(
         self, deployment: str, file: Path, *, passphrase: Optional[str] = None, wait: bool = True
@@ -842,21 +801,18 @@ class DeploymentManager:
         loses its old revisions, unless they are to be kept."""
         flags = DEFRAGMENT_KEEP_REVISIONS if keep_revisions else 0
         _background.settle(self._settings, deployment)
-        result: Document = self._ask("defragment", encode(deployment), flags, title="defragment")
-        return result
+        return self._ask("defragment", encode(deployment), flags, title="defragment")
 
     def get_actions(self, deployment: str) -> Document:
         """The verbs that its topology adds: "actions" has "summary", "changes" and "schema" for each name."""
-        result: Document = self._ask("actions", encode(deployment))
-        return result
+        return self._ask("actions", encode(deployment))
 
     def run_action(self, deployment: str, name: str, arguments: Optional[Mapping[str, Any]] = None) -> Document:
         """Runs one of them; the answer has its "result". resume_deployment finishes one that is interrupted."""
         if self.get_actions(deployment)["actions"].get(name, {}).get("changes"):
             _background.settle(self._settings, deployment)
         text = json.dumps(dict(arguments or {}), allow_nan=False)
-        result: Document = self._ask("action", encode(deployment), encode(name), encode(text), 0, title="action")
-        return result
+        return self._ask("action", encode(deployment), encode(name), encode(text), 0, title="action")
 
     def stop_deployment(self, deployment: str, *, from_cache: bool = False, wait: bool = True) -> Document:
         """Switches all nodes off. They keep their data."""
@@ -893,11 +849,16 @@ class DeploymentManager:
 
     # ---- Shared. function: as in memories_FUNCTION ----
 
-    def _ask(self, function: str, *arguments: Any, title: Optional[str] = None) -> Any:
-        def work(call: Call) -> Any:
-            return call.ask(function, *arguments)
+    def _ask(self, function: str, *arguments: Any, title: Optional[str] = None) -> Document:
+        return self._work(lambda call: call.ask(function, *arguments), title)
 
-        return make_call(self._settings, work, title)
+    def _work(self, work: Callable[[Call], Any], title: Optional[str] = None, reveal: bool = False) -> Document:
+        def revealing(call: Call) -> Any:
+            call.library.memories_context_set_reveal(call.context, reveal)
+            return work(call)
+
+        document: Document = make_call(self._settings, revealing, title)
+        return document
 
     def _do(self, function: str, *arguments: Any) -> None:
         make_call(self._settings, lambda call: call.do(function, *arguments))
@@ -935,6 +896,16 @@ class DeploymentManager:
             settings = self._settings.for_going_on()
             _background.go_on(settings, result, lambda call: call.document(resume(call, 0), "deployment"))
         return result
+
+
+def _question_about(function: str, config: Optional[Config], overrides: Overrides, *more: Any) -> Callable[[Call], Any]:
+    """more: the arguments behind the configuration."""
+
+    def work(call: Call) -> Any:
+        with new_config(call, config, overrides) as made:
+            return call.ask(function, made, *more)
+
+    return work
 
 
 def _change_of(function: str, deployment: str, *arguments: Any, flags: int = 0) -> _Change:
