@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "core/http/http.h"
 #include "core/loader/name.h"
+#include "core/loader/slot.h"
 #include "sdk/check/sample.h"
 #include "sdk/check/watch/guard.h"
 #include "sdk/check/watch/probe.h"
@@ -58,6 +59,18 @@ bool case_process_begin(struct check *check, const struct check_subject *subject
     return check->plugin;
 }
 
+/* A case that is named after a slot does not apply to a plugin without that slot. */
+static void run_case(struct check *check, const struct check_case *check_case)
+{
+    static char reason[64];
+    const struct slot *slot = check->plugin ? slot_find(check->plugin->kind, check_case->name) : NULL;
+    snprintf(reason, sizeof reason, "it has no %s", check_case->name);
+    if (slot && !slot_is_filled(check->plugin, slot))
+        check_not_applicable(check, reason);
+    else
+        check_case->run(check);
+}
+
 /* Runs the case once more with the keys that the configuration lacks. No service gets invented credentials. */
 static void run_with_sample(struct check *check, const struct check_case *check_case)
 {
@@ -76,7 +89,7 @@ static void run_with_sample(struct check *check, const struct check_case *check_
     check_report(check->report, "{\"sample\":%s}", json_object_to_json_string(added));
     check->subject = &fuller;
     check->inapplicable = NULL;
-    check_case->run(check);
+    run_case(check, check_case);
     if (!inapplicable)
         check->inapplicable = NULL;
 }
@@ -94,7 +107,7 @@ int case_process_run(int report, void *data)
     if (work->check_case->setup)
         work->check_case->setup();
     if (work->check_case->before_load || case_process_begin(&check, work->subject, report))
-        work->check_case->run(&check);
+        run_case(&check, work->check_case);
     if (check.plugin)
         run_with_sample(&check, work->check_case);
     if (check.inapplicable)

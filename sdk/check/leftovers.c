@@ -48,8 +48,7 @@ static int remove_left(int report, void *data)
     static struct check check;
     if (!case_process_begin(&check, removal->subject, report) || !check.plugin->ops.provider.discover)
         return 1;
-    json_object_object_foreach(removal->deployments, deployment, value) {
-        (void)value;
+    json_each_member(removal->deployments, deployment, value) {
         void *instance;
         size_t left = 1;
         check.environment.deployment = deployment;
@@ -87,8 +86,7 @@ int leftovers_remove(const struct check_subject *subject, struct outcome *outcom
     if (failed)
         return failed;
     strike_removed(left, end.report);
-    json_object_object_foreach(left, id, nothing) {
-        (void)nothing;
+    json_each_member(left, id, nothing) {
         AUTO_FREE char *message = text_format("objects of the deployment %s may be left", id);
         if (!message ||
             outcome_add_failure(outcome, NULL, NULL, message, "find and delete them with the service's own tools"))

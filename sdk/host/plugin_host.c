@@ -55,11 +55,6 @@ static int64_t ask_number(struct memories_call *call, const struct message *ques
     return message_number(&answer);
 }
 
-static void *forward_allocate(struct memories_call *call, size_t bytes)
-{
-    return call_host()->allocate(call, bytes);
-}
-
 static void forward_log(struct memories_call *call, int32_t level, const char *text)
 {
     AUTO_MESSAGE struct message question = { 0 };
@@ -84,16 +79,6 @@ static int32_t forward_cancelled(struct memories_call *call)
     return (int32_t)ask_number(call, &question);
 }
 
-static int64_t forward_now_ms(struct memories_call *call)
-{
-    return call_host()->now_ms(call);
-}
-
-static int64_t forward_monotonic_ms(struct memories_call *call)
-{
-    return call_host()->monotonic_ms(call);
-}
-
 static const char *forward_secret(struct memories_call *call, const char *reference, size_t *bytes)
 {
     AUTO_MESSAGE struct message question = { 0 };
@@ -103,7 +88,7 @@ static const char *forward_secret(struct memories_call *call, const char *refere
     message_put_text(&question, reference);
     ask(call, &question, &answer);
     const char *text = message_bytes(&answer, &count);
-    char *copy = text ? forward_allocate(call, count + 1) : NULL;
+    char *copy = text ? call_host()->allocate(call, count + 1) : NULL;
     if (bytes)
         *bytes = copy ? count : 0;
     return copy ? memcpy(copy, text, count) : NULL;
@@ -112,7 +97,7 @@ static const char *forward_secret(struct memories_call *call, const char *refere
 /* Copies a text of the answer to the call's memory, where it is valid as long as the call. */
 static char *keep_answer(struct memories_call *call, struct message *answer)
 {
-    char *kept = forward_allocate(call, answer->length + 1);
+    char *kept = call_host()->allocate(call, answer->length + 1);
     return kept ? memcpy(kept, answer->bytes, answer->length) : NULL;
 }
 
@@ -187,7 +172,7 @@ static int32_t take_responses(struct memories_call *call, struct message *answer
                               const struct memories_http_request *const *requests, size_t count,
                               const struct memories_http_response **responses)
 {
-    struct memories_http_response *items = forward_allocate(call, (count + 1) * sizeof *items);
+    struct memories_http_response *items = call_host()->allocate(call, (count + 1) * sizeof *items);
     char *kept = keep_answer(call, answer);
     if (!items || !kept)
         return no_memory(call);
@@ -259,7 +244,7 @@ static int32_t forward_run(struct memories_call *call, const struct memories_com
     message_put_number(&question, (int64_t)count);
     for (size_t i = 0; i < count; i++)
         put_command(&question, commands[i]);
-    struct memories_command_result *items = forward_allocate(call, count * sizeof *items);
+    struct memories_command_result *items = call_host()->allocate(call, count * sizeof *items);
     if (question.failed || !items)
         return no_memory(call);
     ask(call, &question, &answer);
@@ -322,20 +307,13 @@ static void forward_progress(struct memories_call *call, size_t index, const cha
     ask_number(call, &question);
 }
 
-static void forward_release(struct memories_call *call, const void *first)
-{
-    call_host()->release(call, first);
-}
-
-static const struct memories_host forward_host = {
+/* main adds the services that need no core. */
+static struct memories_host forward_host = {
     .size = sizeof forward_host,
     .abi_minor = MEMORIES_ABI_MINOR,
-    .allocate = forward_allocate,
     .log = forward_log,
     .fail = forward_fail,
     .cancelled = forward_cancelled,
-    .now_ms = forward_now_ms,
-    .monotonic_ms = forward_monotonic_ms,
     .secret = forward_secret,
     .http = forward_http,
     .result = forward_result,
@@ -343,7 +321,6 @@ static const struct memories_host forward_host = {
     .operation_result = forward_operation_result,
     .operation_failed = forward_operation_failed,
     .progress = forward_progress,
-    .release = forward_release,
     .run = forward_run,
 };
 _Static_assert(sizeof forward_host == offsetof(struct memories_host, run) + sizeof forward_host.run,
@@ -362,10 +339,10 @@ static bool take_operations(struct message *message, struct served_call *served,
     int64_t count = message_number(message);
     struct memories_operation *operations =
         count >= 0 && count <= WIRE_COUNT_MAX
-            ? forward_allocate(&served->call, ((size_t)count + 1) * sizeof *operations)
+            ? call_host()->allocate(&served->call, ((size_t)count + 1) * sizeof *operations)
             : NULL;
     const struct memories_operation **pointers =
-        operations ? forward_allocate(&served->call, ((size_t)count + 1) * sizeof *pointers) : NULL;
+        operations ? call_host()->allocate(&served->call, ((size_t)count + 1) * sizeof *pointers) : NULL;
     if (!pointers)
         return false;
     for (int64_t i = 0; i < count; i++) {
@@ -484,6 +461,10 @@ int main(int argc, char **argv)
     }
     prctl(PR_SET_DUMPABLE, 0); /* nobody may read the memory of this process: a plugin gets the deployment's secrets */
     close_range(ISOLATE_DESCRIPTOR + 1, ~0U, 0);
+    forward_host.allocate = call_host()->allocate;
+    forward_host.release = call_host()->release;
+    forward_host.now_ms = call_host()->now_ms;
+    forward_host.monotonic_ms = call_host()->monotonic_ms;
     if (say_hello(argv[1]) || !plugin)
         return 1;
     for (int fd; (fd = channel_receive_descriptor(ISOLATE_DESCRIPTOR)) >= 0;)

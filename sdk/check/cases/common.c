@@ -33,9 +33,7 @@ json_object *check_describe(struct check *check)
 
 static void check_properties(struct check *check, json_object *properties)
 {
-    if (!properties)
-        return;
-    json_object_object_foreach(properties, name, property)
+    json_each_member(properties, name, property)
         if (!json_get(property, "description") && !json_get(property, "title") && !json_get(property, "$ref"))
             check_advise(check, "describe", "say what the key is for: messages and editors show it",
                          "the configuration key %s has no description", name);
@@ -63,9 +61,7 @@ static bool types_meet(json_object *one, json_object *other)
 static void check_narrowed(struct check *check, json_object *properties)
 {
     AUTO_JSON json_object *core = json_parse(schema_config, "the schema of configurations", NULL);
-    if (!properties || !core)
-        return;
-    json_object_object_foreach(properties, name, property) {
+    json_each_member(core ? properties : NULL, name, property) {
         json_object *known = json_get(json_get(core, "properties"), name);
         const char *reference = json_get_string(known, "$ref"), *slash = reference ? strrchr(reference, '/') : NULL;
         if (slash)
@@ -161,8 +157,7 @@ static void send_bad_ones(struct check *check, struct scene *scene, const struct
         return;
     check_try(check, slot, scene->rehearsal.instance, empty);
     check_try(check, slot, scene->rehearsal.instance, text);
-    json_object_object_foreach(right, key, value) {
-        (void)value;
+    json_each_member(right, key, value) {
         AUTO_JSON json_object *without = json_copy(right);
         AUTO_JSON json_object *other_type = json_copy(right);
         json_object_object_del(without, key);
@@ -190,8 +185,8 @@ void setup_old_core(void)
 static void ask_once(struct check *check, struct scene *scene, const struct check_document_slot *slot)
 {
     AUTO_JSON json_object *request = scene_request(scene, slot->name);
-    AUTO_JSON json_object *result = request ? check_ask(check, slot->name, scene->rehearsal.instance, request) : NULL;
-    (void)result;
+    if (request)
+        json_object_put(check_ask(check, slot->name, scene->rehearsal.instance, request));
 }
 
 static void ask_all(struct check *check, struct scene *scene)
@@ -248,9 +243,7 @@ static json_object *ask_pure(struct check *check, struct scene *scene)
 
 static void compare_answers(struct check *check, json_object *first, json_object *later, const char *when)
 {
-    if (!first || !later)
-        return;
-    json_object_object_foreach(first, slot, answer)
+    json_each_member(later ? first : NULL, slot, answer)
         if (!json_equal(answer, json_get(later, slot)))
             check_fail(check, slot, "make it depend on its request alone; what must differ belongs into prepare",
                        "the same request got another answer %s", when);
@@ -356,16 +349,14 @@ static void cancel_slot(struct check *check, struct scene *scene, const struct c
         atomic_store(&check->cancel, question == 1);
         probe.cancel_at = question;
         probe_reset_counts();
-        AUTO_JSON json_object *result = check_call(check, slot, scene->rehearsal.instance, request, &error);
+        json_object_put(check_call(check, slot, scene->rehearsal.instance, request, &error));
         atomic_store(&check->cancel, 0);
         probe.cancel_at = 0;
         if (error && memories_error_code(error) != MEMORIES_CANCELLED && !slot->may_refuse)
             check_fail(check, slot->name, "return MEMORIES_CANCELLED, or what was asked for",
                        "asked to stop, it failed with %s: %s", memories_code_name(memories_error_code(error)),
                        memories_error_message(error));
-        AUTO_JSON json_object *after = check_ask(check, slot->name, scene->rehearsal.instance, request);
-        (void)after;
-        (void)result;
+        json_object_put(check_ask(check, slot->name, scene->rehearsal.instance, request));
     }
 }
 

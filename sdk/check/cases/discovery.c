@@ -71,10 +71,6 @@ void case_discover(struct check *check)
 {
     struct rehearsal rehearsal, other;
     size_t count = 0;
-    if (!check->plugin->ops.provider.discover) {
-        check_not_applicable(check, "it has no discover");
-        return;
-    }
     bool good = rehearsal_begin(&rehearsal, check, "discover");
     if (good)
         check_only_own(&rehearsal, 0);

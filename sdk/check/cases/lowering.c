@@ -35,9 +35,7 @@ static void check_kept(struct check *check, struct rehearsal *rehearsal)
     AUTO_JSON json_object *answer = request ? check_ask(check, "prepare", rehearsal->instance, request) : NULL;
     json_object *now = json_get_object(json_get_object(answer, "choices"), "nodes");
     json_object *before = json_get_object(rehearsal->choices, "nodes");
-    if (!answer || !before)
-        return;
-    json_object_object_foreach(before, name, choice) {
+    json_each_member(answer ? before : NULL, name, choice) {
         const char *kept = json_get_string(json_get_object(now, name), "address");
         const char *had = json_get_string(choice, "address");
         if (had && (!kept || strcmp(kept, had)))
@@ -50,9 +48,7 @@ void case_prepare(struct check *check)
 {
     struct rehearsal rehearsal;
     size_t count = 0;
-    if (!check->plugin->ops.provider.prepare)
-        check_not_applicable(check, "it has no prepare");
-    else if (rehearsal_begin(&rehearsal, check, "prepare")) {
+    if (rehearsal_begin(&rehearsal, check, "prepare")) {
         check_addresses(check, rehearsal.planned, rehearsal.choices);
         check_kept(check, &rehearsal);
         if (check->plugin->ops.provider.discover) {
@@ -61,8 +57,7 @@ void case_prepare(struct check *check)
                 check_fail(check, "prepare", "prepare reads only: make things in create", "it made %zu objects", count);
         }
     }
-    if (check->plugin->ops.provider.prepare)
-        rehearsal_end(&rehearsal);
+    rehearsal_end(&rehearsal);
 }
 
 /* ---- lower ------------------------------------------------------------------------------------------------------- */

@@ -190,10 +190,6 @@ void case_update(struct check *check)
 {
     struct rehearsal rehearsal;
     struct batch_request request = { .slot = "update", .known = true, .record = true, .power_on = true };
-    if (!check->plugin->ops.provider.update) {
-        check_not_applicable(check, "it has no update");
-        return;
-    }
     bool good = rehearsal_begin(&rehearsal, check, "update") && rehearsal_create(&rehearsal);
     AUTO_JSON json_object *before = good ? remember(&rehearsal) : NULL;
     if (before && rehearsal_all(&rehearsal, &request, false) &&
@@ -260,10 +256,6 @@ static void create_switched_off(struct check *check)
 void case_power(struct check *check)
 {
     struct rehearsal rehearsal;
-    if (!check->plugin->ops.provider.power) {
-        check_not_applicable(check, "it has no power");
-        return;
-    }
     bool good = rehearsal_begin(&rehearsal, check, "power"), has_power = good && any_power(&rehearsal);
     if (good && !has_power)
         check_fail(check, "power", "say \"power\": true for the resource types that can be switched",

@@ -63,10 +63,6 @@ static void check_series(struct rehearsal *rehearsal, const char *metric, json_o
 void case_metrics(struct check *check)
 {
     struct scene scene;
-    if (!check->plugin->ops.provider.metrics) {
-        check_not_applicable(check, "it has no metrics");
-        return;
-    }
     if (scene_begin(&scene, check, "metrics") && rehearsal_create(&scene.rehearsal)) {
         AUTO_JSON json_object *request = scene_request(&scene, "metrics");
         AUTO_JSON json_object *answer = request ? check_ask(check, "metrics", scene.rehearsal.instance, request) : NULL;
@@ -132,10 +128,6 @@ static void check_logs(struct check *check, struct scene *scene, const char *nod
 void case_logs(struct check *check)
 {
     struct scene scene;
-    if (!check->plugin->ops.provider.logs) {
-        check_not_applicable(check, "it has no logs");
-        return;
-    }
     if (scene_begin(&scene, check, "logs") && rehearsal_create(&scene.rehearsal)) {
         const char *node = NULL;
         check->stream_nodes = json_object_new_object();

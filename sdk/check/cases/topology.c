@@ -10,11 +10,6 @@
 
 /* ---- plan -------------------------------------------------------------------------------------------------------- */
 
-static bool has_subnet(json_object *spec, const char *name)
-{
-    return json_find(json_get(json_get(spec, "network"), "subnets"), "name", name);
-}
-
 static void check_key_modes(struct check *check, json_object *files)
 {
     for (size_t i = 0; i < json_count(files); i++) {
@@ -37,7 +32,7 @@ static void check_nodes(struct check *check, json_object *spec)
             check_fail(check, "plan", NULL, "two nodes are called %s", name);
         json_set_bool(seen, name, true);
         check_key_modes(check, json_get(json_get(node, "bootstrap"), "files"));
-        if (subnet && !has_subnet(spec, subnet))
+        if (subnet && !json_find(json_get(json_get(spec, "network"), "subnets"), "name", subnet))
             check_fail(check, "plan", "name one of network.subnets", "node %s is in the subnet %s, which is not there",
                        name, subnet);
     }
@@ -110,31 +105,9 @@ static void judge_converge(struct check *check, struct scene *scene, json_object
 void case_converge(struct check *check)
 {
     struct scene scene;
-    if (!check->plugin->ops.topology.converge) {
-        check_not_applicable(check, "it has no converge");
-        return;
-    }
     if (scene_begin(&scene, check, "converge"))
         for_each_state(check, &scene, "converge", judge_converge);
     scene_end(&scene);
-}
-
-static bool is_status(const char *status)
-{
-    static const char *const words[] = { "running", "degraded", "unavailable", "stopped" };
-    for (size_t i = 0; status && i < ARRAY_COUNT(words); i++)
-        if (!strcmp(words[i], status))
-            return true;
-    return false;
-}
-
-static bool is_planned(struct scene *scene, const char *name)
-{
-    json_object *nodes = json_get_array(scene->spec, "nodes");
-    for (size_t i = 0; name && i < json_count(nodes); i++)
-        if (!strcmp(json_get_string(json_object_array_get_idx(nodes, i), "name"), name))
-            return true;
-    return false;
 }
 
 static void judge_status(struct check *check, struct scene *scene, json_object *answer, const char *state)
@@ -142,7 +115,7 @@ static void judge_status(struct check *check, struct scene *scene, json_object *
     const char *status = json_get_string(answer, "status");
     json_object *members = json_get_array(answer, "members");
     bool none_is_ready = strcmp(state, "ready") && strcmp(state, "in different states");
-    if (!is_status(status))
+    if (!text_is_listed(status, (const char *const[]){ "running", "degraded", "unavailable", "stopped", NULL }))
         check_fail(check, "status", "running, degraded, unavailable or stopped",
                    "with nodes that are %s, its status is \"%s\"", state, status ? status : "(none)");
     else if (none_is_ready && !strcmp(status, "running"))
@@ -160,7 +133,7 @@ static void judge_status(struct check *check, struct scene *scene, json_object *
     }
     for (size_t i = 0; i < json_count(members); i++) {
         const char *name = json_get_string(json_object_array_get_idx(members, i), "name");
-        if (!is_planned(scene, name))
+        if (!json_find(nodes, "name", name))
             check_fail(check, "status", NULL, "with nodes that are %s, member %zu is called \"%s\", like no node",
                        state, i, name ? name : "");
     }
@@ -169,10 +142,6 @@ static void judge_status(struct check *check, struct scene *scene, json_object *
 void case_status(struct check *check)
 {
     struct scene scene;
-    if (!check->plugin->ops.topology.status) {
-        check_not_applicable(check, "it has no status");
-        return;
-    }
     if (scene_begin(&scene, check, "status"))
         for_each_state(check, &scene, "status", judge_status);
     scene_end(&scene);
@@ -199,10 +168,6 @@ static void judge_release(struct check *check, json_object *request, json_object
 void case_release(struct check *check)
 {
     struct scene scene;
-    if (!check->plugin->ops.topology.release) {
-        check_not_applicable(check, "it has no release");
-        return;
-    }
     bool begun = scene_begin(&scene, check, "release");
     for (size_t i = 0; begun && i < 2 * ARRAY_COUNT(states); i++) {
         const char *state = states[i / 2] ? states[i / 2] : "in different states";

@@ -11,6 +11,7 @@
 #include <time.h>
 
 #include "common/base/buffer.h"
+#include "common/base/condition.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -70,13 +71,9 @@ static void meet(void)
     static unsigned waiting, meeting;
     if (!probe.meet)
         return;
-    struct timespec until;
     host_works(true);
-    clock_gettime(CLOCK_MONOTONIC, &until);
+    struct timespec until = condition_deadline(MEETING_MS);
     host_works(false);
-    until.tv_nsec += MEETING_MS * 1000000;
-    until.tv_sec += until.tv_nsec / 1000000000;
-    until.tv_nsec %= 1000000000;
     pthread_mutex_lock(&lock);
     unsigned this_meeting = meeting;
     bool late = false;
