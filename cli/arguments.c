@@ -13,72 +13,30 @@
 #include "cli/terminal/when.h"
 #include "common/base/path.h"
 
-enum { GO_ON = -1, LONG_BASE = 1000, DEFAULT_LINES = 100 };
-
-/* The options in the form that getopt_long needs. */
-struct getopt_tables {
-    char letters[2 * OPTION_COUNT + 3];
-    struct option longs[OPTION_COUNT + 1];
-};
-
-/* stop_at_argument: getopt_long stops at the first argument, which is the command's name; otherwise it reads all options.
- */
-static void tables_fill(struct getopt_tables *tables, struct option_set options, bool stop_at_argument)
-{
-    char *letter = tables->letters;
-    struct option *option = tables->longs;
-    if (stop_at_argument)
-        *letter++ = '+';
-    *letter++ = ':'; /* a missing argument gets a message of its own */
-    for (int id = 0; id < OPTION_COUNT; id++) {
-        const struct option_description *description = &option_descriptions[id];
-        if (!options.has[id])
-            continue;
-        int argument = description->argument ? required_argument : no_argument;
-        *option++ = (struct option){ description->name, argument, NULL, LONG_BASE + id };
-        if (description->letter)
-            *letter++ = description->letter;
-        if (description->letter && description->argument)
-            *letter++ = ':';
-    }
-    *letter = '\0';
-    *option = (struct option){ NULL, 0, NULL, 0 };
-}
-
-static int option_of(int value, struct option_set options)
-{
-    if (value >= LONG_BASE)
-        return value - LONG_BASE;
-    for (int id = 0; id < OPTION_COUNT; id++)
-        if (options.has[id] && option_descriptions[id].letter == value)
-            return id;
-    return OPTION_COUNT;
-}
+enum { GO_ON = -1, DEFAULT_LINES = 100 };
 
 /* getopt_long only says that something is wrong with argv[optind - 1]. */
-static int report_bad_option(const struct program *program, int result, const struct getopt_tables *tables, char **argv)
+static int report_bad_option(const struct program *program, int result, struct option_set options, char **argv)
 {
     const char *text = argv[optind - 1];
-    if (result == ':') {
-        if (optopt >= LONG_BASE)
-            return report_usage(program, "option --%s needs a value", option_descriptions[optopt - LONG_BASE].name);
+    if (optopt >= OPTIONS_LONG_BASE)
+        return report_usage(program, "option --%s %s", option_descriptions[optopt - OPTIONS_LONG_BASE].name,
+                            result == OPTIONS_NO_VALUE ? "needs a value" : "takes no value");
+    if (result == OPTIONS_NO_VALUE)
         return report_usage(program, "option -%c needs a value", optopt);
-    }
-    if (optopt >= LONG_BASE)
-        return report_usage(program, "option --%s takes no value", option_descriptions[optopt - LONG_BASE].name);
     bool takes_command = program->command && strstr(program->command->arguments, "-- COMMAND");
     const char *advice = takes_command ? "; if it is the command's, put -- before the command" : "";
     if (optopt)
         return report_usage(program, "unknown option -%c%s", optopt, advice);
-    const char *name = text + 2, *first = NULL, *second = NULL;
+    const char *name = text + 2, *first = NULL;
     size_t count = strcspn(name, "=");
-    for (const struct option *option = tables->longs; option->name; option++) {
-        if (strncmp(option->name, name, count) != 0)
+    for (int id = 0; id < OPTION_COUNT; id++) {
+        const char *whole = option_descriptions[id].name;
+        if (!options.has[id] || strncmp(whole, name, count) != 0)
             continue;
-        second = first ? option->name : NULL;
-        first = first ? first : option->name;
-        if (second)
-            return report_usage(program, "option %.*s may mean --%s or --%s", (int)count + 2, text, first, second);
+        if (first)
+            return report_usage(program, "option %.*s may mean --%s or --%s", (int)count + 2, text, first, whole);
+        first = whole;
     }
     return report_usage(program, "unknown option %.*s%s", (int)count + 2, text, advice);
 }
@@ -256,42 +214,32 @@ static int set_option(struct program *program, enum option_id id, const char *va
     return GO_ON;
 }
 
-/* The last word that getopt_long has read is not an option, or may mean several. Reads it again with the options of each
- * earlier release, so that a new option never takes an abbreviation away. Returns what getopt_long does. */
+/* The last word that getopt_long has read is not an option, or may mean several. Reads it again with the options of
+ * each earlier release, so that a new option never takes an abbreviation away. Returns as option_table_next. */
 static int read_as_before(struct option_set options, bool stop_at_argument, int argc, char **argv)
 {
-    int value = '?';
-    for (size_t i = 0; i < added_options_count && value == '?' && !optopt; i++) {
-        struct getopt_tables tables;
+    int found = OPTIONS_UNKNOWN;
+    for (size_t i = 0; i < added_options_count && found == OPTIONS_UNKNOWN && !optopt; i++) {
         for (int id = 0; id < OPTION_COUNT; id++)
             options.has[id] &= !added_options[i].has[id];
-        tables_fill(&tables, options, stop_at_argument);
         optind--;
-        value = getopt_long(argc, argv, tables.letters, tables.longs, NULL);
+        found = option_table_next(OPTION_TABLE(options), stop_at_argument, argc, argv);
     }
-    return value;
+    return found;
 }
 
 /* Reads options up to the end, or up to the first argument. */
 static int read_options(struct program *program, struct option_set options, bool stop_at_argument, int argc, char **argv)
 {
-    struct getopt_tables tables;
-    tables_fill(&tables, options, stop_at_argument);
-    opterr = 0;
-    optind = 0; /* makes glibc's getopt start again from the beginning */
-    int value;
-    while ((value = getopt_long(argc, argv, tables.letters, tables.longs, NULL)) != -1) {
-        int code;
-        if (value == '?')
-            value = read_as_before(options, stop_at_argument, argc, argv);
-        if (value == '?' || value == ':')
-            code = report_bad_option(program, value, &tables, argv);
-        else
-            code = set_option(program, (enum option_id)option_of(value, options), optarg);
-        if (code != GO_ON)
-            return code;
+    int code = GO_ON, id;
+    optind = 0;
+    while (code == GO_ON &&
+           (id = option_table_next(OPTION_TABLE(options), stop_at_argument, argc, argv)) != OPTIONS_END) {
+        if (id == OPTIONS_UNKNOWN)
+            id = read_as_before(options, stop_at_argument, argc, argv);
+        code = id < 0 ? report_bad_option(program, id, options, argv) : set_option(program, (enum option_id)id, optarg);
     }
-    return GO_ON;
+    return code;
 }
 
 static int check_combinations(const struct program *program)

@@ -14,7 +14,7 @@ cli_libcli_la_SOURCES = \
 	cli/passphrase.c cli/passphrase.h \
 	cli/progress.c cli/progress.h \
 	cli/report.c cli/report.h \
-	cli/suggest.c cli/suggest.h \
+	cli/suggest.c \
 	cli/work.c cli/work.h \
 	cli/commands/action.c \
 	cli/commands/agent.c \
@@ -30,12 +30,12 @@ cli_libcli_la_SOURCES = \
 	cli/commands/logs.c \
 	cli/commands/look.c \
 	cli/commands/metrics.c \
-	cli/commands/plan.c cli/commands/plan.h \
+	cli/commands/plan.c \
 	cli/commands/plugins.c \
 	cli/commands/recover.c \
 	cli/commands/releases.c \
 	cli/commands/scale.c \
-	cli/commands/services.c cli/commands/services.h \
+	cli/commands/services.c \
 	cli/commands/state.c \
 	cli/commands/trial.c \
 	cli/commands/work.c \
@@ -46,6 +46,7 @@ cli_libcli_la_SOURCES = \
 	cli/init/procfile.c \
 	cli/init/project.c cli/init/project.h \
 	cli/init/variables.c \
+	cli/terminal/option_table.c cli/terminal/option_table.h \
 	cli/terminal/plot.c cli/terminal/plot.h \
 	cli/terminal/screen.c cli/terminal/screen.h \
 	cli/terminal/table.c cli/terminal/table.h \

@@ -7,6 +7,7 @@
 #ifndef CLI_COMMAND_H
 #define CLI_COMMAND_H
 
+#include <json-c/json.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -14,6 +15,7 @@
 #include <memories/memories.h>
 
 #include "cli/progress.h"
+#include "cli/terminal/option_table.h"
 #include "common/base/cleanup.h"
 
 /* The exit codes of memories(1). After a signal it is 128 + the signal's number. */
@@ -150,14 +152,6 @@ enum option_id {
     OPTION_COUNT
 };
 
-struct option_description {
-    const char *name;     /* "state-dir" */
-    const char *argument; /* "DIR"; NULL if the option has no argument */
-    const char *help;     /* one sentence without a full stop */
-    enum words words;     /* what the argument may be */
-    char letter;          /* 0: no short form */
-};
-
 /* A constant one is written { OPTION(NODE), OPTION(LINES) }. */
 struct option_set {
     bool has[OPTION_COUNT];
@@ -181,6 +175,7 @@ struct command {
 };
 
 extern const struct option_description option_descriptions[OPTION_COUNT];
+#define OPTION_TABLE(set) ((struct option_table){ option_descriptions, (set).has, OPTION_COUNT })
 extern const struct command commands[];
 extern const size_t command_count;
 /* The options that can stand before the command. */
@@ -287,5 +282,10 @@ int run_logs(struct program *program);
 int run_plugins(struct program *program);
 int run_version(struct program *program);
 int run_help(struct program *program);
+
+/* What several commands print: a document of memories_plan or memories_plan_update, and the array of
+ * memories_services_json. They return the exit code. */
+int print_plan(struct program *program, json_object *plan);
+int services_print(const struct program *program, json_object *services);
 
 #endif

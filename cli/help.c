@@ -5,38 +5,15 @@
 #include <string.h>
 
 #include "cli/report.h"
-#include "cli/suggest.h"
 #include "cli/terminal/screen.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 enum { HELP_COLUMN = 30 };
 
-static void print_heading(FILE *out, const char *text)
-{
-    fprintf(out, "\n%s%s%s\n", screen_colour(stdout, COLOUR_BOLD), text, screen_colour(stdout, COLOUR_NONE));
-}
-
-static void print_option(FILE *out, const struct option_description *option)
-{
-    char left[64];
-    char letter[] = { '-', option->letter, ',', '\0' };
-    snprintf(left, sizeof left, "  %3s --%s%s%s", option->letter ? letter : "", option->name,
-             option->argument ? " " : "", option->argument ? option->argument : "");
-    if (strlen(left) + 2 > HELP_COLUMN)
-        fprintf(out, "%s\n%*s", left, HELP_COLUMN, "");
-    else
-        fprintf(out, "%-*s", HELP_COLUMN, left);
-    fprintf(out, "%s\n", option->help);
-}
-
 static void print_options(FILE *out, const char *heading, struct option_set options)
 {
-    if (!memchr(options.has, true, sizeof options.has))
-        return;
-    print_heading(out, heading);
-    for (int id = 0; id < OPTION_COUNT; id++)
-        if (options.has[id])
-            print_option(out, &option_descriptions[id]);
+    option_table_print(OPTION_TABLE(options), out, heading, HELP_COLUMN);
 }
 
 static struct option_set without_author_options(struct option_set options)
@@ -53,7 +30,7 @@ void help_program(void)
     fputs("Usage: memories [OPTION]... COMMAND [ARGUMENT]...\n"
           "Deploy services on this machine or in a cloud, and look after them.\n",
           out);
-    print_heading(out, "Commands:");
+    fprintf(out, "\n%sCommands:%s\n", screen_colour(stdout, COLOUR_BOLD), screen_colour(stdout, COLOUR_NONE));
     for (size_t i = 0; i < command_count; i++)
         fprintf(out, "  %-10s  %s\n", commands[i].name, commands[i].summary);
     print_options(out, "Options:", without_author_options(program_options));
@@ -76,17 +53,6 @@ void help_command(const struct command *command)
     print_options(out, "Common options:", without_author_options(command_common_options(command)));
     fprintf(out, "\nSee also: man memories-%s\n", command->name);
     wrap_end(&wrap);
-}
-
-int help_refuse_command(const struct program *program, const char *problem, const char *typed)
-{
-    struct suggestion meant = suggest_commands(typed);
-    if (meant.second)
-        return report_usage(program, "%s \"%s\": did you mean \"%s\" or \"%s\"?", problem, typed, meant.first,
-                            meant.second);
-    if (meant.first)
-        return report_usage(program, "%s \"%s\": did you mean \"%s\"?", problem, typed, meant.first);
-    return report_usage(program, "%s \"%s\"", problem, typed);
 }
 
 static json_object *options_json(struct option_set options)
@@ -119,17 +85,10 @@ static json_object *command_json(const struct command *command)
 
 static int print_help_json(const struct program *program, const struct command *command)
 {
-    json_object *json;
-    if (command) {
-        json = command_json(command);
-    } else {
-        json = json_object_new_array();
-        for (size_t i = 0; i < command_count; i++)
-            json_object_array_add(json, command_json(&commands[i]));
-    }
-    int code = print_json_object(program, json);
-    json_object_put(json);
-    return code;
+    AUTO_JSON json_object *json = command ? command_json(command) : json_object_new_array();
+    for (size_t i = 0; !command && i < command_count; i++)
+        json_object_array_add(json, command_json(&commands[i]));
+    return print_json_object(program, json);
 }
 
 int run_help(struct program *program)

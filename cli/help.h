@@ -7,7 +7,7 @@
 void help_program(void);
 void help_command(const struct command *command);
 
-/* Reports a command that there is not, with those that were probably meant. Returns the exit code. */
+/* suggest.c: reports a command that there is not, with those that were probably meant. Returns the exit code. */
 int help_refuse_command(const struct program *program, const char *problem, const char *typed);
 
 #endif

@@ -1,14 +1,14 @@
-/* suggest.c - what to tell somebody who has typed a command that there is not, see suggest.h */
-#include "cli/suggest.h"
-
+/* suggest.c - what to tell somebody who has typed a command that there is not */
 #include <string.h>
 
 #include "cli/command.h"
+#include "cli/help.h"
+#include "cli/report.h"
 
 /* What docker, kubectl, terraform and their like call our commands. */
 static const struct {
     const char *word;
-    struct suggestion ours;
+    const char *ours[2]; /* the second may be NULL */
 } synonyms[] = {
     { "apply", { "deploy", "update" } },
     { "attach", { "exec", NULL } },
@@ -78,19 +78,26 @@ static unsigned distance(const char *a, const char *b)
     return row[b_length];
 }
 
-struct suggestion suggest_commands(const char *typed)
+int help_refuse_command(const struct program *program, const char *problem, const char *typed)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(synonyms); i++)
-        if (!strcmp(synonyms[i].word, typed))
-            return synonyms[i].ours;
-    const char *nearest = NULL;
-    unsigned nearest_distance = 3;
+    const char *meant = NULL, *second = NULL;
+    unsigned nearest = 3;
     for (size_t i = 0; i < command_count; i++) {
-        unsigned d = distance(typed, commands[i].name);
-        if (d < nearest_distance) {
-            nearest = commands[i].name;
-            nearest_distance = d;
+        unsigned found = distance(typed, commands[i].name);
+        if (found < nearest) {
+            meant = commands[i].name;
+            nearest = found;
         }
     }
-    return (struct suggestion){ nearest, NULL };
+    for (size_t i = 0; i < ARRAY_COUNT(synonyms); i++) {
+        if (!strcmp(synonyms[i].word, typed)) {
+            meant = synonyms[i].ours[0];
+            second = synonyms[i].ours[1];
+        }
+    }
+    if (second)
+        return report_usage(program, "%s \"%s\": did you mean \"%s\" or \"%s\"?", problem, typed, meant, second);
+    if (meant)
+        return report_usage(program, "%s \"%s\": did you mean \"%s\"?", problem, typed, meant);
+    return report_usage(program, "%s \"%s\"", problem, typed);
 }

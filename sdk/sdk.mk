@@ -2,6 +2,7 @@
 # its public functions don't: what a file says, what a call did.
 bin_PROGRAMS += sdk/memories-plugin
 sdk_memories_plugin_SOURCES = \
+	cli/terminal/option_table.c cli/terminal/option_table.h \
 	cli/terminal/screen.c cli/terminal/screen.h \
 	cli/terminal/table.c cli/terminal/table.h \
 	sdk/check/ask.c \

@@ -6,7 +6,6 @@
 #include <time.h>
 
 #include "cli/command.h"
-#include "cli/commands/services.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"

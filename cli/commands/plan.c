@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 
 #include "cli/command.h"
-#include "cli/commands/plan.h"
 #include "cli/configuration.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"

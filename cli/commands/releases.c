@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "cli/command.h"
-#include "cli/commands/plan.h"
 #include "cli/report.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/when.h"

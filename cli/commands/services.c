@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "cli/command.h"
-#include "cli/commands/services.h"
 #include "cli/report.h"
 #include "cli/terminal/table.h"
 #include "common/base/buffer.h"
@@ -25,19 +24,6 @@ static void add_some(struct table *table, json_object *strings, size_t shown)
     table_add(table, text.length ? buffer_text(&text) : NULL);
 }
 
-/* The names of the nodes that have tasks of a service, each once. A new array. */
-static json_object *nodes_of(json_object *service)
-{
-    json_object *tasks = json_get_array(service, "tasks"), *nodes = json_object_new_array();
-    AUTO_JSON json_object *seen = json_object_new_object();
-    for (size_t i = 0; i < json_count(tasks); i++) {
-        const char *node = json_get_string(json_object_array_get_idx(tasks, i), "node");
-        if (node && !json_get(seen, node) && !json_set_bool(seen, node, true))
-            json_add_string(nodes, node);
-    }
-    return nodes;
-}
-
 static struct table *tabulate(json_object *services, size_t addresses_shown, size_t nodes_shown)
 {
     static const char *const headings[] = { "NAME",      "REPLICAS", "RUNNING", "STATUS",
@@ -45,7 +31,8 @@ static struct table *tabulate(json_object *services, size_t addresses_shown, siz
     struct table *table = table_new(headings);
     for (size_t i = 0; i < json_count(services); i++) {
         json_object *service = json_object_array_get_idx(services, i);
-        AUTO_JSON json_object *nodes = nodes_of(service);
+        AUTO_JSON json_object *busy = json_name_set(json_get_array(service, "tasks"), "node");
+        AUTO_JSON json_object *nodes = json_keys(busy);
         table_add(table, json_get_string(service, "name"));
         table_add(table, json_object_get_string(json_get(service, "replicas")));
         table_add(table, json_object_get_string(json_get(service, "running")));

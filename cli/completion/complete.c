@@ -313,7 +313,7 @@ static bool read_word(struct program *program, char *word, struct place *place)
 
 static void offer_at_value(struct program *program, struct place place, const char *typed)
 {
-    enum words kind = option_descriptions[place.option].words;
+    enum words kind = (enum words)option_descriptions[place.option].words;
     if (!place.is_rest)
         offer_words(program, kind, "", typed);
     else if (kind == WORDS_SECRET)
@@ -328,7 +328,7 @@ static void offer_value(struct program *program, int option, const char *value)
 {
     char prefix[64];
     snprintf(prefix, sizeof prefix, "--%s=", option_descriptions[option].name);
-    offer_words(program, option_descriptions[option].words, prefix, value);
+    offer_words(program, (enum words)option_descriptions[option].words, prefix, value);
 }
 
 void complete(struct program *program, int count, char **words)

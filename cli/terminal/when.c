@@ -1,10 +1,12 @@
 /* when.c - parses and formats times and durations, see when.h */
 #include "cli/terminal/when.h"
-#include "common/base/clock.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "common/base/clock.h"
 
 /* Reads a number that has only digits (strtoul would also accept spaces and signs). Returns its end, or NULL if there
  * is no number or it is too large. */
@@ -27,22 +29,13 @@ bool read_count(const char *text, uint32_t *count)
     return end && !*end;
 }
 
+/* 0 if it is not a unit. */
 static uint32_t unit_seconds(char unit)
 {
-    switch (unit) {
-    case 's':
-        return 1;
-    case 'm':
-        return 60;
-    case 'h':
-        return 3600;
-    case 'd':
-        return 86400;
-    case 'w':
-        return 7 * 86400;
-    default:
-        return 0;
-    }
+    static const uint32_t seconds[UCHAR_MAX + 1] = {
+        ['s'] = 1, ['m'] = 60, ['h'] = 3600, ['d'] = 86400, ['w'] = 7 * 86400
+    };
+    return seconds[(unsigned char)unit];
 }
 
 /* Reads a duration such as "1h30m". *end: the first character after it. 0 if there is none. */

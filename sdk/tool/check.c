@@ -27,20 +27,15 @@ static void put(FILE *stream, const char *text)
 static void print_heading(json_object *document)
 {
     json_object *plugin = json_get_object(document, "plugin");
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-    put(out, json_get_string(document, "file"));
-    if (plugin) {
-        fprintf(out, ": %s ", json_get_string(plugin, "kind"));
-        put(out, json_get_string(plugin, "name"));
-        fputc(' ', out);
-        put(out, json_get_string(plugin, "version"));
-        fprintf(out, ", plugin ABI %s (needs %s), %s\n\n", json_get_string(plugin, "abi"),
-                json_get_string(plugin, "needs"), json_get_string(plugin, "threads"));
-    } else {
-        fputs("\n\n", out);
-    }
-    wrap_end(&wrap);
+    const char *file = json_get_string(document, "file");
+    if (plugin)
+        text_format_line(stdout, "", "%s: %s %s %s, plugin ABI %s (needs %s), %s", file,
+                         json_get_string(plugin, "kind"), json_get_string(plugin, "name"),
+                         json_get_string(plugin, "version"), json_get_string(plugin, "abi"),
+                         json_get_string(plugin, "needs"), json_get_string(plugin, "threads"));
+    else
+        text_put_line(stdout, "", file);
+    putchar('\n');
 }
 
 static int print_slots(json_object *slots)
@@ -115,14 +110,8 @@ static void print_findings(json_object *cases)
         const char *reason = json_get_string(one, "reason");
         for (size_t n = 0; n < json_count(findings); n++)
             print_finding(json_get_string(one, "name"), json_object_array_get_idx(findings, n));
-        if (reason && !strcmp(json_get_string(one, "outcome"), "skipped")) {
-            struct wrap wrap;
-            FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-            fprintf(out, "\nskipped %s: ", json_get_string(one, "name"));
-            put(out, reason);
-            fputc('\n', out);
-            wrap_end(&wrap);
-        }
+        if (reason && !strcmp(json_get_string(one, "outcome"), "skipped"))
+            text_format_line(stdout, "\n", "skipped %s: %s", json_get_string(one, "name"), reason);
     }
 }
 

@@ -26,6 +26,10 @@
 /* How much time a child that takes too long gets to say where it is. */
 #define LAST_WORDS_MS 1000
 
+/* The pipes from the child: its report, its standard error and its standard output. */
+enum { REPORT, OUTPUT, PRINTED, PIPE_COUNT };
+
+static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
 static volatile sig_atomic_t caught;
 
 static void on_signal(int number)
@@ -35,7 +39,6 @@ static void on_signal(int number)
 
 void child_catch_signals(void)
 {
-    static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
     struct sigaction action = { .sa_handler = on_signal }; /* without SA_RESTART, so that the signal interrupts poll */
     sigemptyset(&action.sa_mask);
     for (size_t i = 0; i < ARRAY_COUNT(signals); i++) {
@@ -52,7 +55,7 @@ int child_interrupted(void)
 
 /* ---- The child --------------------------------------------------------------------------------------------------- */
 
-static void be_child(pid_t parent, child_work *work, void *data, int report, int output, int printed)
+static void be_child(pid_t parent, child_work *work, void *data, const int to[PIPE_COUNT])
 {
     setpgid(0, 0); /* a Ctrl-C on the terminal is only for the parent, which then ends this process */
     prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -60,14 +63,13 @@ static void be_child(pid_t parent, child_work *work, void *data, int report, int
         _exit(1);
     struct rlimit none = { 0, 0 };
     setrlimit(RLIMIT_CORE, &none);
-    static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
     for (size_t i = 0; i < ARRAY_COUNT(signals); i++)
         signal(signals[i], SIG_DFL);
     AUTO_FD int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     dup2(nothing, STDIN_FILENO);
-    dup2(printed, STDOUT_FILENO);
-    dup2(output, STDERR_FILENO);
-    int code = work(report, data);
+    dup2(to[PRINTED], STDOUT_FILENO);
+    dup2(to[OUTPUT], STDERR_FILENO);
+    int code = work(to[REPORT], data);
     fflush(NULL); /* what the plugin has printed is needed for the report */
     _exit(code);
 }
@@ -77,37 +79,20 @@ static void be_child(pid_t parent, child_work *work, void *data, int report, int
 struct child {
     pid_t pid;
     int pidfd;
-    int report; /* -1 when the child has closed it */
-    int output;
-    int printed;
-    struct buffer report_text;
-    struct buffer output_text;
-    struct buffer printed_text;
+    int from[PIPE_COUNT];
+    struct buffer texts[PIPE_COUNT];
 };
 
 /* Returns false at the end of the pipe. After the limit, everything is read and dropped. */
-static bool read_some(int fd, struct buffer *text, size_t bytes_max)
+static bool read_some(struct child *child, int pipe)
 {
     char chunk[4096];
-    ssize_t got = read(fd, chunk, sizeof chunk);
+    ssize_t got = read(child->from[pipe], chunk, sizeof chunk);
     if (got < 0)
         return errno == EINTR;
-    size_t wanted = text->length < bytes_max ? bytes_max - text->length : 0;
-    buffer_add_bytes(text, chunk, (size_t)got < wanted ? (size_t)got : wanted);
+    size_t wanted = (pipe == REPORT ? REPORT_BYTES_MAX : OUTPUT_BYTES_MAX) - child->texts[pipe].length;
+    buffer_add_bytes(&child->texts[pipe], chunk, (size_t)got < wanted ? (size_t)got : wanted);
     return got > 0;
-}
-
-static void drain(struct child *child)
-{
-    fcntl(child->report, F_SETFL, O_NONBLOCK);
-    fcntl(child->output, F_SETFL, O_NONBLOCK);
-    fcntl(child->printed, F_SETFL, O_NONBLOCK);
-    while (read_some(child->report, &child->report_text, REPORT_BYTES_MAX)) {
-    }
-    while (read_some(child->output, &child->output_text, OUTPUT_BYTES_MAX)) {
-    }
-    while (read_some(child->printed, &child->printed_text, OUTPUT_BYTES_MAX)) {
-    }
 }
 
 /* Sends SIGABRT first: a process that handles it can say what it was doing. */
@@ -124,11 +109,10 @@ static void end_child(const struct child *child)
 static void listen_to(struct child *child, uint32_t timeout_ms, struct child_end *end)
 {
     int64_t deadline_ms = clock_monotonic_ms() + timeout_ms;
-    struct pollfd fds[] = { { .fd = child->pidfd, .events = POLLIN },
-                            { .fd = child->report, .events = POLLIN },
-                            { .fd = child->output, .events = POLLIN },
-                            { .fd = child->printed, .events = POLLIN } };
-    while (!(fds[0].revents & POLLIN)) {
+    struct pollfd fds[PIPE_COUNT + 1] = { [PIPE_COUNT] = { .fd = child->pidfd, .events = POLLIN } };
+    for (int i = 0; i < PIPE_COUNT; i++)
+        fds[i] = (struct pollfd){ .fd = child->from[i], .events = POLLIN };
+    while (!(fds[PIPE_COUNT].revents & POLLIN)) {
         int64_t left_ms = deadline_ms - clock_monotonic_ms();
         end->interrupted = caught != 0;
         end->timed_out = left_ms <= 0;
@@ -138,12 +122,9 @@ static void listen_to(struct child *child, uint32_t timeout_ms, struct child_end
         }
         if (poll(fds, ARRAY_COUNT(fds), (int)left_ms) < 0)
             continue;
-        if (fds[1].revents && !read_some(child->report, &child->report_text, REPORT_BYTES_MAX))
-            fds[1].fd = -1;
-        if (fds[2].revents && !read_some(child->output, &child->output_text, OUTPUT_BYTES_MAX))
-            fds[2].fd = -1;
-        if (fds[3].revents && !read_some(child->printed, &child->printed_text, OUTPUT_BYTES_MAX))
-            fds[3].fd = -1;
+        for (int i = 0; i < PIPE_COUNT; i++)
+            if (fds[i].revents && !read_some(child, i))
+                fds[i].fd = -1;
     }
 }
 
@@ -152,47 +133,53 @@ static int collect(struct child *child, struct child_end *end, memories_error **
     int status;
     while (waitpid(child->pid, &status, 0) < 0 && errno == EINTR) {
     }
-    drain(child);
+    for (int i = 0; i < PIPE_COUNT; i++) {
+        fcntl(child->from[i], F_SETFL, O_NONBLOCK);
+        while (read_some(child, i)) {
+        }
+    }
     end->exit_code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     end->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
-    end->report = buffer_take(&child->report_text);
-    end->output = buffer_take(&child->output_text);
-    end->printed = buffer_take(&child->printed_text);
+    end->report = buffer_take(&child->texts[REPORT]);
+    end->output = buffer_take(&child->texts[OUTPUT]);
+    end->printed = buffer_take(&child->texts[PRINTED]);
     return end->report && end->output && end->printed ? 0 : error_no_memory(error);
+}
+
+static int attend(struct child *child, uint32_t timeout_ms, struct child_end *end, memories_error **error)
+{
+    AUTO_FD int pidfd = child->pidfd = pidfd_open(child->pid, 0);
+    if (pidfd < 0) {
+        int number = errno;
+        kill(child->pid, SIGKILL);
+        waitpid(child->pid, NULL, 0);
+        return error_set_errno(error, number, "can't watch a child process");
+    }
+    listen_to(child, timeout_ms, end);
+    return collect(child, end, error);
 }
 
 int child_fork(child_work *work, void *data, uint32_t timeout_ms, struct child_end *end, memories_error **error)
 {
     *end = (struct child_end){ 0 };
-    int report[2] = { -1, -1 }, output[2] = { -1, -1 }, printed[2] = { -1, -1 };
-    pid_t parent = getpid();
-    struct child child = { .pid = -1 };
-    if (!pipe2(report, O_CLOEXEC) && !pipe2(output, O_CLOEXEC) && !pipe2(printed, O_CLOEXEC))
-        child.pid = fork();
-    if (child.pid == 0)
-        be_child(parent, work, data, report[1], output[1], printed[1]);
-    int number = errno;
-    AUTO_FD int report_end = report[0];
-    AUTO_FD int output_end = output[0];
-    AUTO_FD int printed_end = printed[0];
-    cleanup_fd(&report[1]);
-    cleanup_fd(&output[1]);
-    cleanup_fd(&printed[1]);
-    if (child.pid < 0)
-        return error_set_errno(error, number, "can't make a child process");
-    AUTO_FD int pidfd = pidfd_open(child.pid, 0);
-    if (pidfd < 0) {
-        number = errno;
-        kill(child.pid, SIGKILL);
-        waitpid(child.pid, NULL, 0);
-        return error_set_errno(error, number, "can't watch a child process");
+    struct child child = { 0 };
+    int to[PIPE_COUNT], count = 0;
+    for (int ends[2]; count < PIPE_COUNT && !pipe2(ends, O_CLOEXEC); count++) {
+        child.from[count] = ends[0];
+        to[count] = ends[1];
     }
-    child.pidfd = pidfd;
-    child.report = report_end;
-    child.output = output_end;
-    child.printed = printed_end;
-    listen_to(&child, timeout_ms, end);
-    return collect(&child, end, error);
+    pid_t parent = getpid();
+    child.pid = count == PIPE_COUNT ? fork() : -1;
+    if (child.pid == 0)
+        be_child(parent, work, data, to);
+    int failed = child.pid < 0 ? error_set_errno(error, errno, "can't make a child process") : 0;
+    for (int i = 0; i < count; i++)
+        close(to[i]);
+    if (!failed)
+        failed = attend(&child, timeout_ms, end, error);
+    for (int i = 0; i < count; i++)
+        close(child.from[i]);
+    return failed;
 }
 
 void child_end_clear(struct child_end *end)

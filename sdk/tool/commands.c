@@ -10,34 +10,36 @@
 #include "core/base/cleanup.h"
 #include "sdk/tool/tool.h"
 
-const struct tool_option tool_options[TOOL_OPTION_COUNT] = {
-    [TOOL_OPTION_DIRECTORY] = { "directory", "DIR", "where it is written, instead of KIND-NAME", 'd' },
-    [TOOL_OPTION_CONFIG] = { "config", "FILE", "check with this configuration instead of an empty one", 'c' },
-    [TOOL_OPTION_ADDRESS] = { "address", "URL", "check a provider's objects at this place instead of its machines", 0 },
-    [TOOL_OPTION_ONLY] = { "only", "CASE[,CASE...]", "run only these cases", 0 },
-    [TOOL_OPTION_TIMEOUT] = { "timeout", "SECONDS", "how long a case may take (default: 60)", 0 },
-    [TOOL_OPTION_SKIPS_OK] = { "skips-ok", NULL, "skipped cases don't make it end with exit code 3", 0 },
-    [TOOL_OPTION_TAP] = { "tap", NULL, "print the Test Anything Protocol", 0 },
+static const struct option_description tool_options[TOOL_OPTION_COUNT] = {
+    [TOOL_OPTION_DIRECTORY] = { "directory", "DIR", "where it is written, instead of KIND-NAME", .letter = 'd' },
+    [TOOL_OPTION_CONFIG] = { "config", "FILE", "check with this configuration instead of an empty one", .letter = 'c' },
+    [TOOL_OPTION_ADDRESS] = { "address", "URL", "check a provider's objects at this place instead of its machines" },
+    [TOOL_OPTION_ONLY] = { "only", "CASE[,CASE...]", "run only these cases" },
+    [TOOL_OPTION_TIMEOUT] = { "timeout", "SECONDS", "how long a case may take (default: 60)" },
+    [TOOL_OPTION_SKIPS_OK] = { "skips-ok", NULL, "skipped cases don't make it end with exit code 3" },
+    [TOOL_OPTION_TAP] = { "tap", NULL, "print the Test Anything Protocol" },
     [TOOL_OPTION_DEPS] = { "deps", "[=FORM]",
                            "print only the line by which a package depends on a core that can run it; "
-                           "FORM: deb (the default) or rpm",
-                           0 },
-    [TOOL_OPTION_SCHEMA] = { "schema", NULL, "print only the JSON Schema of its configuration", 0 },
-    [TOOL_OPTION_PLUGIN_PATH] = { "plugin-path", "DIR[:DIR...]", "where plugins are looked for", 0 },
-    [TOOL_OPTION_JSON] = { "json", NULL, "print one JSON document", 'j' },
-    [TOOL_OPTION_HELP] = { "help", NULL, "print this help", 'h' },
-    [TOOL_OPTION_VERSION] = { "version", NULL, "print the version", 'V' },
+                           "FORM: deb (the default) or rpm" },
+    [TOOL_OPTION_SCHEMA] = { "schema", NULL, "print only the JSON Schema of its configuration" },
+    [TOOL_OPTION_PLUGIN_PATH] = { "plugin-path", "DIR[:DIR...]", "where plugins are looked for" },
+    [TOOL_OPTION_JSON] = { "json", NULL, "print one JSON document", .letter = 'j' },
+    [TOOL_OPTION_HELP] = { "help", NULL, "print this help", .letter = 'h' },
+    [TOOL_OPTION_VERSION] = { "version", NULL, "print the version", .letter = 'V' },
 };
 
-#define PROGRAM_OPTIONS (TOOL_OPTION(HELP) | TOOL_OPTION(VERSION))
+#define TOOL_OPTION(id) [TOOL_OPTION_##id] = true
+#define TOOL_TABLE(has) ((struct option_table){ tool_options, has, TOOL_OPTION_COUNT })
 
-const struct tool_command tool_commands[] = {
+static const bool program_options[TOOL_OPTION_COUNT] = { TOOL_OPTION(HELP), TOOL_OPTION(VERSION) };
+
+static const struct tool_command tool_commands[] = {
     {
         .name = "new",
         .arguments = "provider|topology NAME",
         .summary = "Write the project of a new plugin, which builds and works as it is",
         .details = "",
-        .options = TOOL_OPTION(DIRECTORY),
+        .options = { TOOL_OPTION(DIRECTORY), TOOL_OPTION(HELP) },
         .arguments_min = 2,
         .arguments_max = 2,
         .run = tool_new,
@@ -47,8 +49,9 @@ const struct tool_command tool_commands[] = {
         .arguments = "FILE",
         .summary = "Find out whether a plugin does what it must",
         .details = "Needs no account: a provider's cases that need one are skipped. Nothing is left behind.",
-        .options = TOOL_OPTION(CONFIG) | TOOL_OPTION(ADDRESS) | TOOL_OPTION(ONLY) | TOOL_OPTION(TIMEOUT) |
-                   TOOL_OPTION(SKIPS_OK) | TOOL_OPTION(PLUGIN_PATH) | TOOL_OPTION(JSON) | TOOL_OPTION(TAP),
+        .options = { TOOL_OPTION(CONFIG), TOOL_OPTION(ADDRESS), TOOL_OPTION(ONLY), TOOL_OPTION(TIMEOUT),
+                     TOOL_OPTION(SKIPS_OK), TOOL_OPTION(PLUGIN_PATH), TOOL_OPTION(JSON), TOOL_OPTION(TAP),
+                     TOOL_OPTION(HELP) },
         .arguments_min = 1,
         .arguments_max = 1,
         .run = tool_check,
@@ -58,7 +61,7 @@ const struct tool_command tool_commands[] = {
         .arguments = "FILE",
         .summary = "Tell what a plugin's file is, without running its code",
         .details = "",
-        .options = TOOL_OPTION(DEPS) | TOOL_OPTION(SCHEMA) | TOOL_OPTION(JSON),
+        .options = { TOOL_OPTION(DEPS), TOOL_OPTION(SCHEMA), TOOL_OPTION(JSON), TOOL_OPTION(HELP) },
         .arguments_min = 1,
         .arguments_max = 1,
         .run = tool_dump,
@@ -69,35 +72,16 @@ const struct tool_command tool_commands[] = {
         .summary = "Find out why a plugin isn't found or doesn't load",
         .details =
             "NAME is a plugin's name (local) or its file's (provider-local). FILE is a path with a slash or a dot.",
-        .options = TOOL_OPTION(PLUGIN_PATH) | TOOL_OPTION(JSON),
+        .options = { TOOL_OPTION(PLUGIN_PATH), TOOL_OPTION(JSON), TOOL_OPTION(HELP) },
         .arguments_min = 1,
         .arguments_max = 1,
         .run = tool_doctor,
     },
 };
-const size_t tool_command_count = ARRAY_COUNT(tool_commands);
 
 /* ---- --help ------------------------------------------------------------------------------------------------------ */
 
 enum { HELP_COLUMN = 32 };
-
-static void print_options(FILE *out, uint64_t options)
-{
-    fprintf(out, "\n%sOptions:%s\n", screen_colour(stdout, COLOUR_BOLD), screen_colour(stdout, COLOUR_NONE));
-    for (int id = 0; id < TOOL_OPTION_COUNT; id++) {
-        const struct tool_option *option = &tool_options[id];
-        char left[64], letter[] = { '-', option->letter, ',', '\0' };
-        if (!(options >> id & 1))
-            continue;
-        snprintf(left, sizeof left, "  %3s --%s%s%s", option->letter ? letter : "", option->name,
-                 option->argument && option->argument[0] != '[' ? " " : "", option->argument ? option->argument : "");
-        if (strlen(left) + 2 > HELP_COLUMN)
-            fprintf(out, "%s\n%*s", left, HELP_COLUMN, "");
-        else
-            fprintf(out, "%-*s", HELP_COLUMN, left);
-        fprintf(out, "%s\n", option->help);
-    }
-}
 
 static void help_command(const struct tool_command *command)
 {
@@ -107,7 +91,7 @@ static void help_command(const struct tool_command *command)
             command->summary);
     if (*command->details)
         fprintf(out, "%s\n", command->details);
-    print_options(out, command->options | TOOL_OPTION(HELP));
+    option_table_print(TOOL_TABLE(command->options), out, "Options:", HELP_COLUMN);
     wrap_end(&wrap);
 }
 
@@ -119,101 +103,51 @@ static void help_program(void)
         "Usage: memories-plugin COMMAND [OPTION]... ARGUMENT...\nFor authors and packagers of plugins for memories.\n",
         out);
     fprintf(out, "\n%sCommands:%s\n", screen_colour(stdout, COLOUR_BOLD), screen_colour(stdout, COLOUR_NONE));
-    for (size_t i = 0; i < tool_command_count; i++)
+    for (size_t i = 0; i < ARRAY_COUNT(tool_commands); i++)
         fprintf(out, "  %-7s  %s\n", tool_commands[i].name, tool_commands[i].summary);
-    print_options(out, PROGRAM_OPTIONS);
+    option_table_print(TOOL_TABLE(program_options), out, "Options:", HELP_COLUMN);
     fputs("\n\"memories-plugin COMMAND --help\" explains a command; memories-plugin(1) explains everything.\n", out);
     wrap_end(&wrap);
 }
 
 /* ---- The command line -------------------------------------------------------------------------------------------- */
 
-enum { GO_ON = -1, LONG_BASE = 1000 };
-
-struct getopt_tables {
-    char letters[2 * TOOL_OPTION_COUNT + 3];
-    struct option longs[TOOL_OPTION_COUNT + 1];
-};
-
-static void tables_fill(struct getopt_tables *tables, uint64_t options, bool stop_at_argument)
-{
-    char *letter = tables->letters;
-    struct option *longs = tables->longs;
-    if (stop_at_argument)
-        *letter++ = '+';
-    *letter++ = ':'; /* a missing argument gets a message of its own */
-    for (int id = 0; id < TOOL_OPTION_COUNT; id++) {
-        const struct tool_option *option = &tool_options[id];
-        if (!(options >> id & 1))
-            continue;
-        int argument = !option->argument            ? no_argument
-                       : option->argument[0] == '[' ? optional_argument
-                                                    : required_argument;
-        *longs++ = (struct option){ option->name, argument, NULL, LONG_BASE + id };
-        if (option->letter)
-            *letter++ = option->letter;
-        if (option->letter && argument == required_argument)
-            *letter++ = ':';
-    }
-    *letter = '\0';
-    *longs = (struct option){ NULL, 0, NULL, 0 };
-}
-
-static int id_of(int value)
-{
-    if (value >= LONG_BASE)
-        return value - LONG_BASE;
-    int id = 0;
-    while (tool_options[id].letter != value)
-        id++;
-    return id;
-}
+enum { GO_ON = -1 };
 
 /* getopt_long only says that something is wrong with argv[optind - 1]. */
-static int report_bad_option(const struct tool_request *request, int result, char **argv)
+static int report_bad_option(const struct tool_request *request, struct option_table table, int result, char **argv)
 {
-    const char *name = optopt >= LONG_BASE ? tool_options[optopt - LONG_BASE].name : NULL;
-    if (result == ':')
-        return tool_report_usage(request, "option --%s needs a value", name ? name : tool_options[id_of(optopt)].name);
-    if (name)
-        return tool_report_usage(request, "option --%s takes no value", name);
+    if (result == OPTIONS_NO_VALUE || optopt >= OPTIONS_LONG_BASE)
+        return tool_report_usage(request, "option --%s %s", tool_options[option_table_find(table, optopt)].name,
+                                 result == OPTIONS_NO_VALUE ? "needs a value" : "takes no value");
     if (optopt)
         return tool_report_usage(request, "unknown option -%c", optopt);
     return tool_report_usage(request, "unknown option %.*s", (int)strcspn(argv[optind - 1], "="), argv[optind - 1]);
 }
 
-static int read_options(struct tool_request *request, uint64_t options, bool stop_at_argument, int argc, char **argv)
+static int read_options(struct tool_request *request, const bool *options, bool stop_at_argument, int argc, char **argv)
 {
-    struct getopt_tables tables;
-    tables_fill(&tables, options, stop_at_argument);
-    opterr = 0;
-    optind = 0; /* makes glibc's getopt start again from the beginning */
-    int value;
-    while ((value = getopt_long(argc, argv, tables.letters, tables.longs, NULL)) != -1) {
-        if (value == '?' || value == ':')
-            return report_bad_option(request, value, argv);
-        int id = id_of(value);
-        request->given |= UINT64_C(1) << id;
+    optind = 0;
+    for (int id; (id = option_table_next(TOOL_TABLE(options), stop_at_argument, argc, argv)) != OPTIONS_END;) {
+        if (id < 0)
+            return report_bad_option(request, TOOL_TABLE(options), id, argv);
+        request->given[id] = true;
         request->values[id] = optarg;
     }
     return GO_ON;
 }
 
-static const struct tool_command *find_command(const char *name)
+static int find_command(struct tool_request *request, const char *name)
 {
-    for (size_t i = 0; i < tool_command_count; i++)
-        if (!strcmp(tool_commands[i].name, name))
-            return &tool_commands[i];
-    return NULL;
-}
-
-static int report_unknown_command(const struct tool_request *request, const char *name)
-{
-    const char *names[16];
-    size_t count = 0;
-    for (; count < tool_command_count && count < ARRAY_COUNT(names); count++)
-        names[count] = tool_commands[count].name;
-    const char *meant = suggest_name(name, names, count);
+    const char *names[ARRAY_COUNT(tool_commands)];
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
+        names[i] = tool_commands[i].name;
+        if (!strcmp(names[i], name)) {
+            request->command = &tool_commands[i];
+            return GO_ON;
+        }
+    }
+    const char *meant = suggest_name(name, names, ARRAY_COUNT(names));
     return meant ? tool_report_usage(request, "unknown command \"%s\": did you mean \"%s\"?", name, meant)
                  : tool_report_usage(request, "unknown command \"%s\"", name);
 }
@@ -221,7 +155,7 @@ static int report_unknown_command(const struct tool_request *request, const char
 static int read_command(struct tool_request *request, int argc, char **argv)
 {
     const struct tool_command *command = request->command;
-    int code = read_options(request, command->options | TOOL_OPTION(HELP), false, argc, argv);
+    int code = read_options(request, command->options, false, argc, argv);
     if (code != GO_ON)
         return code;
     if (tool_has(request, TOOL_OPTION_HELP)) {
@@ -240,7 +174,7 @@ static int read_command(struct tool_request *request, int argc, char **argv)
 
 int tool_read(struct tool_request *request, int argc, char **argv)
 {
-    int code = read_options(request, PROGRAM_OPTIONS, true, argc, argv);
+    int code = read_options(request, program_options, true, argc, argv);
     if (code != GO_ON)
         return code;
     if (tool_has(request, TOOL_OPTION_VERSION)) {
@@ -256,7 +190,6 @@ int tool_read(struct tool_request *request, int argc, char **argv)
     int first = optind;
     if (first >= argc)
         return tool_report_usage(request, "a command is needed");
-    request->command = find_command(argv[first]);
-    return request->command ? read_command(request, argc - first, argv + first)
-                            : report_unknown_command(request, argv[first]);
+    code = find_command(request, argv[first]);
+    return code == GO_ON ? read_command(request, argc - first, argv + first) : code;
 }

@@ -1,10 +1,8 @@
 /* debian.c - the words that the debian/ of a new plugin needs, see debian.h */
 #include "sdk/tool/debian.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
@@ -40,14 +38,4 @@ char *debian_maintainer(const char *package)
     AUTO_FREE char *authors = text_format("The authors of %s", package);
     const char *address = bracket ? bracket + 1 : mail ? mail : "nobody@example.invalid";
     return authors ? text_format("%s <%.*s>", name ? name : authors, (int)strcspn(address, ">"), address) : NULL;
-}
-
-/* The names are English in any locale. */
-void debian_date(int64_t time_ms, char text[DEBIAN_DATE_BYTES])
-{
-    static const char days[] = "SunMonTueWedThuFriSat", months[] = "JanFebMarAprMayJunJulAugSepOctNovDec";
-    struct tm utc = { 0 };
-    gmtime_r(&(time_t){ time_ms / 1000 }, &utc);
-    snprintf(text, DEBIAN_DATE_BYTES, "%.3s, %02d %.3s %d %02d:%02d:%02d +0000", &days[3 * utc.tm_wday], utc.tm_mday,
-             &months[3 * utc.tm_mon], utc.tm_year + 1900, utc.tm_hour, utc.tm_min, utc.tm_sec);
 }

@@ -72,6 +72,45 @@ static bool healthy(const struct diagnosis *diagnosis)
     return json_count(diagnosis->problems) == 0;
 }
 
+/* ---- Foreign code, which runs in a child ------------------------------------------------------------------------- */
+
+struct examination {
+    void (*run)(struct diagnosis *diagnosis, const struct elf *elf);
+    struct diagnosis *diagnosis;
+    const struct elf *elf;
+    const char *culprit, *hint; /* for a crash */
+};
+
+static int report_problems(int report, void *data)
+{
+    const struct examination *examination = data;
+    examination->run(examination->diagnosis, examination->elf);
+    AUTO_FREE char *text = examination->diagnosis->no_memory ? NULL : json_text(examination->diagnosis->problems);
+    return text && dprintf(report, "%s", text) > 0 ? 0 : 1;
+}
+
+static void examine_in_child(struct examination examination)
+{
+    struct diagnosis *diagnosis = examination.diagnosis;
+    struct child_end end;
+    memories_error *error = NULL;
+    if (child_fork(report_problems, &examination, LOAD_TIMEOUT_MS, &end, &error)) {
+        add_refusal(diagnosis, LOAD_LINK, error);
+        return;
+    }
+    json_object *problems = end.exit_code ? NULL : json_parse(end.report, "the child's report", NULL);
+    if (problems) {
+        json_object_put(diagnosis->problems);
+        diagnosis->problems = problems;
+    } else {
+        AUTO_FREE char *ending = child_end_text(&end, LOAD_TIMEOUT_MS);
+        AUTO_FREE char *text =
+            text_format("%s does not survive being loaded: %s", examination.culprit, ending ? ending : "");
+        add_problem(diagnosis, "crash", text, examination.hint);
+    }
+    child_end_clear(&end);
+}
+
 /* ---- Libraries and symbols --------------------------------------------------------------------------------------- */
 
 /* Opens a library as the linker would do for this plugin: first in the plugin's own search path, then as usual. */
@@ -134,56 +173,13 @@ static void look_up_symbols(struct diagnosis *diagnosis, const struct elf *elf)
     }
 }
 
-struct linking {
-    struct diagnosis *diagnosis;
-    const struct elf *elf;
-};
-
-static int link_in_child(int report, void *data)
-{
-    const struct linking *linking = data;
-    look_up_symbols(linking->diagnosis, linking->elf);
-    AUTO_FREE char *text = linking->diagnosis->no_memory ? NULL : json_text(linking->diagnosis->problems);
-    return text && dprintf(report, "%s", text) > 0 ? 0 : 1;
-}
-
-/* Runs in a child, because the constructors of libraries are code like that of the plugin. */
-static void examine_linking(struct diagnosis *diagnosis, const struct elf *elf)
-{
-    struct child_end end;
-    memories_error *error = NULL;
-    struct linking linking = { diagnosis, elf };
-    if (child_fork(link_in_child, &linking, LOAD_TIMEOUT_MS, &end, &error)) {
-        add_refusal(diagnosis, LOAD_LINK, error);
-        return;
-    }
-    json_object *problems = end.exit_code ? NULL : json_parse(end.report, "the child's report", NULL);
-    AUTO_FREE char *ending = problems ? NULL : child_end_text(&end, LOAD_TIMEOUT_MS);
-    AUTO_FREE char *text =
-        problems ? NULL : text_format("a library that it needs does not survive being loaded: %s", ending ? ending : "");
-    if (problems) {
-        json_object_put(diagnosis->problems);
-        diagnosis->problems = problems;
-    } else {
-        add_problem(diagnosis, "crash", text, "its constructor has run; `ldd FILE` lists the libraries");
-    }
-    child_end_clear(&end);
-}
-
-static bool exports(const struct elf *elf, const char *symbol)
-{
-    for (size_t i = 0; i < elf->exported_count; i++)
-        if (!strcmp(elf->exported[i], symbol))
-            return true;
-    return false;
-}
-
 static void examine_entry_point(struct diagnosis *diagnosis, const struct elf *elf)
 {
     const struct plugin_file_name *wanted = &diagnosis->wanted;
     AUTO_FREE char *entry =
         text_format("%s_%s_LTX_memories_plugin_query", plugin_kind_name(wanted->kind), wanted->name);
-    if (!entry || exports(elf, entry) || exports(elf, "memories_plugin_query"))
+    if (!entry || text_is_among(entry, elf->exported, elf->exported_count) ||
+        text_is_among("memories_plugin_query", elf->exported, elf->exported_count))
         return;
     AUTO_FREE char *message = text_format("it exports neither %s nor memories_plugin_query", entry);
     add_problem(diagnosis, load_failure_name(LOAD_NOT_A_PLUGIN), message,
@@ -192,42 +188,12 @@ static void examine_entry_point(struct diagnosis *diagnosis, const struct elf *e
 
 /* ---- One file ---------------------------------------------------------------------------------------------------- */
 
-static int load_in_child(int report, void *data)
+static void load(struct diagnosis *diagnosis, const struct elf *unused)
 {
-    const struct diagnosis *diagnosis = data;
-    AUTO_ERROR memories_error *error = NULL;
+    memories_error *error = NULL;
     enum load_failure failure = LOAD_OK;
     loader_open_file(diagnosis->file, &failure, &error);
-    const char *cause = memories_error_cause(error), *hint = memories_error_hint(error);
-    dprintf(report, "%s\n%s%s%s\n%s\n", load_failure_name(failure), memories_error_message(error), cause ? ": " : "",
-            cause ? cause : "", hint ? hint : "");
-    return failure ? 1 : 0;
-}
-
-static void examine_load(struct diagnosis *diagnosis)
-{
-    struct child_end end;
-    memories_error *error = NULL;
-    if (child_fork(load_in_child, diagnosis, LOAD_TIMEOUT_MS, &end, &error)) {
-        add_refusal(diagnosis, LOAD_LINK, error);
-        return;
-    }
-    char *line = end.report, *message = strchr(line, '\n'), *hint = message ? strchr(message + 1, '\n') : NULL;
-    if (!hint) {
-        AUTO_FREE char *ending = child_end_text(&end, LOAD_TIMEOUT_MS);
-        AUTO_FREE char *text = text_format("its code does not survive being loaded: %s", ending ? ending : "");
-        add_problem(diagnosis, "crash", text,
-                    "its constructors, its query function, init and describe have run; "
-                    "`gdb -ex 'set follow-fork-mode child' --args memories-plugin doctor FILE` "
-                    "shows where");
-    } else if (end.exit_code) {
-        *message++ = *hint++ = '\0';
-        hint[strcspn(hint, "\n")] = '\0';
-        add_problem(diagnosis, line, message, *hint ? hint : NULL);
-    } else {
-        diagnosis->loads = true;
-    }
-    child_end_clear(&end);
+    add_refusal(diagnosis, failure, error);
 }
 
 static void examine_name(struct diagnosis *diagnosis)
@@ -266,12 +232,19 @@ static void examine_file(struct diagnosis *diagnosis)
         add_refusal(diagnosis, LOAD_LINK, error);
         return;
     }
-    examine_linking(diagnosis, elf);
+    /* The constructors of libraries are code like that of the plugin. */
+    examine_in_child((struct examination){ look_up_symbols, diagnosis, elf, "a library that it needs",
+                                           "its constructor has run; `ldd FILE` lists the libraries" });
     if (diagnosis->wanted.kind)
         examine_entry_point(diagnosis, elf);
     elf_free(elf);
-    if (healthy(diagnosis))
-        examine_load(diagnosis);
+    if (!healthy(diagnosis))
+        return;
+    examine_in_child((struct examination){ load, diagnosis, NULL, "its code",
+                                           "its constructors, its query function, init and describe have run; "
+                                           "`gdb -ex 'set follow-fork-mode child' --args memories-plugin doctor FILE` "
+                                           "shows where" });
+    diagnosis->loads = healthy(diagnosis);
 }
 
 /* ---- The search -------------------------------------------------------------------------------------------------- */

@@ -109,23 +109,13 @@ static int print_document(const struct tool_request *request, const struct dump 
 
 /* ---- For people -------------------------------------------------------------------------------------------------- */
 
-static char *join(const char *const *names, size_t count)
-{
-    struct buffer text = { 0 };
-    for (size_t i = 0; i < count; i++)
-        buffer_printf(&text, "%s%s", i ? ", " : "", names[i]);
-    return buffer_take(&text);
-}
-
 static char *resource_types(json_object *description)
 {
     struct buffer text = { 0 };
     json_object *types = json_get_object(description, "resource_types");
-    if (types) {
-        json_object_object_foreach(types, name, type)
-            buffer_printf(&text, "%s%s%s", text.length ? ", " : "", name,
-                          json_get_bool(type, "is_node", false) ? " (a node)" : "");
-    }
+    json_each_member(types, name, type)
+        buffer_printf(&text, "%s%s%s", text.length ? ", " : "", name,
+                      json_get_bool(type, "is_node", false) ? " (a node)" : "");
     return buffer_take(&text);
 }
 
@@ -146,16 +136,7 @@ static void print_properties(json_object *properties)
     json_each_member(properties, name, property) {
         AUTO_FREE char *takes = what_it_takes(property);
         const char *says = json_get_string(property, "description");
-        struct wrap wrap;
-        FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-        AUTO_FREE char *head = text_format("  %s (%s)", name, takes ? takes : "");
-        text_put(out, head);
-        if (says) {
-            fputs(": ", out);
-            text_put(out, says);
-        }
-        fputc('\n', out);
-        wrap_end(&wrap);
+        text_format_line(stdout, "  ", "%s (%s)%s%s", name, takes ? takes : "", says ? ": " : "", says ? says : "");
     }
 }
 
@@ -176,15 +157,15 @@ static void print_actions(const struct dump *dump)
     json_each_member(json_get_object(dump->description, "actions"), name, action) {
         const char *summary = json_get_string(action, "summary");
         const char *effect = json_get_bool(action, "changes", true) ? "changes" : "read-only";
-        AUTO_FREE char *line = text_format("%s (%s)%s%s", name, effect, summary ? ": " : "", summary ? summary : "");
-        tool_print_field("Action", line);
+        text_format_line(stdout, "Action: ", "%s (%s)%s%s", name, effect, summary ? ": " : "", summary ? summary : "");
         print_properties(json_get_object(json_get_object(action, "schema"), "properties"));
     }
 }
 
 static int print_people(const struct dump *dump)
 {
-    AUTO_FREE char *libraries = dump->elf ? join(dump->elf->needed, dump->elf->needed_count) : NULL;
+    AUTO_JSON json_object *needed = dump->elf ? name_list(dump->elf->needed, dump->elf->needed_count) : NULL;
+    AUTO_FREE char *libraries = json_join(needed, NULL, ", ", SIZE_MAX);
     AUTO_FREE char *types = resource_types(dump->description);
     tool_print_field("File", dump->path);
     tool_print_field("Kind", json_get_string(dump->metadata, "kind"));

@@ -14,6 +14,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
+#include "common/base/http_date.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -30,7 +31,7 @@ struct project {
     const char *directory;
     const char *templates;
     const char *debian_name, *maintainer;
-    char date[CLOCK_TEXT_BYTES], year[sizeof "YYYY"], mail_date[DEBIAN_DATE_BYTES];
+    char date[CLOCK_TEXT_BYTES], year[sizeof "YYYY"], mail_date[HTTP_DATE_BYTES];
 };
 
 /* A copy of `text` with the words replaced. NULL without memory. */
@@ -165,7 +166,8 @@ int tool_new(const struct tool_request *request)
         return tool_report_no_memory(request);
     project.debian_name = debian_name;
     project.maintainer = maintainer;
-    debian_date(clock_now_ms(), project.mail_date);
+    http_date_format(clock_now_ms(), project.mail_date);
+    memcpy(strrchr(project.mail_date, ' '), " +0000", sizeof " +0000"); /* a changelog wants the zone as a number */
     if (!project.directory)
         project.directory = directory;
     clock_format(clock_now_ms(), 0, project.date);

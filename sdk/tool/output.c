@@ -4,7 +4,6 @@
 #include <unistd.h>
 
 #include "cli/terminal/screen.h"
-#include "common/base/buffer.h"
 #include "common/product/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -40,12 +39,10 @@ int tool_report_no_memory(const struct tool_request *request)
 
 int tool_report_usage(const struct tool_request *request, const char *format, ...)
 {
-    struct buffer message = { 0 };
     va_list arguments;
     va_start(arguments, format);
-    buffer_vprintf(&message, format, arguments);
+    AUTO_FREE char *text = text_vformat(format, arguments);
     va_end(arguments);
-    AUTO_FREE char *text = buffer_take(&message);
     memories_error *error = NULL;
     error_set(&error, MEMORIES_INVALID, "%s", text ? text : "wrong command line");
     const char *command = request->command ? request->command->name : "";
@@ -56,14 +53,8 @@ int tool_report_usage(const struct tool_request *request, const char *format, ..
 
 void tool_print_field(const char *label, const char *value)
 {
-    if (!value || !*value)
-        return;
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
-    fprintf(out, "%s: ", label);
-    text_put(out, value);
-    fputc('\n', out);
-    wrap_end(&wrap);
+    if (value && *value)
+        text_format_line(stdout, "", "%s: %s", label, value);
 }
 
 int tool_print_json(const struct tool_request *request, json_object *json)

@@ -1,8 +1,7 @@
 /*
  * tool.h - the commands of memories-plugin
  *
- * commands.c describes every command and option. The parser, --help, and the test that the man page is complete use
- * this description.
+ * commands.c describes every command and option. The parser and --help use this description.
  */
 #ifndef SDK_TOOL_TOOL_H
 #define SDK_TOOL_TOOL_H
@@ -12,6 +11,8 @@
 #include <stdint.h>
 
 #include <memories/memories.h>
+
+#include "cli/terminal/option_table.h"
 
 /* The exit codes of memories-plugin(1). */
 enum tool_exit {
@@ -37,15 +38,6 @@ enum tool_option_id {
     TOOL_OPTION_VERSION,
     TOOL_OPTION_COUNT
 };
-#define TOOL_OPTION(id) (UINT64_C(1) << TOOL_OPTION_##id)
-
-struct tool_option {
-    const char *name;     /* "plugin-path" */
-    const char *argument; /* "DIR"; NULL if the option has no argument; "[=KIND]": the argument may be left out */
-    const char *help;     /* one sentence without a full stop */
-    char letter;          /* 0: no short form */
-};
-extern const struct tool_option tool_options[TOOL_OPTION_COUNT];
 
 struct tool_request;
 
@@ -54,17 +46,15 @@ struct tool_command {
     const char *arguments; /* "FILE" */
     const char *summary;   /* one sentence without a full stop */
     const char *details;   /* more sentences for --help, or "" */
-    uint64_t options;      /* all except --help */
+    bool options[TOOL_OPTION_COUNT];
     unsigned arguments_min, arguments_max;
     int (*run)(const struct tool_request *request);
 };
-extern const struct tool_command tool_commands[];
-extern const size_t tool_command_count;
 
 /* One command line. The strings are those of argv. */
 struct tool_request {
     const struct tool_command *command; /* NULL until it is known */
-    uint64_t given;
+    bool given[TOOL_OPTION_COUNT];
     const char *values[TOOL_OPTION_COUNT]; /* NULL if the option was not given, or has no argument */
     char **arguments;
     unsigned argument_count;
@@ -72,7 +62,7 @@ struct tool_request {
 
 static inline bool tool_has(const struct tool_request *request, enum tool_option_id option)
 {
-    return request->given >> option & 1;
+    return request->given[option];
 }
 
 /* Reads the command line. Returns -1 to go on. Otherwise everything has been printed, and it returns the exit code. */

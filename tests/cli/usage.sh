@@ -27,6 +27,7 @@ wrong 'unknown option --bogus' list --bogus
 wrong 'unknown option -Z' list -Z
 wrong 'option --set needs a value' deploy x --set
 wrong 'option -s needs a value' deploy x -s
+wrong 'option --listen needs a value' agent --listen
 wrong 'option --json takes no value' list --json=yes
 wrong 'option --p may mean --provider or --passphrase-file' deploy --p local x
 wrong 'deploy needs FILE' deploy
