@@ -2,7 +2,6 @@
 #include "operations/backup/offsite_object.h"
 
 #include <string.h>
-#include <sys/stat.h>
 
 #include "common/base/path.h"
 #include "common/base/text.h"
@@ -14,8 +13,6 @@
 
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 #define REQUEST_TIMEOUT_MS 15000
-/* One page of a bucket's list. */
-#define LISTED_MAX 1000
 #define LIST_TIMEOUT_MS 3000
 /* Without progress. A backup that is given up has to be made again, which may stop services. */
 #define TRANSFER_TIMEOUT_MS 300000
@@ -86,16 +83,9 @@ int backup_object_send(const struct backup_object *object, enum place_verb verb,
 
 int64_t backup_object_bytes(const struct backup_object *object)
 {
-    if (!path_is_url(place_address(object->folder))) {
-        struct stat info;
-        AUTO_FREE char *path = text_format("%s/%s", place_address(object->folder), object->name);
-        return path && !stat(path, &info) ? info.st_size : 0;
-    }
-    struct place_request list = { .verb = PLACE_LIST, .name = "", .limit = LISTED_MAX };
-    int64_t bytes = 0;
-    if (!place_send(object->folder, &list, 1, (struct place_limits){ &object->context->cancel, LIST_TIMEOUT_MS }, NULL))
-        for (size_t i = 0; i < list.object_count; i++)
-            bytes = strcmp(list.objects[i].name, object->name) ? bytes : list.objects[i].bytes;
+    struct place_request list = { .verb = PLACE_LIST, .name = "", .only = object->name };
+    place_send(object->folder, &list, 1, (struct place_limits){ &object->context->cancel, LIST_TIMEOUT_MS }, NULL);
+    int64_t bytes = list.object_count ? list.objects[0].bytes : 0;
     place_requests_clear(&list, 1);
     return bytes;
 }

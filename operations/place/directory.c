@@ -256,8 +256,9 @@ static int describe(const struct access *access, const char *name, memories_erro
     AUTO_FREE char *path = text_format("%s/%s", access->place->address, name);
     if (!path)
         return error_no_memory(error);
-    if (lstat(path, &info)) /* If it is gone, the listing begins again: it may lack what has taken its place. */
-        return fail("list", path, error);
+    /* If one of many is gone, the listing begins again: it may lack what has taken its place. */
+    if (lstat(path, &info))
+        return access->request->only && errno == ENOENT ? 0 : fail("list", path, error);
     return S_ISREG(info.st_mode) ? place_add_object(access->request, name, info.st_size, modified_ms(&info), error) : 0;
 }
 
@@ -266,7 +267,7 @@ static int list_objects(const struct access *access, memories_error **error)
     struct place_request *request = access->request, names = { .name = request->name };
     size_t limit = request->limit ? request->limit : SIZE_MAX;
     request->now_ms = read_clock(access->place->address);
-    int failed = read_names(access, &names, error);
+    int failed = request->only ? describe(access, request->only, error) : read_names(access, &names, error);
     place_sort_objects(&names);
     for (size_t i = 0; !failed && i < names.object_count && request->object_count < limit; i++)
         failed = describe(access, names.objects[i].name, error);

@@ -74,6 +74,7 @@ static struct place_request unanswered(const struct place_request *request)
                                    .content_bytes = request->content_bytes,
                                    .file = request->file,
                                    .limit = request->limit,
+                                   .only = request->only,
                                    .skips_comparison = request->skips_comparison };
 }
 
@@ -137,7 +138,8 @@ static bool has_file(const struct place_request *request)
 static bool is_valid(const struct place_request *request)
 {
     return (request->verb == PLACE_LIST ? place_is_folder(request->name) : place_is_name(request->name)) &&
-           request->content_bytes <= PLACE_CONTENT_MAX && (request->file || !has_file(request));
+           (!request->only || place_is_name(request->only)) && request->content_bytes <= PLACE_CONTENT_MAX &&
+           (request->file || !has_file(request));
 }
 
 static struct batch next_batch(struct place_request *requests, size_t count)

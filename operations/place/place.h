@@ -55,7 +55,8 @@ struct place_request {
     const void *content;
     size_t content_bytes;
     const char *file;
-    size_t limit; /* LIST: only the first so many; 0: all */
+    size_t limit;     /* LIST: only the first so many; 0: all */
+    const char *only; /* LIST: only the object with this name, which is below the folder; NULL: all */
     /* CREATE: any refusal is PLACE_EXISTS, without `found`. That saves a round trip, but a lost answer looks the same.
      */
     bool skips_comparison;

@@ -67,6 +67,8 @@ static int add_operation(const struct exchange *exchange, json_object *operation
         failed |= set_content(operation, request);
     if (request->verb == PLACE_LIST)
         failed |= json_set_int(operation, "limit", (int64_t)page_limit(exchange, request));
+    if (request->only)
+        failed |= json_set_string(operation, "name", request->only);
     if (cursor)
         failed |= json_set_string(operation, "cursor", cursor);
     if (request->verb == PLACE_UPLOAD || request->verb == PLACE_DOWNLOAD)
@@ -164,7 +166,7 @@ static int take_page(const struct exchange *exchange, struct place_request *list
             return defect(exchange, listing, "with an object whose \"name\" lacks the prefix", error);
         if (bytes < 0 || modified_ms < 0)
             return defect(exchange, listing, "with an object that lacks \"bytes\" or \"modified_ms\"", error);
-        if (place_is_name(name))
+        if (listing->only ? !strcmp(name, listing->only) : place_is_name(name))
             failed = place_add_object(listing, name, bytes, modified_ms, error);
     }
     return failed;
@@ -177,7 +179,7 @@ static int take_pages(const struct exchange *exchange, struct place_request *lis
     for (int pages = 1;; pages++) {
         const char *cursor = json_get_string(page, "cursor");
         int failed = take_page(exchange, listing, page, error);
-        if (failed || !cursor || !page_limit(exchange, listing))
+        if (failed || !cursor || !page_limit(exchange, listing) || (listing->only && listing->object_count))
             return failed;
         AUTO_JSON json_object *results = NULL;
         enum place_outcome outcome;

@@ -65,6 +65,7 @@ bucket_faults
 
 echo "without that room nothing stops"
 leave_room 3
+(cd "$objects" && seq -f earlier-%g 1000 | xargs touch) # the backup is not on the first page of its folder
 refuses_restore
 refuses s3://bucket/backups/thursday.backup "the state directory $MEMORIES_STATE_DIR has no room for the backup"
 wait_until 20 has_started 5

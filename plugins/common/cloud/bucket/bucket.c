@@ -51,7 +51,8 @@ static int32_t parse_operation(const struct bucket_call *bucket, struct bucket_o
         return plugin_fail(bucket->call, MEMORIES_UNSUPPORTED, NULL, "upgrade the provider",
                            "the request of objects has an unknown operation");
     operation->verb = verbs[row].verb;
-    const char *member = operation->verb == BUCKET_LIST ? "prefix" : "name";
+    /* The one object that a list asks for comes first among those whose names begin with its own. */
+    const char *member = operation->verb == BUCKET_LIST && !json_get(operation->document, "name") ? "prefix" : "name";
     const char *name = json_get_string(operation->document, member);
     operation->key = name ? plugin_format(bucket->call, "%s%s", bucket->cloud->bucket.prefix, name) : NULL;
     if (!operation->key ||

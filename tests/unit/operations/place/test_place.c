@@ -258,6 +258,22 @@ static void transfer(size_t count)
     assert_file("down", bytes, count);
 }
 
+START_TEST(a_listing_finds_one_object_among_many)
+{
+    static const char *const names[] = { "a", "b", "c", "d", "e", "e.more", "f" };
+    open_kind(_i);
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
+        must(PLACE_CREATE, names[i], names[i]);
+    struct place_request lists[] = { { .verb = PLACE_LIST, .name = "", .only = "e.more" },
+                                     { .verb = PLACE_LIST, .name = "", .only = "e." } };
+    ck_assert_int_eq(place_send(place, lists, ARRAY_COUNT(lists), limits, &error), 0);
+    ck_assert_uint_eq(lists[0].object_count, 1);
+    ck_assert_int_eq(lists[0].objects[0].bytes, strlen("e.more"));
+    ck_assert_uint_eq(lists[1].object_count, 0);
+    place_requests_clear(lists, ARRAY_COUNT(lists));
+}
+END_TEST
+
 START_TEST(files_go_up_and_down)
 {
     open_kind(_i);
@@ -300,6 +316,10 @@ START_TEST(long_listings_have_only_objects)
     ck_assert(mode_of(ROOT "/a/.memories-draft-new") && !mode_of(ROOT "/a/.memories-draft-old"));
     ck_assert(mode_of(ROOT "/a/.draft-letter"));
     ck_assert_int_eq(ask(PLACE_GET, "a/pipe", NULL), PLACE_ABSENT);
+    struct place_request beyond_first_page = { .verb = PLACE_LIST, .name = "", .only = "a/1000" };
+    ck_assert_int_eq(place_send(place, &beyond_first_page, 1, limits, &error), 0);
+    ck_assert_uint_eq(beyond_first_page.object_count, 1);
+    place_requests_clear(&beyond_first_page, 1);
 }
 END_TEST
 
@@ -512,6 +532,7 @@ int main(void)
     tcase_add_loop_test(tests, an_object_is_created_once, 0, KINDS);
     tcase_add_loop_test(tests, a_race_has_one_winner, 0, KINDS);
     tcase_add_loop_test(tests, listings_are_ordered_and_limited, 0, KINDS);
+    tcase_add_loop_test(tests, a_listing_finds_one_object_among_many, 0, KINDS);
     tcase_add_loop_test(tests, files_go_up_and_down, 0, KINDS);
     tcase_add_loop_test(tests, long_listings_have_only_objects, 0, JAR);
     tcase_add_loop_test(tests, objects_have_the_permissions_of_the_directory, 0, JAR);
