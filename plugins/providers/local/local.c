@@ -63,6 +63,42 @@ const char *local_node_of_key(const char *key)
     return strncmp(key, LOCAL_NODE_PREFIX, length) || !local_node_name_allowed(key + length) ? NULL : key + length;
 }
 
+static const char *text_or_null(const char *text)
+{
+    return *text ? text : NULL;
+}
+
+static struct memories_error_detail detail_of(const struct problem *problem)
+{
+    return (struct memories_error_detail){
+        .size = sizeof(struct memories_error_detail),
+        .code = problem->code,
+        .message = problem->message,
+        .where = text_or_null(problem->where),
+        .cause = text_or_null(problem->cause),
+        .hint = text_or_null(problem->hint),
+    };
+}
+
+int32_t problem_fail(struct memories_call *call, const struct problem *problem)
+{
+    struct memories_error_detail detail = detail_of(problem);
+    return plugin_host->fail(call, &detail);
+}
+
+int32_t problem_fail_operation(struct memories_call *call, size_t index, const struct problem *problem)
+{
+    struct memories_error_detail detail = detail_of(problem);
+    plugin_host->operation_failed(call, index, &detail);
+    return problem->code;
+}
+
+void problem_log(struct memories_call *call, int32_t level, const char *what, const struct problem *problem)
+{
+    plugin_log(call, level, "%s%s%s%s%s", what ? what : "", what ? ": " : "", problem->message,
+               *problem->cause ? ": " : "", problem->cause);
+}
+
 MEMORIES_PLUGIN_DESCRIPTION(
     description,
     "{\"version\": 1,"

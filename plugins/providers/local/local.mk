@@ -58,8 +58,6 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/port.h \
 	plugins/providers/local/prepare.c \
 	plugins/providers/local/prepare.h \
-	plugins/providers/local/problem.c \
-	plugins/providers/local/problem.h \
 	plugins/providers/local/program.c \
 	plugins/providers/local/program.h \
 	plugins/providers/local/programs.c \

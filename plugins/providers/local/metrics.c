@@ -149,9 +149,8 @@ static int32_t read_node(const struct local *local, const struct request *reques
     }
     if (!local_exists(directory))
         return 0;
-    struct node_error error;
-    if (node_metrics_read(directory, request->start_ms - LOOK_BACK_MS, request->end_ms, take_sample, &reading, &error))
-        return problem_from_node(problem, &error);
+    if (node_metrics_read(directory, request->start_ms - LOOK_BACK_MS, request->end_ms, take_sample, &reading, problem))
+        return problem->code;
     finish_period(&reading);
     return reading.failed ? problem_no_memory(problem) : 0;
 }

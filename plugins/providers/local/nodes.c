@@ -137,7 +137,7 @@ void plugged_nodes_clear(struct plugged_nodes *nodes)
 static void blame(struct problem *problem, const struct node_job *job)
 {
     if (job->result && !problem->code)
-        problem_from_node(problem, &job->error);
+        *problem = job->error;
 }
 
 /* Disconnects nodes that are deleted, also those of which only a namespace is left. */

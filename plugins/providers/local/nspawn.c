@@ -10,6 +10,7 @@
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/files.h"
+#include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"

@@ -1,12 +1,10 @@
-/* problem.c - why something failed: filling and reporting */
+/* problem.c - why something failed, see problem.h */
 #include "plugins/providers/local/problem.h"
 
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-
-#include "sdk/kit/plugin.h"
 
 __attribute__((format(printf, 2, 0))) static void format_text(char text[PROBLEM_TEXT_BYTES], const char *format,
                                                               va_list arguments)
@@ -25,6 +23,8 @@ static void trim(char text[PROBLEM_TEXT_BYTES])
 
 int32_t problem_set(struct problem *problem, int32_t code, const char *format, ...)
 {
+    if (!problem)
+        return code;
     *problem = (struct problem){ .code = code };
     va_list arguments;
     va_start(arguments, format);
@@ -44,6 +44,8 @@ static int32_t code_of_errno(int number)
         return MEMORIES_DENIED;
     case ENOMEM:
         return MEMORIES_NO_MEMORY;
+    case ETIMEDOUT:
+        return MEMORIES_TIMEOUT;
     default:
         return MEMORIES_FAILED;
     }
@@ -51,12 +53,14 @@ static int32_t code_of_errno(int number)
 
 int32_t problem_set_errno(struct problem *problem, int number, const char *format, ...)
 {
+    if (!problem)
+        return code_of_errno(number);
     *problem = (struct problem){ .code = code_of_errno(number) };
     va_list arguments;
     va_start(arguments, format);
     format_text(problem->message, format, arguments);
     va_end(arguments);
-    problem_cause(problem, "%s", strerrordesc_np(number));
+    problem_cause(problem, "%s", strerrordesc_np(number) ? strerrordesc_np(number) : "unknown error");
     return problem->code;
 }
 
@@ -65,59 +69,23 @@ int32_t problem_no_memory(struct problem *problem)
     return problem_set(problem, MEMORIES_NO_MEMORY, "out of memory");
 }
 
-int32_t problem_from_node(struct problem *problem, const struct node_error *error)
-{
-    problem_set(problem, error->code, "%s", error->message);
-    problem_cause(problem, "%s", error->cause);
-    problem_hint(problem, "%s", error->hint);
-    return problem->code;
-}
-
-#define DEFINE_PART(part)                                                  \
+#define DEFINE_PART(part)                                                 \
     void problem_##part(struct problem *problem, const char *format, ...) \
-    {                                                                      \
-        va_list arguments;                                                 \
-        va_start(arguments, format);                                       \
-        format_text(problem->part, format, arguments);                     \
-        va_end(arguments);                                                 \
-        trim(problem->part);                                               \
+    {                                                                     \
+        if (!problem)                                                     \
+            return;                                                       \
+        va_list arguments;                                                \
+        va_start(arguments, format);                                      \
+        format_text(problem->part, format, arguments);                    \
+        va_end(arguments);                                                \
+        trim(problem->part);                                              \
     }
 DEFINE_PART(where)
 DEFINE_PART(cause)
 DEFINE_PART(hint)
 
-static const char *text_or_null(const char *text)
+void problem_print(const struct problem *problem)
 {
-    return *text ? text : NULL;
-}
-
-static struct memories_error_detail detail_of(const struct problem *problem)
-{
-    return (struct memories_error_detail){
-        .size = sizeof(struct memories_error_detail),
-        .code = problem->code,
-        .message = problem->message,
-        .where = text_or_null(problem->where),
-        .cause = text_or_null(problem->cause),
-        .hint = text_or_null(problem->hint),
-    };
-}
-
-int32_t problem_fail(struct memories_call *call, const struct problem *problem)
-{
-    struct memories_error_detail detail = detail_of(problem);
-    return plugin_host->fail(call, &detail);
-}
-
-int32_t problem_fail_operation(struct memories_call *call, size_t index, const struct problem *problem)
-{
-    struct memories_error_detail detail = detail_of(problem);
-    plugin_host->operation_failed(call, index, &detail);
-    return problem->code;
-}
-
-void problem_log(struct memories_call *call, int32_t level, const char *what, const struct problem *problem)
-{
-    plugin_log(call, level, "%s%s%s%s%s", what ? what : "", what ? ": " : "", problem->message,
-               *problem->cause ? ": " : "", problem->cause);
+    fprintf(stderr, "memories: %s%s%s%s%s\n", problem->message, *problem->cause ? ": " : "", problem->cause,
+            *problem->hint ? "\n  " : "", problem->hint);
 }

@@ -1,15 +1,13 @@
 /*
- * problem.h - an error on its way to the slot that reports it
+ * problem.h - an error of the provider or of its programs, on its way to the slot or the program that reports it
  *
  * Each operation of a batch can have its own error, but a call has only one. So functions fill this struct, and
- * return 0 or the code that they have put into it.
+ * return 0 or the code that they have put into it. The functions that fill it do nothing for NULL.
  */
 #ifndef LOCAL_PROBLEM_H
 #define LOCAL_PROBLEM_H
 
 #include <memories/plugin.h>
-
-#include "plugins/providers/local/node/node_client.h"
 
 /* Room for a message with two file names. Longer text is cut. */
 #define PROBLEM_TEXT_BYTES 1024
@@ -31,11 +29,15 @@ int32_t problem_set(struct problem *problem, int32_t code, const char *format, .
 int32_t problem_set_errno(struct problem *problem, int number, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 int32_t problem_no_memory(struct problem *problem);
-int32_t problem_from_node(struct problem *problem, const struct node_error *error);
 
 void problem_where(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
 void problem_cause(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
 void problem_hint(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
+
+/* For the provider's programs: writes it to standard error. */
+void problem_print(const struct problem *problem);
+
+/* For the provider itself (local.c): */
 
 /* Logs message and cause. what: what it is about, or NULL. */
 void problem_log(struct memories_call *call, int32_t level, const char *what, const struct problem *problem);

@@ -67,7 +67,7 @@ static int add_node(const struct local *local, const char *node, size_t lines, j
     AUTO_FREE char *directory = local_node_directory(local, node);
     if (!directory)
         return MEMORIES_NO_MEMORY;
-    struct node_error ignored;
+    struct problem ignored;
     bool runs = node_is_running(directory);
     /* The time is spent for one halted supervisor only. */
     bool is_asked = runs && !(json_get(result, "silent") && node_is_halted(directory));

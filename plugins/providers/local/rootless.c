@@ -7,6 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "plugins/providers/local/files.h"
+#include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless/subid.h"
@@ -129,8 +130,7 @@ int32_t rootless_hold(const char *directory, struct problem *problem)
 
 int32_t rootless_release(const char *directory, struct problem *problem)
 {
-    struct node_error error = { 0 };
-    return node_stop(directory, RELEASE_TIMEOUT_MS, &error) ? problem_from_node(problem, &error) : 0;
+    return node_stop(directory, RELEASE_TIMEOUT_MS, problem);
 }
 
 int32_t rootless_directory_remove(const char *path, struct problem *problem)

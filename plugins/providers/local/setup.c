@@ -21,7 +21,7 @@ static json_object *commands_of(json_object *definition)
 /* The state of a node whose commands are not done: they still run, or one has failed. */
 static uint32_t state_of_commands(const char *directory, struct problem *problem)
 {
-    struct node_error error;
+    struct problem error;
     AUTO_FREE char *text = node_status(directory, STATUS_TIMEOUT_MS, &error);
     AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
     const char *commands = json_get_string(status, "commands");

@@ -3,6 +3,7 @@
 #define LOCAL_SETUP_H
 
 #include <json-c/json.h>
+#include <stdbool.h>
 
 #include "plugins/providers/local/problem.h"
 

@@ -293,8 +293,7 @@ static int32_t clear_the_way(const struct local *local, json_object *record, jso
 
 static int32_t stop(const char *directory, struct problem *problem)
 {
-    struct node_error error;
-    return node_stop(directory, STOP_TIMEOUT_MS, &error) ? problem_from_node(problem, &error) : 0;
+    return node_stop(directory, STOP_TIMEOUT_MS, problem);
 }
 
 int32_t balancer_stop(const struct local *local, struct problem *problem)
@@ -311,10 +310,9 @@ static int32_t launch(const struct balancer *balancer, struct problem *problem)
         write_definition(balancer, problem) || write_configuration(balancer->directory, balancer->record, problem) ||
         clear_the_way(balancer->local, balancer->record, NULL, problem))
         return problem->code;
-    struct node_error error;
     struct problem ignored;
-    if (node_start(balancer->directory, supervisor, &error))
-        return problem_from_node(problem, &error);
+    if (node_start(balancer->directory, supervisor, problem))
+        return problem->code;
     if (balancer_await(balancer->directory, problem))
         stop(balancer->directory, &ignored);
     return problem->code;

@@ -223,7 +223,7 @@ json_object *balancer_see_members(const char *directory, bool *is_late)
 
 const char *balancer_find_hang(const char *directory)
 {
-    struct node_error error;
+    struct problem error;
     AUTO_FREE char *text = node_status(directory, LOOK_TIMEOUT_S * 1000, &error);
     AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
     if (!text && error.code == MEMORIES_TIMEOUT)

@@ -58,16 +58,16 @@ static unsigned choose_id(const struct accounts *accounts, const char *name)
     return 0;
 }
 
-static int32_t refuse_without_id(const char *name, struct node_error *error)
+static int32_t refuse_without_id(const char *name, struct problem *error)
 {
-    node_fail(error, MEMORIES_FAILED, "no id from %u to %u is free for %s", FIRST_ID, FIRST_ID + ID_COUNT - 1, name);
-    node_hint(error, "create it on this machine");
+    problem_set(error, MEMORIES_FAILED, "no id from %u to %u is free for %s", FIRST_ID, FIRST_ID + ID_COUNT - 1, name);
+    problem_hint(error, "create it on this machine");
     return error->code;
 }
 
 /* Adds either the accounts that are apart, or the other ones. */
 static int32_t add_accounts(struct accounts *accounts, const struct node_definition *definition, bool are_apart,
-                            struct node_error *error)
+                            struct problem *error)
 {
     for (size_t i = 0; i < definition->service_count; i++) {
         const char *name = definition->services[i].user;
@@ -85,8 +85,7 @@ static int32_t add_accounts(struct accounts *accounts, const struct node_definit
     return MEMORIES_OK;
 }
 
-static int32_t find_accounts(struct accounts *accounts, const struct node_definition *definition,
-                             struct node_error *error)
+static int32_t find_accounts(struct accounts *accounts, const struct node_definition *definition, struct problem *error)
 {
     const struct group *group = getgrnam(GROUP);
     accounts->group = group ? group->gr_gid : choose_id(accounts, GROUP);
@@ -94,7 +93,7 @@ static int32_t find_accounts(struct accounts *accounts, const struct node_defini
         return refuse_without_id("the group " GROUP, error);
     accounts->items = calloc(definition->service_count, sizeof *accounts->items);
     if (!accounts->items)
-        return node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
+        return problem_no_memory(error);
     int32_t failed = add_accounts(accounts, definition, false, error);
     accounts->sharing = accounts->count;
     return failed ? failed : add_accounts(accounts, definition, true, error);
@@ -109,12 +108,12 @@ void accounts_clear(struct accounts *accounts)
 /* ---- The node's mounts ---- */
 
 /* Without other namespaces the node still gets what the machine mounts later. */
-static int32_t part_mounts(struct node_error *error)
+static int32_t part_mounts(struct problem *error)
 {
     if (!unshare(CLONE_NEWNS) && !mount("none", "/", "none", MS_REC | MS_SLAVE, NULL))
         return MEMORIES_OK;
-    node_fail_errno(error, errno, "can't give the node the mounts that a service with a user needs");
-    node_hint(error, "run as root on a machine that allows a mount namespace, or set user: root");
+    problem_set_errno(error, errno, "can't give the node the mounts that a service with a user needs");
+    problem_hint(error, "run as root on a machine that allows a mount namespace, or set user: root");
     return error->code;
 }
 
@@ -130,14 +129,14 @@ static int open_directory(const char *node_path, const char *name)
     return info.st_uid ? 0 : chmod(target, (info.st_mode & 07777) | 0755);
 }
 
-static int32_t open_directories(const struct accounts *accounts, const char *path, struct node_error *error)
+static int32_t open_directories(const struct accounts *accounts, const char *path, struct problem *error)
 {
     if ((mkdir(NODE_OPEN_DIRECTORY, 0700) && errno != EEXIST) ||
         mount("tmpfs", NODE_OPEN_DIRECTORY, "tmpfs", MS_NOSUID | MS_NODEV, "mode=755") ||
         mkdir(ACCOUNTS_ROOT_HOME, 0700) || open_directory(path, "config") || open_directory(path, "data") ||
         open_directory(path, "log") || chown(NODE_OPEN_DIRECTORY "/log", 0, accounts->group) ||
         chmod(NODE_OPEN_DIRECTORY "/log", 01775))
-        return node_fail_errno(error, errno, "can't put the directories of %s into " NODE_OPEN_DIRECTORY, path);
+        return problem_set_errno(error, errno, "can't put the directories of %s into " NODE_OPEN_DIRECTORY, path);
     return MEMORIES_OK;
 }
 
@@ -180,7 +179,7 @@ static int add_users(const struct accounts *accounts)
 }
 
 int32_t accounts_furnish(struct accounts *accounts, const struct node_definition *definition, const char *path,
-                         struct node_error *error)
+                         struct problem *error)
 {
     *accounts = (struct accounts){ .has_low_port = definition->has_low_port, .definition = definition };
     if (!definition->has_users)
@@ -191,7 +190,7 @@ int32_t accounts_furnish(struct accounts *accounts, const struct node_definition
     if (!failed)
         failed = open_directories(accounts, path, error);
     if (!failed && (add_group(accounts) || add_users(accounts)))
-        failed = node_fail_errno(error, errno, "can't add the services' accounts to the node's /etc");
+        failed = problem_set_errno(error, errno, "can't add the services' accounts to the node's /etc");
     return failed;
 }
 
@@ -256,25 +255,25 @@ static int give_configuration(const struct accounts *accounts, const FTSENT *ent
 }
 
 /* It follows no link that a service may have laid: root would give away what it points to. */
-static int32_t give_tree(const struct accounts *accounts, char *root, give_function *give, struct node_error *error)
+static int32_t give_tree(const struct accounts *accounts, char *root, give_function *give, struct problem *error)
 {
     char *roots[] = { root, NULL };
     FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_XDEV, NULL);
     if (!tree)
-        return node_fail_errno(error, errno, "can't list %s", root);
+        return problem_set_errno(error, errno, "can't list %s", root);
     int32_t failed = MEMORIES_OK;
     for (FTSENT *entry; (entry = fts_read(tree));) {
         int number = entry->fts_errno;
         if (!number && entry->fts_info != FTS_DP && give(accounts, entry))
             number = errno;
         if (number && !failed)
-            failed = node_fail_errno(error, number, "can't give %s to %s", entry->fts_path, accounts->items[0].name);
+            failed = problem_set_errno(error, number, "can't give %s to %s", entry->fts_path, accounts->items[0].name);
     }
     fts_close(tree);
     return failed;
 }
 
-int32_t accounts_give_files(const struct accounts *accounts, struct node_error *error)
+int32_t accounts_give_files(const struct accounts *accounts, struct problem *error)
 {
     char configuration[] = NODE_OPEN_DIRECTORY "/config", data[] = NODE_OPEN_DIRECTORY "/data";
     if (!accounts->count)

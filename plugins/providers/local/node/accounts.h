@@ -38,7 +38,7 @@ struct accounts {
 /* In the supervisor, before it starts anything: finds the accounts, and makes the mounts. `path` is the node's
  * directory. It does nothing if all services are root's. `accounts` has to be cleared after a failure too. */
 int32_t accounts_furnish(struct accounts *accounts, const struct node_definition *definition, const char *path,
-                         struct node_error *error);
+                         struct problem *error);
 void accounts_clear(struct accounts *accounts);
 
 /* NULL if `name` is. */
@@ -46,7 +46,7 @@ const struct account *accounts_find(const struct accounts *accounts, const char 
 
 /* Gives the accounts the data, and the closed files of the configuration. No service may run meanwhile. After a failure
  * it goes on with the other files. */
-int32_t accounts_give_files(const struct accounts *accounts, struct node_error *error);
+int32_t accounts_give_files(const struct accounts *accounts, struct problem *error);
 
 /* In a child of the supervisor: gives up root's rights for good. 0, or -1 with errno. */
 int accounts_become(const struct accounts *accounts, const struct account *account);

@@ -1,11 +1,13 @@
-/* base.h - shared by the supervisor and its client: names and errors */
+/* base.h - shared by the supervisor and its client: names and small helpers */
 #ifndef LOCAL_NODE_BASE_H
 #define LOCAL_NODE_BASE_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/socket.h>
 #include <sys/types.h>
+#include <sys/un.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
@@ -31,13 +33,8 @@
 /* How many of them have failed. */
 size_t node_jobs_failed(const struct node_job *nodes, size_t count);
 
-/* Fill `error` (may be NULL) and return its code. */
-int32_t node_fail(struct node_error *error, int32_t code, const char *format, ...) PRINTF_LIKE(3, 4);
-/* The same for a failed system call: code and cause come from `number`, an errno value. */
-int32_t node_fail_errno(struct node_error *error, int number, const char *format, ...) PRINTF_LIKE(3, 4);
-void node_cause(struct node_error *error, const char *format, ...) PRINTF_LIKE(2, 3);
-void node_hint(struct node_error *error, const char *format, ...) PRINTF_LIKE(2, 3);
-
+/* The address of a socket in an open directory. It goes by /proc, because it can have 107 bytes only. */
+struct sockaddr_un node_socket_address(int directory, const char *name);
 /* Writes to a file in place, for /proc and cgroups. */
 int node_write_file(int directory, const char *path, const char *content);
 

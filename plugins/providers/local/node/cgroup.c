@@ -251,13 +251,13 @@ static int limit_processors(const struct cgroup_hierarchy *hierarchy, const char
     return write_value(directory, hierarchy->unified ? "cpu.max" : "cpu.cfs_quota_us", value);
 }
 
-static void first_note(struct node_error *note, int number, const char *what, const char *directory)
+static void first_note(struct problem *note, int number, const char *what, const char *directory)
 {
     if (!note->code)
-        node_fail_errno(note, number, "can't %s cgroup %s", what, directory);
+        problem_set_errno(note, number, "can't %s cgroup %s", what, directory);
 }
 
-void cgroups_join(struct cgroups *groups, const char *path, struct cgroup_share share, struct node_error *note)
+void cgroups_join(struct cgroups *groups, const char *path, struct cgroup_share share, struct problem *note)
 {
     note->code = MEMORIES_OK;
     for (size_t i = 0; i < groups->count; i++) {
@@ -412,14 +412,14 @@ static int remove_tree(const char *path)
 }
 
 static int32_t remove_at(const struct cgroup_hierarchy *hierarchy, const char *path, bool is_flat, int64_t deadline_ms,
-                         struct node_error *error)
+                         struct problem *error)
 {
     char directory[PATH_MAX];
     locate(hierarchy, path, is_flat, directory);
     /* While its processes end, a cgroup can't be deleted (EBUSY), and v1 does not tell when they have ended. */
     while (remove_tree(directory)) {
         if (errno != EBUSY || clock_monotonic_ms() > deadline_ms)
-            return node_fail_errno(error, errno, "can't remove cgroup %s", directory);
+            return problem_set_errno(error, errno, "can't remove cgroup %s", directory);
         poll(NULL, 0, 2);
     }
     for (char *slash; (slash = strrchr(directory, '/')) > directory + strlen(hierarchy->mount);) {
@@ -430,7 +430,7 @@ static int32_t remove_at(const struct cgroup_hierarchy *hierarchy, const char *p
     return MEMORIES_OK;
 }
 
-int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t deadline_ms, struct node_error *error)
+int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t deadline_ms, struct problem *error)
 {
     int32_t failed = MEMORIES_OK;
     for (size_t i = 0; i < groups->count && !failed; i++) {

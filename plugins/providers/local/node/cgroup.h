@@ -44,7 +44,7 @@ struct cgroup_share {
 
 /* Creates the cgroup `path` in each hierarchy and moves this process there. If that fails in one, `note` has the first
  * reason, and the others are still tried. */
-void cgroups_join(struct cgroups *groups, const char *path, struct cgroup_share share, struct node_error *note);
+void cgroups_join(struct cgroups *groups, const char *path, struct cgroup_share share, struct problem *note);
 /* In a v2 hierarchy, a cgroup that contains processes can't give controllers to cgroups below it. So this moves the
  * process one level down, and a container engine in the node can create cgroups beside it. It is called after the
  * cgroup namespace was created, whose root is the present cgroup. */
@@ -68,7 +68,7 @@ void cgroups_thaw(const struct cgroups *groups, const char *path);
 
 /* Kills all processes in the cgroup `path`, and deletes it with the cgroups below it and with parents that are then
  * empty. Both of its places are cleared, flat and nested. */
-int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t deadline_ms, struct node_error *error);
+int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t deadline_ms, struct problem *error);
 
 /* A cgroup path as node.json may name it: relative, printable, without "." and "..". */
 bool cgroup_path_valid(const char *path);

@@ -17,15 +17,15 @@
 #include "plugins/providers/local/node/search_path.h"
 
 int32_t child_setup_init(struct child_setup *setup, const struct node_definition *definition, int directory,
-                         const char *path, struct node_error *error)
+                         const char *path, struct problem *error)
 {
     *setup = (struct child_setup){ .mark = path, .home_directory = -1 };
     setup->home = text_format("%s/data", definition->has_users ? NODE_OPEN_DIRECTORY : path);
     if (!setup->home)
-        return node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
+        return problem_no_memory(error);
     setup->home_directory =
         openat(directory, definition->has_users ? setup->home : "data", O_PATH | O_DIRECTORY | O_CLOEXEC);
-    return setup->home_directory < 0 ? node_fail_errno(error, errno, "can't use the directory %s", setup->home)
+    return setup->home_directory < 0 ? problem_set_errno(error, errno, "can't use the directory %s", setup->home)
                                      : MEMORIES_OK;
 }
 
@@ -49,24 +49,25 @@ static int check_executable(const char *path)
 }
 
 /* Adds a hint for a file that can't be executed for the reason `number`. */
-static void advise(struct node_error *error, int number, const char *path)
+static void advise(struct problem *error, int number, const char *path)
 {
     if (number == EACCES || number == EPERM)
-        node_hint(error, "allow it: chmod +x, or mode: \"0755\" where the configuration has the file");
+        problem_hint(error, "allow it: chmod +x, or mode: \"0755\" where the configuration has the file");
     else if (number == E2BIG)
-        node_hint(error, "its arguments and variables are too long: put the longest into a file of the configuration");
+        problem_hint(error,
+                     "its arguments and variables are too long: put the longest into a file of the configuration");
     else if (number == ENOEXEC)
-        node_hint(error, "it is not a program for this machine; a script begins with a line such as #!/bin/sh");
+        problem_hint(error, "it is not a program for this machine; a script begins with a line such as #!/bin/sh");
     else if (number == ENOENT && !access(path, F_OK))
-        node_hint(error, "what its first line names after #! is not there, or ends with a carriage return");
+        problem_hint(error, "what its first line names after #! is not there, or ends with a carriage return");
     else if (number == ENOENT || number == ENOTDIR)
-        node_hint(error, "correct the path, or put the program there");
+        problem_hint(error, "correct the path, or put the program there");
 }
 
-char *child_find_program(const char *search_path, const char *name, const char *what, struct node_error *error)
+char *child_find_program(const char *search_path, const char *name, const char *what, struct problem *error)
 {
     if (!search_path) {
-        node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
+        problem_no_memory(error);
         return NULL;
     }
     if (strchr(name, '/')) {
@@ -74,7 +75,7 @@ char *child_find_program(const char *search_path, const char *name, const char *
         char *same = number ? NULL : strdup(name);
         if (same)
             return same;
-        node_fail_errno(error, number ? number : ENOMEM, "%s: can't execute %s", what, name);
+        problem_set_errno(error, number ? number : ENOMEM, "%s: can't execute %s", what, name);
         advise(error, number, name);
         return NULL;
     }
@@ -94,10 +95,10 @@ char *child_find_program(const char *search_path, const char *name, const char *
             reason = number;
         free(file);
     }
-    node_fail_errno(error, reason, "%s: can't find the program %s", what, name);
+    problem_set_errno(error, reason, "%s: can't find the program %s", what, name);
     if (reason == ENOENT)
-        node_cause(error, "looked for in %s", search_path);
-    node_hint(error, "install it, or give its full path");
+        problem_cause(error, "looked for in %s", search_path);
+    problem_hint(error, "install it, or give its full path");
     return NULL;
 }
 
@@ -175,7 +176,7 @@ static void execute(const struct child_setup *setup, const struct child *child, 
     if (prctl(PR_SET_PDEATHSIG, SIGKILL) || getppid() != parent)
         _exit(127);
     /* Root's search path may begin with directories that are closed to the account. */
-    struct node_error ignored;
+    struct problem ignored;
     const char *reachable =
         child->account ? child_find_program(child->search_path, child->command[0], "", &ignored) : NULL;
     execve(reachable ? reachable : child->program, child->command, child->environment);
@@ -190,7 +191,7 @@ static void run_child(const struct child_setup *setup, const struct child *child
 }
 
 pid_t child_start(const struct child_setup *setup, char *const *command, char *const *environment, const char *user,
-                  int output, const char *what, struct node_error *error)
+                  int output, const char *what, struct problem *error)
 {
     /* Not kept: the installation may have been moved since the last start. */
     AUTO_FREE char *search_path = node_search_path();
@@ -200,7 +201,7 @@ pid_t child_start(const struct child_setup *setup, char *const *command, char *c
     char **whole = child_environment(setup, search_path, user, environment);
     int report[2];
     if (!whole || pipe2(report, O_CLOEXEC)) {
-        node_fail_errno(error, whole ? errno : ENOMEM, "%s: can't start %s", what, program);
+        problem_set_errno(error, whole ? errno : ENOMEM, "%s: can't start %s", what, program);
         text_free_list(whole);
         return -1;
     }
@@ -219,9 +220,9 @@ pid_t child_start(const struct child_setup *setup, char *const *command, char *c
     close(report[0]);
     if (!reason)
         return child;
-    node_fail_errno(error, reason, "%s: can't execute %s%s%s", what, program, user ? " as " : "", user ? user : "");
+    problem_set_errno(error, reason, "%s: can't execute %s%s%s", what, program, user ? " as " : "", user ? user : "");
     if (user && reason == EACCES)
-        node_hint(error, "put it where this account can reach and execute it, or set user: root");
+        problem_hint(error, "put it where this account can reach and execute it, or set user: root");
     else
         advise(error, reason, program);
     return -1;

@@ -16,12 +16,12 @@ struct child_setup {
 
 /* In the node's mounts. `directory` is the node's, and `path` its path. */
 int32_t child_setup_init(struct child_setup *setup, const struct node_definition *definition, int directory,
-                         const char *path, struct node_error *error);
+                         const char *path, struct problem *error);
 void child_setup_clear(struct child_setup *setup);
 
 /* The path of a program: `name` itself if it has a slash, else the first executable of this name in the search path.
  * NULL with the reason in `error`, which begins with `what`. A `search_path` of NULL means no memory. */
-char *child_find_program(const char *search_path, const char *name, const char *what, struct node_error *error);
+char *child_find_program(const char *search_path, const char *name, const char *what, struct problem *error);
 
 /* The environment of a program: the mark, PATH, HOME, LANG, with a `user` USER and LOGNAME, then its own variables,
  * which may replace all but the mark. Ended by NULL; NULL: no memory. */
@@ -33,6 +33,6 @@ char **child_environment(const struct child_setup *setup, const char *search_pat
  * being executed: -1 with the reason in `error` when it can't.
  */
 pid_t child_start(const struct child_setup *setup, char *const *command, char *const *environment, const char *user,
-                  int output, const char *what, struct node_error *error);
+                  int output, const char *what, struct problem *error);
 
 #endif

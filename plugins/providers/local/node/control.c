@@ -6,31 +6,22 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 
 #include "common/base/clock.h"
 #include "plugins/providers/local/node/base.h"
 
-/* The path goes by /proc, because a socket address has room for 107 bytes only. */
-static struct sockaddr_un address_in(int directory)
-{
-    struct sockaddr_un address = { .sun_family = AF_UNIX };
-    snprintf(address.sun_path, sizeof address.sun_path, "/proc/self/fd/%d/" NODE_SOCKET_FILE, directory);
-    return address;
-}
-
-int32_t control_open(struct control *control, int directory, const char *path, struct node_error *error)
+int32_t control_open(struct control *control, int directory, const char *path, struct problem *error)
 {
     for (size_t i = 0; i < CONTROL_CLIENTS_MAX; i++)
         control->clients[i].fd = -1;
-    struct sockaddr_un address = address_in(directory);
+    struct sockaddr_un address = node_socket_address(directory, NODE_SOCKET_FILE);
     unlinkat(directory, NODE_SOCKET_FILE, 0);
     control->listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     mode_t mask = umask(0177);
     int failed = control->listener < 0 || bind(control->listener, (struct sockaddr *)&address, sizeof address) ||
                  listen(control->listener, 64);
     umask(mask);
-    return failed ? node_fail_errno(error, errno, "can't make the control socket %s/" NODE_SOCKET_FILE, path)
+    return failed ? problem_set_errno(error, errno, "can't make the control socket %s/" NODE_SOCKET_FILE, path)
                   : MEMORIES_OK;
 }
 

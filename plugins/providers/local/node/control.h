@@ -37,7 +37,7 @@ struct control {
  */
 typedef char *control_fn(void *context, json_object *request);
 
-int32_t control_open(struct control *control, int directory, const char *path, struct node_error *error);
+int32_t control_open(struct control *control, int directory, const char *path, struct problem *error);
 void control_close(struct control *control, int directory);
 
 /* Fills at most 1 + CONTROL_CLIENTS_MAX descriptors to wait for; returns how many. */

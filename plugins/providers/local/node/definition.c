@@ -23,7 +23,7 @@
  * nothing. */
 struct reader {
     const char *path;
-    struct node_error *error;
+    struct problem *error;
     int32_t failed;
 };
 
@@ -31,15 +31,15 @@ static void wrong(struct reader *reader, const char *where, const char *key, con
 {
     if (reader->failed)
         return;
-    reader->failed = node_fail(reader->error, MEMORIES_INVALID, "%s/" NODE_DEFINITION_FILE ": %s%s%s is not %s",
-                               reader->path, where, *where ? "." : "", key, expected);
+    reader->failed = problem_set(reader->error, MEMORIES_INVALID, "%s/" NODE_DEFINITION_FILE ": %s%s%s is not %s",
+                                 reader->path, where, *where ? "." : "", key, expected);
 }
 
 static void no_memory(struct reader *reader)
 {
     if (!reader->failed)
-        reader->failed = node_fail(reader->error, MEMORIES_NO_MEMORY, "out of memory reading %s/" NODE_DEFINITION_FILE,
-                                   reader->path);
+        reader->failed = problem_set(reader->error, MEMORIES_NO_MEMORY,
+                                     "out of memory reading %s/" NODE_DEFINITION_FILE, reader->path);
 }
 
 static char *copy(struct reader *reader, const char *text)
@@ -367,25 +367,25 @@ static void read_definition(struct reader *reader, json_object *from, struct nod
 }
 
 /* The file names programs that this user will run, so it must belong to this user. */
-static char *read_own_file(int directory, const char *path, struct node_error *error)
+static char *read_own_file(int directory, const char *path, struct problem *error)
 {
     struct stat info;
     if (fstatat(directory, NODE_DEFINITION_FILE, &info, AT_SYMLINK_NOFOLLOW)) {
-        node_fail_errno(error, errno, "can't use %s/" NODE_DEFINITION_FILE, path);
+        problem_set_errno(error, errno, "can't use %s/" NODE_DEFINITION_FILE, path);
         return NULL;
     }
     if (!S_ISREG(info.st_mode) || info.st_uid != geteuid() || (info.st_mode & (S_IWGRP | S_IWOTH))) {
-        node_fail(error, MEMORIES_DENIED, "%s/" NODE_DEFINITION_FILE " can be written by others", path);
-        node_hint(error, "it must be a file of your own with mode 0600");
+        problem_set(error, MEMORIES_DENIED, "%s/" NODE_DEFINITION_FILE " can be written by others", path);
+        problem_hint(error, "it must be a file of your own with mode 0600");
         return NULL;
     }
     char *content = fs_read(directory, NODE_DEFINITION_FILE, SIZE_MAX, NULL);
     if (!content)
-        node_fail_errno(error, errno, "can't read %s/" NODE_DEFINITION_FILE, path);
+        problem_set_errno(error, errno, "can't read %s/" NODE_DEFINITION_FILE, path);
     return content;
 }
 
-int32_t definition_read(int directory, const char *path, struct node_definition *definition, struct node_error *error)
+int32_t definition_read(int directory, const char *path, struct node_definition *definition, struct problem *error)
 {
     *definition = (struct node_definition){ 0 };
     AUTO_FREE char *content = read_own_file(directory, path, error);
@@ -394,9 +394,9 @@ int32_t definition_read(int directory, const char *path, struct node_definition 
     enum json_tokener_error parsed;
     AUTO_JSON json_object *from = json_tokener_parse_verbose(content, &parsed);
     if (!json_object_is_type(from, json_type_object)) {
-        node_fail(error, MEMORIES_INVALID, "%s/" NODE_DEFINITION_FILE " is not a JSON object", path);
+        problem_set(error, MEMORIES_INVALID, "%s/" NODE_DEFINITION_FILE " is not a JSON object", path);
         if (parsed != json_tokener_success)
-            node_cause(error, "%s", json_tokener_error_desc(parsed));
+            problem_cause(error, "%s", json_tokener_error_desc(parsed));
         return MEMORIES_INVALID;
     }
     struct reader reader = { path, error, MEMORIES_OK };

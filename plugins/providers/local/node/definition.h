@@ -65,7 +65,7 @@ struct node_definition {
 };
 
 /* Reads node.json in `directory`, a descriptor; `path` names the directory in errors. */
-int32_t definition_read(int directory, const char *path, struct node_definition *definition, struct node_error *error);
+int32_t definition_read(int directory, const char *path, struct node_definition *definition, struct problem *error);
 void definition_free(struct node_definition *definition);
 
 #endif

@@ -36,30 +36,30 @@ static void forward(int number)
 }
 
 /* The supervisor's process id; 0 with an error. */
-static pid_t ask_supervisor(const char *path, struct node_error *error)
+static pid_t ask_supervisor(const char *path, struct problem *error)
 {
     AUTO_FREE char *text = node_status(path, STATUS_TIMEOUT_MS, error);
     AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
     pid_t pid = (pid_t)json_get_int(status, "pid", 0);
     if (text && pid <= 0)
-        node_fail(error, MEMORIES_INTERNAL, "the supervisor of %s does not tell its process id", path);
+        problem_set(error, MEMORIES_INTERNAL, "the supervisor of %s does not tell its process id", path);
     return pid > 0 ? pid : 0;
 }
 
 /* Holds the supervisor's process, because the program has to end with it. */
-static int32_t hold_supervisor(const char *path, struct process *supervisor, struct node_error *error)
+static int32_t hold_supervisor(const char *path, struct process *supervisor, struct problem *error)
 {
     pid_t pid = ask_supervisor(path, error);
     if (!pid)
         return error->code;
     /* The id is asked again, because another process could have it if the supervisor ended before it was held. */
     bool same = process_hold(supervisor, pid, 0) && supervisor->pidfd >= 0 && ask_supervisor(path, error) == pid;
-    return same ? MEMORIES_OK : node_fail(error, MEMORIES_CONFLICT, "the node in %s has just ended", path);
+    return same ? MEMORIES_OK : problem_set(error, MEMORIES_CONFLICT, "the node in %s has just ended", path);
 }
 
 /* Enters the supervisor's namespaces. The next child of this process is in the node's process namespace, too. */
 static int32_t enter_namespaces(const char *path, const struct node_definition *definition,
-                                const struct process *supervisor, struct node_error *error)
+                                const struct process *supervisor, struct problem *error)
 {
     int kinds = CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWPID | CLONE_NEWCGROUP | CLONE_NEWNET;
     if (definition->holder)
@@ -68,7 +68,7 @@ static int32_t enter_namespaces(const char *path, const struct node_definition *
         kinds = definition->has_users ? CLONE_NEWNS : 0;
     if (!kinds || !setns(supervisor->pidfd, kinds))
         return MEMORIES_OK;
-    return node_fail_errno(error, errno, "can't enter the namespaces of the node in %s", path);
+    return problem_set_errno(error, errno, "can't enter the namespaces of the node in %s", path);
 }
 
 /* name: NULL for the first service. NULL if there is none. */
@@ -137,18 +137,18 @@ static int await(pid_t pid, const struct process *supervisor)
 }
 
 static int32_t start(const char *path, const char *name, char *const *command, struct process *supervisor,
-                     struct node_error *error)
+                     struct problem *error)
 {
     struct node_definition definition = { 0 };
     struct child_setup setup = { .home_directory = -1 };
     /* Found outside, since the node's /proc does not show this process. */
     AUTO_FREE char *search_path = node_search_path();
     AUTO_FD int outside = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
-    int32_t failed = outside < 0 ? node_fail_errno(error, errno, "can't use the node's directory %s", path)
+    int32_t failed = outside < 0 ? problem_set_errno(error, errno, "can't use the node's directory %s", path)
                                  : definition_read(outside, path, &definition, error);
     const struct service_definition *service = failed ? NULL : find_service(&definition, name);
     if (!failed && name && !service)
-        failed = node_fail(error, MEMORIES_NOT_FOUND, "the node in %s has no service %s yet", path, name);
+        failed = problem_set(error, MEMORIES_NOT_FOUND, "the node in %s has no service %s yet", path, name);
     if (!failed && hold_supervisor(path, supervisor, error))
         failed = MEMORIES_TRANSIENT;
     if (!failed)
@@ -156,33 +156,32 @@ static int32_t start(const char *path, const char *name, char *const *command, s
     /* Opened again in the namespaces, in which the path leads to the node's own mounts. */
     AUTO_FD int inside = failed ? -1 : open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (!failed)
-        failed = inside < 0 ? node_fail_errno(error, errno, "can't use the node's directory %s", path)
+        failed = inside < 0 ? problem_set_errno(error, errno, "can't use the node's directory %s", path)
                             : child_setup_init(&setup, &definition, inside, path, error);
     AUTO_FREE char *program = failed ? NULL : child_find_program(search_path, command[0], "exec", error);
     char **environment = program ? environment_of(&setup, search_path, service, definition.has_users) : NULL;
     if (!environment)
-        return failed ? failed : !program ? error->code : node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
+        return failed ? failed : !program ? error->code : problem_no_memory(error);
     signal(SIGINT, SIG_IGN);
     signal(SIGQUIT, SIG_IGN);
     program_pid = fork();
     if (!program_pid)
         run(&setup, program, command, environment);
-    return program_pid < 0 ? node_fail_errno(error, errno, "can't start %s", program) : MEMORIES_OK;
+    return program_pid < 0 ? problem_set_errno(error, errno, "can't start %s", program) : MEMORIES_OK;
 }
 
 int node_enter(const char *directory, const char *service, char *const *command)
 {
-    struct node_error error = { 0 };
+    struct problem error = { 0 };
     AUTO_FREE char *path = realpath(directory, NULL);
     struct process supervisor = PROCESS_NONE;
     int32_t failed = path ? start(path, service, command, &supervisor, &error)
-                          : node_fail_errno(&error, errno, "can't use the node's directory %s", directory);
+                          : problem_set_errno(&error, errno, "can't use the node's directory %s", directory);
     if (!failed) {
         signal(SIGTERM, forward);
         signal(SIGHUP, forward);
         return await(program_pid, &supervisor);
     }
-    fprintf(stderr, "memories: %s%s%s%s%s\n", error.message, *error.cause ? ": " : "", error.cause,
-            *error.hint ? "\n  " : "", error.hint);
+    problem_print(&error);
     return failed == MEMORIES_TRANSIENT ? NODE_NOT_REACHED : NOT_RUN;
 }

@@ -22,36 +22,36 @@ static const struct {
 };
 
 static int32_t mount_root(const struct node_definition *definition, int directory, const char *path,
-                          struct node_error *error)
+                          struct problem *error)
 {
     AUTO_FD int root = open(definition->machine_root, O_PATH | O_DIRECTORY | O_CLOEXEC);
     char options[256];
     if (root < 0) {
         int32_t code =
-            node_fail_errno(error, errno, "can't use the machine's root file system %s", definition->machine_root);
-        node_hint(error, "what the machine has written needs that very tree: put it back, or replace the node");
+            problem_set_errno(error, errno, "can't use the machine's root file system %s", definition->machine_root);
+        problem_hint(error, "what the machine has written needs that very tree: put it back, or replace the node");
         return code;
     }
     if ((mkdirat(directory, "machine", 0700) && errno != EEXIST) ||
         (mkdirat(directory, "machine/work", 0700) && errno != EEXIST) ||
         (mkdirat(directory, "machine/changes", 0755) && errno != EEXIST) ||
         fchmodat(directory, "machine/changes", 0755, 0) || mkdir(NODE_MACHINE_ROOT, 0755))
-        return node_fail_errno(error, errno, "can't make the directories of the machine in %s", path);
+        return problem_set_errno(error, errno, "can't make the directories of the machine in %s", path);
     snprintf(
         options, sizeof options,
         "lowerdir=/proc/self/fd/%d,upperdir=/proc/self/fd/%d/machine/changes,workdir=/proc/self/fd/%d/machine/work",
         root, directory, directory);
     if (!mount("overlay", NODE_MACHINE_ROOT, "overlay", 0, options))
         return MEMORIES_OK;
-    int32_t code = node_fail_errno(error, errno, "can't lay the machine's own files in %s over %s", path,
-                                   definition->machine_root);
-    node_hint(error,
-              "the state directory must be on a disk whose file system an overlay can write to, such as ext4 or xfs");
+    int32_t code = problem_set_errno(error, errno, "can't lay the machine's own files in %s over %s", path,
+                                     definition->machine_root);
+    problem_hint(
+        error, "the state directory must be on a disk whose file system an overlay can write to, such as ext4 or xfs");
     return code;
 }
 
 int32_t machine_furnish(const struct node_definition *definition, int directory, const char *path,
-                        struct node_error *error)
+                        struct problem *error)
 {
     int32_t failed = mount_root(definition, directory, path, error);
     for (size_t i = 0; i < ARRAY_COUNT(shares) && !failed; i++) {
@@ -59,11 +59,11 @@ int32_t machine_furnish(const struct node_definition *definition, int directory,
         snprintf(source, sizeof source, "/proc/self/fd/%d/%s", directory, shares[i].directory);
         if (namespace_make_directories(shares[i].place) || chmod(source, shares[i].mode) ||
             mount(source, shares[i].place, "none", MS_BIND, NULL))
-            failed =
-                node_fail_errno(error, errno, "can't give the machine the directory %s/%s", path, shares[i].directory);
+            failed = problem_set_errno(error, errno, "can't give the machine the directory %s/%s", path,
+                                       shares[i].directory);
     }
     /* The log of the last boot is renamed, so that it is not taken for that of this one. */
     if (!failed && renameat(directory, "log/" NODE_BOOT_LOG, directory, "log/" NODE_BOOT_LOG ".1") && errno != ENOENT)
-        failed = node_fail_errno(error, errno, "can't rename %s/log/" NODE_BOOT_LOG, path);
+        failed = problem_set_errno(error, errno, "can't rename %s/log/" NODE_BOOT_LOG, path);
     return failed;
 }

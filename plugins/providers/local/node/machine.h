@@ -12,6 +12,6 @@
 
 /* Mounts all this, in process 1 of the node. `directory` is the node's, `path` its path. */
 int32_t machine_furnish(const struct node_definition *definition, int directory, const char *path,
-                        struct node_error *error);
+                        struct problem *error);
 
 #endif

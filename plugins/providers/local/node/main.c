@@ -50,7 +50,7 @@ struct launch {
     json_object *notes;
 };
 
-static int report(int fd, const struct node_error *error)
+static int report(int fd, const struct problem *error)
 {
     AUTO_JSON json_object *line = json_object_new_object();
     int failed = json_set_bool(line, "ready", !error);
@@ -80,7 +80,7 @@ static void detach(struct launch *launch)
         close(null);
 }
 
-static struct supervisor *begin(struct launch *launch, pid_t host_pid, struct node_error *error)
+static struct supervisor *begin(struct launch *launch, pid_t host_pid, struct problem *error)
 {
     if (launch->definition.namespaces &&
         namespaces_furnish(&launch->definition, &launch->groups, launch->directory, launch->path, launch->notes, error))
@@ -118,7 +118,7 @@ static void release(struct launch *launch)
  * was recorded: without the record it could not be found. */
 static int supervise(struct launch *launch, int go, int answer)
 {
-    struct node_error error;
+    struct problem error;
     pid_t host_pid;
     if (read(go, &host_pid, sizeof host_pid) != (ssize_t)sizeof host_pid)
         return 1;
@@ -144,17 +144,17 @@ static int supervise(struct launch *launch, int go, int answer)
 
 /* --- the launcher's side ---------------------------------------------------------------------------------------- */
 
-static int32_t write_record(const struct launch *launch, pid_t pid, struct node_error *error)
+static int32_t write_record(const struct launch *launch, pid_t pid, struct problem *error)
 {
     struct node_record record = { .pid = pid, .start_time = process_start_time(pid) };
     snprintf(record.cgroup, sizeof record.cgroup, "%s", launch->definition.cgroup ? launch->definition.cgroup : "-");
     if (!node_record_write(launch->alive, &record))
         return MEMORIES_OK;
-    return node_fail_errno(error, errno, "can't write %s/" NODE_LOCK_FILE, launch->path);
+    return problem_set_errno(error, errno, "can't write %s/" NODE_LOCK_FILE, launch->path);
 }
 
 /* Forwards the supervisor's line. 0: the node is up; 1: the line has the reason why not. */
-static int32_t await_supervisor(pid_t pid, int answer, struct node_error *error)
+static int32_t await_supervisor(pid_t pid, int answer, struct problem *error)
 {
     FILE *lines = fdopen(answer, "r");
     char line[8192];
@@ -170,22 +170,22 @@ static int32_t await_supervisor(pid_t pid, int answer, struct node_error *error)
         fclose(lines);
     int status = 0;
     waitpid(pid, &status, 0);
-    node_fail(error, MEMORIES_FAILED, "the node's supervisor ended before it was up");
-    node_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
-               WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+    problem_set(error, MEMORIES_FAILED, "the node's supervisor ended before it was up");
+    problem_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
+                  WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
     return error->code;
 }
 
 /* Returns 0 when the node is up, 1 when the supervisor has reported why not, else a code with the reason in `error`. In
  * the supervisor it never returns. */
-static int32_t fork_supervisor(struct launch *launch, struct node_error *error)
+static int32_t fork_supervisor(struct launch *launch, struct problem *error)
 {
     int go[2], answer[2];
     if (pipe2(go, O_CLOEXEC) || pipe2(answer, O_CLOEXEC))
-        return node_fail_errno(error, errno, "can't make a pipe");
+        return problem_set_errno(error, errno, "can't make a pipe");
     pid_t pid = fork();
     if (pid < 0)
-        return node_fail_errno(error, errno, "can't fork the node's supervisor");
+        return problem_set_errno(error, errno, "can't fork the node's supervisor");
     if (!pid) {
         close(go[1]);
         close(answer[0]);
@@ -195,7 +195,7 @@ static int32_t fork_supervisor(struct launch *launch, struct node_error *error)
     close(answer[1]);
     int32_t failed = write_record(launch, pid, error);
     if (!failed && write(go[1], &pid, sizeof pid) != (ssize_t)sizeof pid)
-        failed = node_fail_errno(error, errno, "can't reach the node's supervisor");
+        failed = problem_set_errno(error, errno, "can't reach the node's supervisor");
     close(go[1]);
     if (!failed)
         return await_supervisor(pid, answer[0], error);
@@ -205,7 +205,7 @@ static int32_t fork_supervisor(struct launch *launch, struct node_error *error)
 
 /* Another process holds the lock. If it is a supervisor that answers, the node runs. If it is one that is ending, this
  * waits for its end. */
-static int32_t ask_holder(const struct launch *launch, bool *running, struct node_error *error)
+static int32_t ask_holder(const struct launch *launch, bool *running, struct problem *error)
 {
     AUTO_FREE char *text = node_status(launch->path, ANSWER_MS, error);
     AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
@@ -213,7 +213,7 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct nod
     if (*running || (!text && error->code == MEMORIES_NOT_FOUND))
         return MEMORIES_OK;
     if (!text && error->code == MEMORIES_TIMEOUT) {
-        node_hint(error, "stop the node first, which ends a supervisor that hangs");
+        problem_hint(error, "stop the node first, which ends a supervisor that hangs");
         return error->code;
     }
     struct node_record record;
@@ -224,38 +224,38 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct nod
     process_release(&process);
     if (ended)
         return MEMORIES_OK;
-    return node_fail(error, MEMORIES_BUSY, "the supervisor of %s is stopping and does not end", launch->path);
+    return problem_set(error, MEMORIES_BUSY, "the supervisor of %s is stopping and does not end", launch->path);
 }
 
 /* Tries to take the node's lock. *running: another supervisor runs the node. */
-static int32_t become_alive(const struct launch *launch, bool *running, struct node_error *error)
+static int32_t become_alive(const struct launch *launch, bool *running, struct problem *error)
 {
     int64_t deadline_ms = clock_monotonic_ms() + END_MS;
     *running = false;
     while (node_lock_take(launch->alive, NODE_LOCK_ALIVE, false)) {
         if (errno != EAGAIN && errno != EACCES)
-            return node_fail_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, launch->path);
+            return problem_set_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, launch->path);
         int32_t failed = ask_holder(launch, running, error);
         if (failed || *running)
             return failed;
         if (clock_monotonic_ms() > deadline_ms)
-            return node_fail(error, MEMORIES_BUSY, "%s/" NODE_LOCK_FILE " is held, and not by a supervisor",
-                             launch->path);
+            return problem_set(error, MEMORIES_BUSY, "%s/" NODE_LOCK_FILE " is held, and not by a supervisor",
+                               launch->path);
     }
     return MEMORIES_OK;
 }
 
 /* *running: another supervisor runs the node, and there is nothing to do. */
-static int32_t take_node(struct launch *launch, const char *directory, bool *running, struct node_error *error)
+static int32_t take_node(struct launch *launch, const char *directory, bool *running, struct problem *error)
 {
     launch->path = realpath(directory, NULL);
     launch->directory = launch->path ? open(launch->path, O_PATH | O_DIRECTORY | O_CLOEXEC) : -1;
     if (launch->directory < 0)
-        return node_fail_errno(error, errno, "can't use the node's directory %s", directory);
+        return problem_set_errno(error, errno, "can't use the node's directory %s", directory);
     launch->alive = node_lock_open(launch->directory);
     launch->change = launch->alive < 0 ? -1 : node_lock_open(launch->directory);
     if (launch->change < 0 || node_lock_take(launch->change, NODE_LOCK_CHANGE, true))
-        return node_fail_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, launch->path);
+        return problem_set_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, launch->path);
     int32_t failed = become_alive(launch, running, error);
     if (failed || *running)
         return failed;
@@ -271,7 +271,7 @@ static uint32_t count_programs(const struct node_definition *definition)
     return programs ? programs : 1;
 }
 
-static int32_t enter_cgroup(struct launch *launch, struct node_error *error)
+static int32_t enter_cgroup(struct launch *launch, struct problem *error)
 {
     const struct node_definition *definition = &launch->definition;
     if (!definition->cgroup)
@@ -281,8 +281,8 @@ static int32_t enter_cgroup(struct launch *launch, struct node_error *error)
     if (failed)
         return failed;
     if (cgroups_read(&launch->groups))
-        return node_fail_errno(error, errno, "can't list the mounted cgroup hierarchies");
-    struct node_error note;
+        return problem_set_errno(error, errno, "can't list the mounted cgroup hierarchies");
+    struct problem note;
     struct cgroup_share share = { .vcpus = definition->vcpus, .programs = count_programs(definition) };
     cgroups_join(&launch->groups, definition->cgroup, share, &note);
     if (!note.code)
@@ -293,12 +293,12 @@ static int32_t enter_cgroup(struct launch *launch, struct node_error *error)
     return MEMORIES_OK;
 }
 
-static int32_t enter_namespaces(struct launch *launch, struct node_error *error)
+static int32_t enter_namespaces(struct launch *launch, struct problem *error)
 {
     const struct node_definition *definition = &launch->definition;
     if (definition->holder && (launch->guard = holder_connect(definition->holder)) < 0)
-        return node_fail_errno(error, errno, "can't reach the holder of the network's namespaces, %s",
-                               definition->holder);
+        return problem_set_errno(error, errno, "can't reach the holder of the network's namespaces, %s",
+                                 definition->holder);
     if (definition->namespaces) {
         int32_t failed = namespaces_enter(definition, error);
         if (failed)
@@ -309,13 +309,13 @@ static int32_t enter_namespaces(struct launch *launch, struct node_error *error)
         close(launch->directory);
         launch->directory = open(launch->path, O_PATH | O_DIRECTORY | O_CLOEXEC);
         if (launch->directory < 0)
-            return node_fail_errno(error, errno, "can't use the node's directory %s", launch->path);
+            return problem_set_errno(error, errno, "can't use the node's directory %s", launch->path);
     }
     cgroup_meters_open(&launch->groups, definition->cgroup, &launch->meters);
     return MEMORIES_OK;
 }
 
-static int32_t start(struct launch *launch, const char *directory, struct node_error *error)
+static int32_t start(struct launch *launch, const char *directory, struct problem *error)
 {
     bool running = false;
     int32_t failed = take_node(launch, directory, &running, error);
@@ -337,11 +337,10 @@ static int32_t start(struct launch *launch, const char *directory, struct node_e
 /* What went wrong is for whoever has called `memories restart`. */
 static int restart_service(const char *directory, const char *service)
 {
-    struct node_error error = { 0 };
+    struct problem error = { 0 };
     if (!node_restart_service(directory, service, &error))
         return 0;
-    fprintf(stderr, "memories: %s%s%s%s%s\n", error.message, *error.cause ? ": " : "", error.cause,
-            *error.hint ? "\n  " : "", error.hint);
+    problem_print(&error);
     return 1;
 }
 
@@ -365,7 +364,7 @@ int main(int argc, char **argv)
     struct launch launch = { .directory = -1, .alive = -1, .guard = -1, .change = -1, .run_ms = clock_now_ms() };
     launch.meters = (struct cgroup_meters){ .cpu = -1, .memory = -1 };
     launch.notes = json_object_new_array();
-    struct node_error error;
+    struct problem error;
     int32_t failed = start(&launch, argv[1], &error);
     if (failed < 0)
         report(STDOUT_FILENO, &error);

@@ -27,7 +27,7 @@ static void add_note(json_object *notes, int number, const char *what, const cha
     json_add_string(notes, text);
 }
 
-int32_t namespaces_enter(const struct node_definition *definition, struct node_error *error)
+int32_t namespaces_enter(const struct node_definition *definition, struct problem *error)
 {
     int32_t failed = definition->holder ? holder_enter(definition->holder, error) : MEMORIES_OK;
     if (failed)
@@ -37,12 +37,12 @@ int32_t namespaces_enter(const struct node_definition *definition, struct node_e
         snprintf(path, sizeof path, "/run/netns/%s", definition->network_namespace);
         AUTO_FD int network = open(path, O_RDONLY | O_CLOEXEC);
         if (network < 0 || setns(network, CLONE_NEWNET))
-            return node_fail_errno(error, errno, "can't enter the network namespace %s", path);
+            return problem_set_errno(error, errno, "can't enter the network namespace %s", path);
     }
     if (!unshare(CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWPID | CLONE_NEWCGROUP))
         return MEMORIES_OK;
-    int32_t code = node_fail_errno(error, errno, "can't make the node's namespaces");
-    node_hint(error, "namespace isolation needs root, or a holder's user namespace; process isolation does not");
+    int32_t code = problem_set_errno(error, errno, "can't make the node's namespaces");
+    problem_hint(error, "namespace isolation needs root, or a holder's user namespace; process isolation does not");
     return code;
 }
 
@@ -59,16 +59,16 @@ int namespace_make_directories(const char *path)
     return mkdir(partial, 0755) && errno != EEXIST ? -1 : 0;
 }
 
-int32_t namespace_mount_run(int directory, const char *path, struct node_error *error)
+int32_t namespace_mount_run(int directory, const char *path, struct problem *error)
 {
     if (mount("tmpfs", "/run", "tmpfs", MS_NOSUID | MS_NODEV, "mode=755"))
-        return node_fail_errno(error, errno, "can't mount the node's /run");
+        return problem_set_errno(error, errno, "can't mount the node's /run");
     if (strncmp(path, "/run/", 5))
         return MEMORIES_OK;
     char source[64];
     snprintf(source, sizeof source, "/proc/self/fd/%d", directory);
     if (namespace_make_directories(path) || mount(source, path, "none", MS_BIND, NULL))
-        return node_fail_errno(error, errno, "can't keep %s in the node's /run", path);
+        return problem_set_errno(error, errno, "can't keep %s in the node's /run", path);
     return MEMORIES_OK;
 }
 
@@ -152,48 +152,48 @@ static int add_mount_points(char *const *paths, int directory, const char *node_
 }
 
 /* Mounts the node's own directories on the machine's. */
-static int32_t mount_private(char *const *paths, int directory, const char *node_path, struct node_error *error)
+static int32_t mount_private(char *const *paths, int directory, const char *node_path, struct problem *error)
 {
     if (paths && add_mount_points(paths, directory, node_path))
-        return node_fail_errno(error, errno, "can't make the places of the node's own directories");
+        return problem_set_errno(error, errno, "can't make the places of the node's own directories");
     for (; paths && *paths; paths++) {
         char source[PATH_MAX + 64];
         snprintf(source, sizeof source, "/proc/self/fd/%d/run/private%s", directory, *paths);
         if (namespace_make_directories(source) || mount(source, *paths, "none", MS_BIND, NULL))
-            return node_fail_errno(error, errno, "can't give the node a %s of its own", *paths);
+            return problem_set_errno(error, errno, "can't give the node a %s of its own", *paths);
     }
     return MEMORIES_OK;
 }
 
 /* Mounts a file of the node on one in /etc. */
 static int32_t replace_file(int directory, const char *name, const char *target, const char *content,
-                            json_object *notes, struct node_error *error)
+                            json_object *notes, struct problem *error)
 {
     char path[PATH_MAX];
     snprintf(path, sizeof path, "run/%s", name);
     AUTO_FD int file = openat(directory, path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0644);
     if (file < 0 || fchmod(file, 0644) || write_all(file, content, strlen(content)))
-        return node_fail_errno(error, errno, "can't write the node's %s", target);
+        return problem_set_errno(error, errno, "can't write the node's %s", target);
     snprintf(path, sizeof path, "/proc/self/fd/%d/run/%s", directory, name);
     make_link_target(target);
     if (!mount(path, target, "none", MS_BIND, NULL))
         return MEMORIES_OK;
     /* If the machine does not have the file, nothing has to be hidden. */
     if (errno != ENOENT)
-        return node_fail_errno(error, errno, "can't mount the node's %s", target);
+        return problem_set_errno(error, errno, "can't mount the node's %s", target);
     add_note(notes, errno, "the node has no", target);
     return MEMORIES_OK;
 }
 
 static int32_t replace_files(const struct node_definition *definition, int directory, json_object *notes,
-                             struct node_error *error)
+                             struct problem *error)
 {
     char hostname[80];
     snprintf(hostname, sizeof hostname, "%s\n", definition->hostname);
     AUTO_FREE char *hosts =
         hosts_text(definition->hosts, definition->host_count, definition->hostname, definition->address);
     if (!hosts)
-        return node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
+        return problem_no_memory(error);
     int32_t failed = replace_file(directory, "hostname", "/etc/hostname", hostname, notes, error);
     if (!failed)
         failed = replace_file(directory, "hosts", "/etc/hosts", hosts, notes, error);
@@ -241,7 +241,7 @@ static void keep_cgroups(int former, json_object *notes)
 }
 
 /* Mounts only the hierarchies in which the node has a cgroup: in the others it would see and change the machine's. */
-static int32_t mount_sys(const struct cgroups *groups, bool rootless, json_object *notes, struct node_error *error)
+static int32_t mount_sys(const struct cgroups *groups, bool rootless, json_object *notes, struct problem *error)
 {
     DIR *former = opendir(CGROUP_ROOT);
     umount2("/sys", MNT_DETACH);
@@ -249,7 +249,7 @@ static int32_t mount_sys(const struct cgroups *groups, bool rootless, json_objec
         int number = errno;
         if (former)
             closedir(former);
-        return node_fail_errno(error, number, "can't mount the node's /sys");
+        return problem_set_errno(error, number, "can't mount the node's /sys");
     }
     if (rootless && former)
         keep_cgroups(dirfd(former), notes);
@@ -273,10 +273,10 @@ static int32_t mount_sys(const struct cgroups *groups, bool rootless, json_objec
 }
 
 int32_t namespaces_furnish(const struct node_definition *definition, const struct cgroups *groups, int directory,
-                           const char *path, json_object *notes, struct node_error *error)
+                           const char *path, json_object *notes, struct problem *error)
 {
     if (mount("none", "/", "none", MS_REC | MS_PRIVATE, NULL))
-        return node_fail_errno(error, errno, "can't part the node's mounts from the machine's");
+        return problem_set_errno(error, errno, "can't part the node's mounts from the machine's");
     int32_t failed = namespace_mount_run(directory, path, error);
     mount_etc(directory, notes);
     if (!failed)
@@ -284,10 +284,10 @@ int32_t namespaces_furnish(const struct node_definition *definition, const struc
     if (!failed)
         failed = mount_private(definition->private_directories, directory, path, error);
     if (!failed && mount("proc", "/proc", "proc", PLAIN_MOUNT, NULL))
-        failed = node_fail_errno(error, errno, "can't mount the node's /proc");
+        failed = problem_set_errno(error, errno, "can't mount the node's /proc");
     if (!failed)
         failed = mount_sys(groups, definition->holder != NULL, notes, error);
     if (!failed && sethostname(definition->hostname, strlen(definition->hostname)))
-        failed = node_fail_errno(error, errno, "can't set the host name %s", definition->hostname);
+        failed = problem_set_errno(error, errno, "can't set the host name %s", definition->hostname);
     return failed;
 }

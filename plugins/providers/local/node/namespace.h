@@ -15,17 +15,17 @@
 #include "plugins/providers/local/node/definition.h"
 
 /* Enters the namespaces; the next child of this process will be process 1 of the node. */
-int32_t namespaces_enter(const struct node_definition *definition, struct node_error *error);
+int32_t namespaces_enter(const struct node_definition *definition, struct problem *error);
 
 /* Creates a directory and its missing parents, 0755 without the umask's bits; -1 with errno. */
 int namespace_make_directories(const char *path);
 
 /* Mounts an empty /run. One directory below /run stays visible: `directory` is its descriptor, `path` its path. */
-int32_t namespace_mount_run(int directory, const char *path, struct node_error *error);
+int32_t namespace_mount_run(int directory, const char *path, struct problem *error);
 
 /* In process 1: mounts the node's file systems and sets its host name. `directory` is the node's, opened in the
  * namespaces, and `path` its path. If a part fails that the node can do without, `notes` gets the reason. */
 int32_t namespaces_furnish(const struct node_definition *definition, const struct cgroups *groups, int directory,
-                           const char *path, json_object *notes, struct node_error *error);
+                           const char *path, json_object *notes, struct problem *error);
 
 #endif

@@ -20,21 +20,17 @@ local_node_client_sources = \
 	plugins/providers/local/node/record.h \
 	plugins/providers/local/node/sweep.c \
 	plugins/providers/local/node/sweep.h \
+	plugins/providers/local/problem.c \
+	plugins/providers/local/problem.h \
 	plugins/providers/local/rootless/holder.c \
 	plugins/providers/local/rootless/holder.h
 
 pkglibexec_PROGRAMS += plugins/providers/local/node/memories-node
-plugins_providers_local_node_memories_node_SOURCES = \
+plugins_providers_local_node_memories_node_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/node/accounts.c \
 	plugins/providers/local/node/accounts.h \
-	plugins/providers/local/node/base.c \
-	plugins/providers/local/node/base.h \
-	plugins/providers/local/node/cgroup.c \
-	plugins/providers/local/node/cgroup.h \
 	plugins/providers/local/node/child.c \
 	plugins/providers/local/node/child.h \
-	plugins/providers/local/node/commands.c \
-	plugins/providers/local/node/commands.h \
 	plugins/providers/local/node/connections.c \
 	plugins/providers/local/node/connections.h \
 	plugins/providers/local/node/control.c \
@@ -43,10 +39,6 @@ plugins_providers_local_node_memories_node_SOURCES = \
 	plugins/providers/local/node/definition.h \
 	plugins/providers/local/node/enter.c \
 	plugins/providers/local/node/enter.h \
-	plugins/providers/local/node/hosts.c \
-	plugins/providers/local/node/hosts.h \
-	plugins/providers/local/node/log_expiry.c \
-	plugins/providers/local/node/log_expiry.h \
 	plugins/providers/local/node/log_file.c \
 	plugins/providers/local/node/log_file.h \
 	plugins/providers/local/log_times.h \
@@ -59,25 +51,13 @@ plugins_providers_local_node_memories_node_SOURCES = \
 	plugins/providers/local/node/monitoring.h \
 	plugins/providers/local/node/namespace.c \
 	plugins/providers/local/node/namespace.h \
-	plugins/providers/local/node/node_client.c \
-	plugins/providers/local/node/node_client.h \
-	plugins/providers/local/node/node_samples.c \
-	plugins/providers/local/node/node_start.c \
 	plugins/providers/local/node/processes.c \
 	plugins/providers/local/node/processes.h \
-	plugins/providers/local/node/process.c \
-	plugins/providers/local/node/process.h \
-	plugins/providers/local/node/record.c \
-	plugins/providers/local/node/record.h \
 	plugins/providers/local/node/search_path.c \
 	plugins/providers/local/node/search_path.h \
 	plugins/providers/local/node/service.c \
 	plugins/providers/local/node/service.h \
 	plugins/providers/local/node/supervisor.c \
-	plugins/providers/local/node/supervisor.h \
-	plugins/providers/local/node/sweep.c \
-	plugins/providers/local/node/sweep.h \
-	plugins/providers/local/rootless/holder.c \
-	plugins/providers/local/rootless/holder.h
+	plugins/providers/local/node/supervisor.h
 plugins_providers_local_node_memories_node_CFLAGS = $(plugin_cflags)
 plugins_providers_local_node_memories_node_LDADD = common/base/libbase.la common/product/libinstallation.la $(JSON_C_LIBS)

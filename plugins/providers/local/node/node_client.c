@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 
 #include "common/base/clock.h"
 #include "common/base/json.h"
@@ -87,20 +86,20 @@ static void give_up(struct sweeping *sweeping, int32_t code)
 
 static void lock_for_sweep(struct sweeping *sweeping)
 {
-    struct node_error *error = &sweeping->job->error;
+    struct problem *error = &sweeping->job->error;
     sweeping->directory = open_directory(sweeping->path);
     sweeping->lock = openat(sweeping->directory, NODE_LOCK_FILE, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
     if (sweeping->lock < 0) {
         if (errno != ENOENT)
-            give_up(sweeping, node_fail_errno(error, errno, "can't open %s/" NODE_LOCK_FILE, sweeping->path));
+            give_up(sweeping, problem_set_errno(error, errno, "can't open %s/" NODE_LOCK_FILE, sweeping->path));
         return;
     }
     if (node_lock_take(sweeping->lock, NODE_LOCK_CHANGE, true)) {
-        give_up(sweeping, node_fail_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, sweeping->path));
+        give_up(sweeping, problem_set_errno(error, errno, "can't lock %s/" NODE_LOCK_FILE, sweeping->path));
         return;
     }
     if (node_lock_held(sweeping->lock, NODE_LOCK_ALIVE)) {
-        give_up(sweeping, node_fail(error, MEMORIES_BUSY, "the node in %s is running", sweeping->path));
+        give_up(sweeping, problem_set(error, MEMORIES_BUSY, "the node in %s is running", sweeping->path));
         return;
     }
     struct node_record record;
@@ -117,7 +116,7 @@ static void sweep_all_processes(struct sweeping *all, size_t count)
     for (size_t i = 0; i < count; i++)
         if (all[i].lock >= 0 && all[i].processes)
             marks[marked++] = all[i].path;
-    struct node_error error;
+    struct problem error;
     int32_t failed = sweep_processes(marks, marked, clock_monotonic_ms() + SWEEP_TIMEOUT_MS, &error);
     for (size_t i = 0; failed && i < count; i++)
         if (all[i].lock >= 0 && all[i].processes) {
@@ -138,7 +137,7 @@ static void sweep_some(struct node_job *const *nodes, size_t count)
         if (path)
             all[used++] = (struct sweeping){ .job = nodes[i], .path = path, .directory = -1, .lock = -1 };
         else if (errno != ENOENT)
-            nodes[i]->result = node_fail_errno(&nodes[i]->error, errno, "can't use %s", nodes[i]->directory);
+            nodes[i]->result = problem_set_errno(&nodes[i]->error, errno, "can't use %s", nodes[i]->directory);
     }
     qsort(all, used, sizeof *all, compare_sweeping);
     for (size_t i = 0; i < used; i++)
@@ -169,7 +168,7 @@ size_t node_sweep_all(struct node_job *nodes, size_t count)
     return node_jobs_failed(nodes, count);
 }
 
-int32_t node_sweep(const char *directory, struct node_error *error)
+int32_t node_sweep(const char *directory, struct problem *error)
 {
     struct node_job job = { .directory = directory };
     if (node_sweep_all(&job, 1) && error)
@@ -179,7 +178,6 @@ int32_t node_sweep(const char *directory, struct node_error *error)
 
 /* --- talking to the supervisor ---------------------------------------------------------------------------------- */
 
-/* The path goes by /proc, because a socket address has room for 107 bytes only. */
 static int connect_in(int directory, uint32_t timeout_ms)
 {
     AUTO_FD int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -189,8 +187,7 @@ static int connect_in(int directory, uint32_t timeout_ms)
     struct timeval limit = { .tv_sec = timeout_ms / 1000, .tv_usec = timeout_ms % 1000 * 1000 };
     setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-    struct sockaddr_un address = { .sun_family = AF_UNIX };
-    snprintf(address.sun_path, sizeof address.sun_path, "/proc/self/fd/%d/" NODE_SOCKET_FILE, directory);
+    struct sockaddr_un address = node_socket_address(directory, NODE_SOCKET_FILE);
     if (connect(fd, (struct sockaddr *)&address, sizeof address))
         return -1;
     int connected = fd;
@@ -242,11 +239,11 @@ static char *receive_line(int fd, int64_t deadline_ms)
 }
 
 static char *ask(const char *directory, const char *command, const char *service, uint32_t timeout_ms,
-                 struct node_error *error)
+                 struct problem *error)
 {
     AUTO_FD int opened = open_directory(directory);
     if (opened < 0 || !is_locked_in(opened, NODE_LOCK_ALIVE)) {
-        node_fail(error, MEMORIES_NOT_FOUND, "the node in %s is not running", directory);
+        problem_set(error, MEMORIES_NOT_FOUND, "the node in %s is not running", directory);
         return NULL;
     }
     int64_t deadline_ms = clock_monotonic_ms() + timeout_ms;
@@ -257,13 +254,14 @@ static char *ask(const char *directory, const char *command, const char *service
             return line;
     }
     if (errno == EAGAIN)
-        node_fail(error, MEMORIES_TIMEOUT, "the supervisor of %s has not answered within %u ms", directory, timeout_ms);
+        problem_set(error, MEMORIES_TIMEOUT, "the supervisor of %s has not answered within %u ms", directory,
+                    timeout_ms);
     else
-        node_fail(error, MEMORIES_TRANSIENT, "the supervisor of %s is just starting or stopping", directory);
+        problem_set(error, MEMORIES_TRANSIENT, "the supervisor of %s is just starting or stopping", directory);
     return NULL;
 }
 
-char *node_status(const char *directory, uint32_t timeout_ms, struct node_error *error)
+char *node_status(const char *directory, uint32_t timeout_ms, struct problem *error)
 {
     return ask(directory, "status", NULL, timeout_ms, error);
 }
@@ -284,7 +282,7 @@ static int64_t count_restarts(const char *directory, const char *service)
     return -1;
 }
 
-int32_t node_restart_service(const char *directory, const char *service, struct node_error *error)
+int32_t node_restart_service(const char *directory, const char *service, struct problem *error)
 {
     AUTO_FREE char *text = ask(directory, "restart", service, ANSWER_TIMEOUT_MS, error);
     AUTO_JSON json_object *answer = text ? json_tokener_parse(text) : NULL;
@@ -293,17 +291,18 @@ int32_t node_restart_service(const char *directory, const char *service, struct 
     if (!text)
         return error->code;
     if (refusal) {
-        node_fail(error, MEMORIES_CONFLICT, "the supervisor of %s can't restart the service %s", directory, service);
-        node_cause(error, "%s", refusal);
-        node_hint(error, "if an earlier version has started the node, restart the whole node once");
+        problem_set(error, MEMORIES_CONFLICT, "the supervisor of %s can't restart the service %s", directory, service);
+        problem_cause(error, "%s", refusal);
+        problem_hint(error, "if an earlier version has started the node, restart the whole node once");
         return error->code;
     }
     int64_t deadline_ms = clock_monotonic_ms() + json_get_int(answer, "stop_timeout_ms", 0) + KILL_TIMEOUT_MS;
     while (before >= 0 && count_restarts(directory, service) <= before) {
         if (!node_is_running(directory))
-            return node_fail(error, MEMORIES_CONFLICT, "the node in %s has just ended", directory);
+            return problem_set(error, MEMORIES_CONFLICT, "the node in %s has just ended", directory);
         if (clock_monotonic_ms() > deadline_ms)
-            return node_fail(error, MEMORIES_TIMEOUT, "service %s of the node in %s does not end", service, directory);
+            return problem_set(error, MEMORIES_TIMEOUT, "service %s of the node in %s does not end", service,
+                               directory);
         poll(NULL, 0, RESTART_POLL_MS);
     }
     return MEMORIES_OK;
@@ -357,7 +356,7 @@ static int lock_for_stop(int directory, struct node_job *job)
         return taken;
     }
     if (lock >= 0 || errno != ENOENT)
-        job->result = node_fail_errno(&job->error, errno, "can't lock %s/" NODE_LOCK_FILE, job->directory);
+        job->result = problem_set_errno(&job->error, errno, "can't lock %s/" NODE_LOCK_FILE, job->directory);
     return -1;
 }
 
@@ -382,9 +381,9 @@ static void begin_stop(struct node_job *job, struct process *supervisor)
         }
         if (clock_monotonic_ms() > deadline_ms) {
             job->result =
-                node_fail(&job->error, MEMORIES_FAILED, "the supervisor of %s can't be found", job->directory);
-            node_hint(&job->error,
-                      "some process holds the file " NODE_LOCK_FILE " there: see `fuser -v`, end it, try again");
+                problem_set(&job->error, MEMORIES_FAILED, "the supervisor of %s can't be found", job->directory);
+            problem_hint(&job->error,
+                         "some process holds the file " NODE_LOCK_FILE " there: see `fuser -v`, end it, try again");
             return;
         }
         poll(NULL, 0, 1);
@@ -396,9 +395,9 @@ static void finish_stop(struct node_job *job, const struct process *supervisor, 
     if (process_wait(supervisor, deadline_ms))
         return;
     if (process_kill(supervisor, SIGKILL) && errno != ESRCH)
-        job->result = node_fail_errno(&job->error, errno, "can't kill the supervisor of %s", job->directory);
+        job->result = problem_set_errno(&job->error, errno, "can't kill the supervisor of %s", job->directory);
     else if (!process_wait(supervisor, clock_monotonic_ms() + KILL_TIMEOUT_MS))
-        job->result = node_fail(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s does not end", job->directory);
+        job->result = problem_set(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s does not end", job->directory);
 }
 
 static void stop_some(struct node_job *nodes, size_t count, uint32_t timeout_ms)
@@ -427,7 +426,7 @@ size_t node_stop_all(struct node_job *nodes, size_t count, uint32_t timeout_ms)
     return node_jobs_failed(nodes, count);
 }
 
-int32_t node_stop(const char *directory, uint32_t timeout_ms, struct node_error *error)
+int32_t node_stop(const char *directory, uint32_t timeout_ms, struct problem *error)
 {
     struct node_job job = { .directory = directory };
     if (node_stop_all(&job, 1, timeout_ms) && error)

@@ -29,7 +29,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include <memories/plugin.h>
+#include "plugins/providers/local/problem.h"
 
 /* Where a node that is a machine has its root file system, in the mounts of its supervisor. */
 #define NODE_MACHINE_ROOT "/run/machine"
@@ -38,19 +38,11 @@
 /* In the log directory: the log of a machine's bootstrap at this boot. */
 #define NODE_BOOT_LOG "bootstrap.log"
 
-/* Why something failed, ready for struct memories_error_detail. Unknown text is "". */
-struct node_error {
-    int32_t code;       /* one of the MEMORIES_* return codes */
-    char message[1024]; /* what failed: one sentence, no final dot; names the node's directory or file */
-    char cause[1024];   /* the system's own words, or the end of a command's output */
-    char hint[256];     /* what to do next */
-};
-
 /* One node of a batch. */
 struct node_job {
-    const char *directory;   /* in */
-    int32_t result;          /* out: MEMORIES_OK or error.code */
-    struct node_error error; /* out, when result is not MEMORIES_OK */
+    const char *directory; /* in */
+    int32_t result;        /* out: MEMORIES_OK or error.code */
+    struct problem error;  /* out, when result is not MEMORIES_OK */
 };
 
 /*
@@ -67,7 +59,7 @@ struct node_job {
  * of the caller's PATH, /usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin. Nothing else of the caller's
  * environment reaches it.
  */
-int32_t node_start(const char *directory, const char *program, struct node_error *error);
+int32_t node_start(const char *directory, const char *program, struct problem *error);
 /* The same for many; returns how many failed. */
 size_t node_start_all(struct node_job *nodes, size_t count, const char *program);
 
@@ -77,7 +69,7 @@ size_t node_start_all(struct node_job *nodes, size_t count, const char *program)
  * killed too. A node that does not run is success. Afterwards the node's directory may be removed, or the node started
  * again.
  */
-int32_t node_stop(const char *directory, uint32_t timeout_ms, struct node_error *error);
+int32_t node_stop(const char *directory, uint32_t timeout_ms, struct problem *error);
 size_t node_stop_all(struct node_job *nodes, size_t count, uint32_t timeout_ms);
 
 /*
@@ -86,7 +78,7 @@ size_t node_stop_all(struct node_job *nodes, size_t count, uint32_t timeout_ms);
  * the directory stay, but for the control socket. Returns MEMORIES_BUSY when the node runs. node.json may be missing
  * or damaged: then processes are found by their mark alone.
  */
-int32_t node_sweep(const char *directory, struct node_error *error);
+int32_t node_sweep(const char *directory, struct problem *error);
 size_t node_sweep_all(struct node_job *nodes, size_t count);
 
 /* True while a supervisor holds the node's lock. Tests without taking it, so that it never disturbs a start. */
@@ -120,13 +112,13 @@ bool node_is_halted(const char *directory);
  * short_runs: how many times in a row it has ended within ten seconds of its start; 0 once it runs for longer. up_ms:
  * since when it runs; null when it does not. notes: what was asked for and isn't possible here.
  */
-char *node_status(const char *directory, uint32_t timeout_ms, struct node_error *error);
+char *node_status(const char *directory, uint32_t timeout_ms, struct problem *error);
 
 /*
  * Ends one service and starts it again, and returns when that is done: SIGTERM, then SIGKILL after its stop_timeout_ms.
  * The node's other services go on. One that waits for its first start is left to that.
  */
-int32_t node_restart_service(const char *directory, const char *service, struct node_error *error);
+int32_t node_restart_service(const char *directory, const char *service, struct problem *error);
 
 /*
  * One measurement. Counters count from the start of the run; a value that can't be measured is -1. Rates may only be
@@ -151,6 +143,6 @@ typedef int node_sample_fn(void *context, const struct node_sample *sample);
  * its start, then one each metrics_interval_ms. A node without any samples is success. Works for stopped nodes.
  */
 int32_t node_metrics_read(const char *directory, int64_t start_ms, int64_t end_ms, node_sample_fn *each, void *context,
-                          struct node_error *error);
+                          struct problem *error);
 
 #endif

@@ -60,11 +60,11 @@ static FILE *open_file_in(int directory, const char *name)
 }
 
 int32_t node_metrics_read(const char *directory, int64_t start_ms, int64_t end_ms, node_sample_fn *each, void *context,
-                          struct node_error *error)
+                          struct problem *error)
 {
     AUTO_FD int opened = open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (opened < 0)
-        return node_fail_errno(error, errno, "can't use the node's directory %s", directory);
+        return problem_set_errno(error, errno, "can't use the node's directory %s", directory);
     FILE *present = open_file_in(opened, NODE_METRICS_FILE);
     FILE *former = open_file_in(opened, NODE_METRICS_FILE ".1");
     if (same_file(present, former)) { /* the file was rotated in between, so that the first one is the former */

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 
 #include "common/base/clock.h"
+#include "common/base/json.h"
 #include "common/base/spawn.h"
 #include "plugins/providers/local/node/base.h"
 
@@ -59,7 +60,7 @@ static bool begin_start(struct starting *starting, struct node_job *job, const c
     *starting = (struct starting){ .job = job, .output = -1, .deadline_ms = clock_monotonic_ms() + START_TIMEOUT_MS };
     int output[2];
     if (pipe2(output, O_CLOEXEC)) {
-        job->result = node_fail_errno(&job->error, errno, "can't make a pipe");
+        job->result = problem_set_errno(&job->error, errno, "can't make a pipe");
         return false;
     }
     int number = spawn_launcher(program, job->directory, output[1], &starting->pid);
@@ -69,45 +70,43 @@ static bool begin_start(struct starting *starting, struct node_job *job, const c
         return true;
     }
     close(output[0]);
-    job->result = node_fail_errno(&job->error, number, "can't run %s", program);
-    node_hint(&job->error, "it is part of memories: install it, or set MEMORIES_LIBEXEC_DIR to its directory");
+    job->result = problem_set_errno(&job->error, number, "can't run %s", program);
+    problem_hint(&job->error, "it is part of memories: install it, or set MEMORIES_LIBEXEC_DIR to its directory");
     return false;
 }
 
-static void copy_text(json_object *from, const char *key, char *to, size_t size)
+static const char *text_of(json_object *report, const char *key)
 {
-    const char *text = json_object_get_string(json_object_object_get(from, key));
-    snprintf(to, size, "%s", text ? text : "");
+    const char *text = json_get_string(report, key);
+    return text ? text : "";
 }
 
 /* The launcher's last line is its report. If it is not, the output may be from the dynamic linker or a sanitizer. */
 static void read_report(struct starting *starting, int status)
 {
-    struct node_error *error = &starting->job->error;
+    struct problem *error = &starting->job->error;
     while (starting->length && starting->text[starting->length - 1] == '\n')
         starting->text[--starting->length] = '\0';
     const char *line = strrchr(starting->text, '\n');
     line = line ? line + 1 : starting->text;
     AUTO_JSON json_object *report = json_tokener_parse(line);
     if (!json_object_is_type(report, json_type_object)) {
-        node_fail(error, MEMORIES_FAILED, "the supervisor of %s could not be started", starting->job->directory);
+        problem_set(error, MEMORIES_FAILED, "the supervisor of %s could not be started", starting->job->directory);
         if (starting->length)
-            node_cause(error, "%s", line);
+            problem_cause(error, "%s", line);
         else
-            node_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
-                       WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+            problem_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
+                          WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
         starting->job->result = error->code;
         return;
     }
     starting->job->result = MEMORIES_OK;
     if (json_object_get_boolean(json_object_object_get(report, "ready")))
         return;
-    error->code = json_object_get_int(json_object_object_get(report, "code"));
-    error->code = error->code < 0 ? error->code : MEMORIES_FAILED;
-    copy_text(report, "message", error->message, sizeof error->message);
-    copy_text(report, "cause", error->cause, sizeof error->cause);
-    copy_text(report, "hint", error->hint, sizeof error->hint);
-    starting->job->result = error->code;
+    int32_t code = (int32_t)json_get_int(report, "code", 0);
+    starting->job->result = problem_set(error, code < 0 ? code : MEMORIES_FAILED, "%s", text_of(report, "message"));
+    problem_cause(error, "%s", text_of(report, "cause"));
+    problem_hint(error, "%s", text_of(report, "hint"));
 }
 
 static void wait_launcher(pid_t pid, int *status)
@@ -132,9 +131,10 @@ static void abandon_start(struct starting *starting)
     wait_launcher(starting->pid, &(int){ 0 });
     close(starting->output);
     starting->output = -1;
-    job->result = node_fail(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s was not up after %d s", job->directory,
-                            START_TIMEOUT_MS / 1000);
-    node_hint(&job->error, "see log/supervisor.log there; another process may be starting or sweeping the same node");
+    job->result = problem_set(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s was not up after %d s",
+                              job->directory, START_TIMEOUT_MS / 1000);
+    problem_hint(&job->error,
+                 "see log/supervisor.log there; another process may be starting or sweeping the same node");
 }
 
 /* Reads more output. Only a sanitizer writes more than fits, and its first lines are enough. */
@@ -192,7 +192,7 @@ size_t node_start_all(struct node_job *nodes, size_t count, const char *program)
     node_sweep_all(nodes, count);
     struct starting *active = calloc(NODES_AT_ONCE, sizeof *active);
     for (size_t i = 0; !active && i < count; i++)
-        nodes[i].result = node_fail(&nodes[i].error, MEMORIES_NO_MEMORY, "out of memory");
+        nodes[i].result = problem_no_memory(&nodes[i].error);
     size_t active_count = 0;
     for (size_t next = 0; active && (next < count || active_count);) {
         while (next < count && active_count < NODES_AT_ONCE)
@@ -205,7 +205,7 @@ size_t node_start_all(struct node_job *nodes, size_t count, const char *program)
     return node_jobs_failed(nodes, count);
 }
 
-int32_t node_start(const char *directory, const char *program, struct node_error *error)
+int32_t node_start(const char *directory, const char *program, struct problem *error)
 {
     struct node_job job = { .directory = directory };
     if (node_start_all(&job, 1, program) && error)

@@ -16,12 +16,12 @@
 #define UPTIME_GOOD_MS 10000
 
 int32_t output_open(struct output *output, int directory, const char *name, const struct node_definition *definition,
-                    struct node_error *error)
+                    struct problem *error)
 {
     *output = (struct output){ .read_end = -1, .write_end = -1, .log = { .fd = -1 } };
     int ends[2];
     if (pipe2(ends, O_CLOEXEC))
-        return node_fail_errno(error, errno, "can't make a pipe for the output of %s", name);
+        return problem_set_errno(error, errno, "can't make a pipe for the output of %s", name);
     output->read_end = ends[0];
     output->write_end = ends[1];
     fcntl(output->read_end, F_SETFL, O_NONBLOCK);
@@ -54,7 +54,7 @@ void output_close(struct output *output)
 }
 
 int32_t service_init(struct service *service, const struct service_definition *definition, int log_directory,
-                     const struct node_definition *node, struct node_error *error)
+                     const struct node_definition *node, struct problem *error)
 {
     *service = (struct service){
         .definition = definition,
@@ -89,7 +89,7 @@ static void next_try(struct service *service, bool ended_well)
         service->backoff_ms = service->backoff_ms * 2 < BACKOFF_MAX_MS ? service->backoff_ms * 2 : BACKOFF_MAX_MS;
 }
 
-int32_t service_start(struct service *service, const struct child_setup *setup, struct node_error *error)
+int32_t service_start(struct service *service, const struct child_setup *setup, struct problem *error)
 {
     const struct service_definition *definition = service->definition;
     char what[160];

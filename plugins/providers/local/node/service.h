@@ -19,7 +19,7 @@ struct output {
 };
 
 int32_t output_open(struct output *output, int directory, const char *name, const struct node_definition *definition,
-                    struct node_error *error);
+                    struct problem *error);
 /* Moves the present output without waiting. Unless `all`, the amount is limited, so that other services are not
  * delayed. */
 void output_drain(struct output *output, bool all);
@@ -51,11 +51,11 @@ struct service {
 };
 
 int32_t service_init(struct service *service, const struct service_definition *definition, int log_directory,
-                     const struct node_definition *node, struct node_error *error);
+                     const struct node_definition *node, struct problem *error);
 void service_clear(struct service *service);
 
 /* Starts it. When that fails, the service waits for its next try or has failed, as its policy says. */
-int32_t service_start(struct service *service, const struct child_setup *setup, struct node_error *error);
+int32_t service_start(struct service *service, const struct child_setup *setup, struct problem *error);
 /* Waits for its first process, which has ended. The rest of its group is killed, unless it was asked to stop and still
  * has time: a wrapper such as npm ends before its program does. */
 void service_reap(struct service *service);

@@ -69,7 +69,7 @@ struct supervisor {
 
 static void begin_services(struct supervisor *supervisor)
 {
-    struct node_error error;
+    struct problem error;
     if (accounts_give_files(supervisor->setup.accounts, &error))
         log_file_printf(&supervisor->log, "%s: %s", error.message, error.cause);
     int64_t now = clock_monotonic_ms();
@@ -105,7 +105,7 @@ static void run_next_command(struct supervisor *supervisor)
     /* The command may undo what former ones in its place have done, also if it fails. */
     if (commands_note_done(supervisor->setup.directory, supervisor->definition->command_list, commands->next))
         log_file_printf(&supervisor->log, "can't write " NODE_COMMANDS_FILE ": %s", strerror(errno));
-    struct node_error error;
+    struct problem error;
     char *const *command = supervisor->definition->commands[commands->next];
     char home[] = "HOME=" ACCOUNTS_ROOT_HOME;
     char *const variables[] = { supervisor->definition->has_users ? home : NULL, NULL };
@@ -224,7 +224,7 @@ static void kill_the_rest(void)
 
 /* --- services --------------------------------------------------------------------------------------------------- */
 
-static int32_t start_service(struct supervisor *supervisor, struct service *service, struct node_error *error)
+static int32_t start_service(struct supervisor *supervisor, struct service *service, struct problem *error)
 {
     int32_t failed = service_start(service, &supervisor->children, error);
     if (failed)
@@ -235,7 +235,7 @@ static int32_t start_service(struct supervisor *supervisor, struct service *serv
 }
 
 /* All programs must exist before the first one is started, because an error is clearer then. */
-static int32_t check_programs(struct supervisor *supervisor, struct node_error *error)
+static int32_t check_programs(struct supervisor *supervisor, struct problem *error)
 {
     for (size_t i = 0; i < supervisor->service_count; i++) {
         const struct service_definition *service = supervisor->services[i].definition;
@@ -249,7 +249,7 @@ static int32_t check_programs(struct supervisor *supervisor, struct node_error *
     return MEMORIES_OK;
 }
 
-static int32_t start_first_services(struct supervisor *supervisor, struct node_error *error)
+static int32_t start_first_services(struct supervisor *supervisor, struct problem *error)
 {
     int32_t failed = check_programs(supervisor, error);
     if (failed)
@@ -295,7 +295,7 @@ static void run_timers(struct supervisor *supervisor)
     }
     for (size_t i = 0; i < supervisor->service_count; i++) {
         struct service *service = &supervisor->services[i];
-        struct node_error error;
+        struct problem error;
         if (service->kill_at_ms <= now)
             service_kill(service);
         end_if_over(supervisor, service);
@@ -535,13 +535,13 @@ static int open_signals(void)
     return signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
 }
 
-static int32_t open_services(struct supervisor *supervisor, struct node_error *error)
+static int32_t open_services(struct supervisor *supervisor, struct problem *error)
 {
     const struct node_definition *definition = supervisor->definition;
     supervisor->services = calloc(definition->service_count + 1, sizeof *supervisor->services);
     supervisor->polled = calloc(definition->service_count + CONTROL_CLIENTS_MAX + 5, sizeof *supervisor->polled);
     if (!supervisor->services || !supervisor->polled)
-        return node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
+        return problem_no_memory(error);
     int32_t failed = MEMORIES_OK;
     for (size_t i = 0; i < definition->service_count && !failed; i++) {
         supervisor->service_count++;
@@ -551,16 +551,16 @@ static int32_t open_services(struct supervisor *supervisor, struct node_error *e
     return failed;
 }
 
-static int32_t open_all(struct supervisor *supervisor, struct node_error *error)
+static int32_t open_all(struct supervisor *supervisor, struct problem *error)
 {
     const struct supervisor_setup *setup = &supervisor->setup;
     supervisor->log_directory = openat(setup->directory, "log", O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (supervisor->log_directory < 0)
-        return node_fail_errno(error, errno, "can't use the directory %s/log", setup->path);
+        return problem_set_errno(error, errno, "can't use the directory %s/log", setup->path);
     log_file_open(&supervisor->log, supervisor->log_directory, "supervisor.log", OWN_LOG_BYTES_MAX, 2, NULL);
     supervisor->signals = open_signals();
     if (supervisor->signals < 0)
-        return node_fail_errno(error, errno, "can't receive signals");
+        return problem_set_errno(error, errno, "can't receive signals");
     int32_t failed = child_setup_init(&supervisor->children, setup->definition, setup->directory, setup->path, error);
     supervisor->children.accounts = setup->accounts;
     if (!failed)
@@ -592,11 +592,11 @@ static struct supervisor *make_supervisor(const struct supervisor_setup *setup)
     return supervisor;
 }
 
-struct supervisor *supervisor_start(const struct supervisor_setup *setup, struct node_error *error)
+struct supervisor *supervisor_start(const struct supervisor_setup *setup, struct problem *error)
 {
     struct supervisor *supervisor = make_supervisor(setup);
     if (!supervisor) {
-        node_fail(error, MEMORIES_NO_MEMORY, "out of memory");
+        problem_no_memory(error);
         return NULL;
     }
     metrics_open(&supervisor->metrics, setup->definition, setup->meters, setup->directory, setup->run_ms);

@@ -25,7 +25,7 @@ struct supervisor_setup {
 struct supervisor;
 
 /* Opens logs and control socket, and starts the services without a delay. After a failure nothing of the node runs. */
-struct supervisor *supervisor_start(const struct supervisor_setup *setup, struct node_error *error);
+struct supervisor *supervisor_start(const struct supervisor_setup *setup, struct problem *error);
 /* Runs the node until it is told to stop and all of its processes have ended; releases the supervisor. */
 void supervisor_run(struct supervisor *supervisor);
 

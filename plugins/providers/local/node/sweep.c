@@ -146,7 +146,7 @@ static bool kill_marked(const char *const *directories, size_t count, int64_t de
     return await_dying(&dying, deadline_ms) && all;
 }
 
-int32_t sweep_processes(const char **directories, size_t count, int64_t deadline_ms, struct node_error *error)
+int32_t sweep_processes(const char **directories, size_t count, int64_t deadline_ms, struct problem *error)
 {
     if (!count)
         return MEMORIES_OK;
@@ -156,8 +156,8 @@ int32_t sweep_processes(const char **directories, size_t count, int64_t deadline
         found = false;
         bool ended = kill_marked(directories, count, deadline_ms, &found);
         if (!ended || (found && clock_monotonic_ms() > deadline_ms)) {
-            node_fail(error, MEMORIES_TIMEOUT, "processes of the node in %s don't end", directories[0]);
-            node_hint(error, "they are those with " NODE_MARK "=%s in their environment", directories[0]);
+            problem_set(error, MEMORIES_TIMEOUT, "processes of the node in %s don't end", directories[0]);
+            problem_hint(error, "they are those with " NODE_MARK "=%s in their environment", directories[0]);
             return MEMORIES_TIMEOUT;
         }
     }
@@ -179,7 +179,7 @@ void sweep_thaw(int lock)
     cgroups_free(&groups);
 }
 
-int32_t sweep_supervisor(int lock, const char *directory, int64_t deadline_ms, struct node_error *error)
+int32_t sweep_supervisor(int lock, const char *directory, int64_t deadline_ms, struct problem *error)
 {
     sweep_thaw(lock);
     /* When a node's process 1 ends, its lock is released before the other processes of the namespace have ended. So
@@ -191,26 +191,26 @@ int32_t sweep_supervisor(int lock, const char *directory, int64_t deadline_ms, s
     bool ended = process_wait(&process, deadline_ms);
     process_release(&process);
     return ended ? MEMORIES_OK
-                 : node_fail(error, MEMORIES_TIMEOUT, "the supervisor of %s (process %d) does not end", directory,
-                             record.pid);
+                 : problem_set(error, MEMORIES_TIMEOUT, "the supervisor of %s (process %d) does not end", directory,
+                               record.pid);
 }
 
-int32_t sweep_cgroup(int lock, int64_t deadline_ms, struct node_error *error)
+int32_t sweep_cgroup(int lock, int64_t deadline_ms, struct problem *error)
 {
     struct node_record record;
     if (read_with_cgroup(lock, &record)) {
         struct cgroups groups;
         if (cgroups_read(&groups))
-            return node_fail_errno(error, errno, "can't list the mounted cgroup hierarchies");
+            return problem_set_errno(error, errno, "can't list the mounted cgroup hierarchies");
         int32_t failed = cgroups_remove(&groups, record.cgroup, deadline_ms, error);
         cgroups_free(&groups);
         if (failed)
             return failed;
     }
-    return node_record_clear(lock) ? node_fail_errno(error, errno, "can't clear the node's record") : MEMORIES_OK;
+    return node_record_clear(lock) ? problem_set_errno(error, errno, "can't clear the node's record") : MEMORIES_OK;
 }
 
-int32_t sweep_node(int lock, const char *directory, int64_t deadline_ms, struct node_error *error)
+int32_t sweep_node(int lock, const char *directory, int64_t deadline_ms, struct problem *error)
 {
     struct node_record record;
     if (!node_record_read(lock, &record))

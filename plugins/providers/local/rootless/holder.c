@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include "plugins/providers/local/node/base.h"
@@ -35,13 +34,11 @@ pid_t holder_pid(const char *directory)
     return pid;
 }
 
-/* The path goes by /proc, because a socket address has room for 107 bytes only. */
 int holder_connect(const char *directory)
 {
     AUTO_FD int opened = open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
     AUTO_FD int fd = opened < 0 ? -1 : socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
-    struct sockaddr_un address = { .sun_family = AF_UNIX };
-    snprintf(address.sun_path, sizeof address.sun_path, "/proc/self/fd/%d/" HOLDER_SOCKET_FILE, opened);
+    struct sockaddr_un address = node_socket_address(opened, HOLDER_SOCKET_FILE);
     if (fd < 0 || connect(fd, (struct sockaddr *)&address, sizeof address))
         return -1;
     int connected = fd;
@@ -49,26 +46,26 @@ int holder_connect(const char *directory)
     return connected;
 }
 
-int32_t holder_enter(const char *directory, struct node_error *error)
+int32_t holder_enter(const char *directory, struct problem *error)
 {
     struct process holder;
     AUTO_FREE char *here = getcwd(NULL, 0);
     if (!hold_holder(directory, &holder)) {
-        node_fail(error, MEMORIES_NOT_FOUND, "the deployment's network is gone: no process holds its namespaces");
-        node_cause(error, "%s/" NODE_LOCK_FILE " is free", directory);
-        node_hint(error, "memories start makes the network again");
+        problem_set(error, MEMORIES_NOT_FOUND, "the deployment's network is gone: no process holds its namespaces");
+        problem_cause(error, "%s/" NODE_LOCK_FILE " is free", directory);
+        problem_hint(error, "memories start makes the network again");
         return error->code;
     }
     int failed = setns(holder.pidfd, CLONE_NEWUSER | CLONE_NEWNS | CLONE_NEWNET);
     int number = errno;
     process_release(&holder);
     if (failed)
-        return node_fail_errno(error, number, "can't enter the namespaces of the deployment's network");
+        return problem_set_errno(error, number, "can't enter the namespaces of the deployment's network");
     /* The user's other groups do not exist in the user namespace. */
     if (setgroups(0, NULL))
-        return node_fail_errno(error, errno, "can't work in the namespaces of the deployment's network");
+        return problem_set_errno(error, errno, "can't work in the namespaces of the deployment's network");
     /* setns has changed to the root directory. That will do if the former one is closed to this user, as after su. */
     if (here && chdir(here) && chdir("/"))
-        return node_fail_errno(error, errno, "can't enter the root directory in the deployment's namespaces");
+        return problem_set_errno(error, errno, "can't enter the root directory in the deployment's namespaces");
     return MEMORIES_OK;
 }

@@ -25,6 +25,6 @@ int holder_connect(const char *directory);
 
 /* Moves this process, which must have one thread only, into the holder's user, mount and network namespaces, where it
  * is root. The working directory stays. */
-int32_t holder_enter(const char *directory, struct node_error *error);
+int32_t holder_enter(const char *directory, struct problem *error);
 
 #endif

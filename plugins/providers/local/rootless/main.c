@@ -20,7 +20,6 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -31,7 +30,7 @@
 #include "plugins/providers/local/rootless/relay.h"
 #include "plugins/providers/local/rootless/userns.h"
 
-static int complain(const struct node_error *error)
+static int complain(const struct problem *error)
 {
     fprintf(stderr, "%s%s%s\n", error->message, *error->cause ? ": " : "", error->cause);
     return 1;
@@ -49,22 +48,21 @@ static int execute(char **arguments)
 static int listen_in(int directory)
 {
     int fd = socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0);
-    struct sockaddr_un address = { .sun_family = AF_UNIX };
-    snprintf(address.sun_path, sizeof address.sun_path, "/proc/self/fd/%d/" HOLDER_SOCKET_FILE, directory);
+    struct sockaddr_un address = node_socket_address(directory, HOLDER_SOCKET_FILE);
     unlinkat(directory, HOLDER_SOCKET_FILE, 0);
     return fd < 0 || bind(fd, (struct sockaddr *)&address, sizeof address) || listen(fd, SOMAXCONN) ? -1 : fd;
 }
 
 /* Creates the network namespace, and a private /run, in which ip(8) keeps the names of further namespaces. */
-static int32_t make_namespaces(const char *path, struct node_error *error)
+static int32_t make_namespaces(const char *path, struct problem *error)
 {
     char deployment[PATH_MAX];
     snprintf(deployment, sizeof deployment, "%s", path);
     AUTO_FD int opened = open(dirname(deployment), O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (unshare(CLONE_NEWNET | CLONE_NEWNS))
-        return node_fail_errno(error, errno, "can't make a network and a mount namespace");
+        return problem_set_errno(error, errno, "can't make a network and a mount namespace");
     if (mount("none", "/", "none", MS_REC | MS_SLAVE, NULL))
-        return node_fail_errno(error, errno, "can't part the mounts from the machine's");
+        return problem_set_errno(error, errno, "can't part the mounts from the machine's");
     return namespace_mount_run(opened, deployment, error);
 }
 
@@ -94,10 +92,10 @@ static void allow_descriptors(void)
 /* Runs the holder until it is ended. */
 static int hold(const char *path, int directory, int ready)
 {
-    struct node_error error;
+    struct problem error;
     int server = listen_in(directory);
     if (server < 0) {
-        node_fail_errno(&error, errno, "can't listen on %s/" HOLDER_SOCKET_FILE, path);
+        problem_set_errno(&error, errno, "can't listen on %s/" HOLDER_SOCKET_FILE, path);
         return complain(&error);
     }
     if (make_namespaces(path, &error))
@@ -110,19 +108,19 @@ static int hold(const char *path, int directory, int ready)
     return relay_run(server) ? 1 : 0;
 }
 
-static int32_t write_record(int lock, pid_t pid, struct node_error *error)
+static int32_t write_record(int lock, pid_t pid, struct problem *error)
 {
     const struct node_record record = { .pid = pid, .start_time = process_start_time(pid) };
-    return node_record_write(lock, &record) ? node_fail_errno(error, errno, "can't write the holder's record")
+    return node_record_write(lock, &record) ? problem_set_errno(error, errno, "can't write the holder's record")
                                             : MEMORIES_OK;
 }
 
 static int start_holder(const char *path, int directory, int alive, int change)
 {
-    struct node_error error;
+    struct problem error;
     int go, ready[2];
     if (pipe2(ready, O_CLOEXEC)) {
-        node_fail_errno(&error, errno, "can't make a pipe");
+        problem_set_errno(&error, errno, "can't make a pipe");
         return complain(&error);
     }
     pid_t pid = userns_fork(&go, &error);
@@ -149,13 +147,13 @@ static int start_holder(const char *path, int directory, int alive, int change)
 
 static int command_hold(char **arguments)
 {
-    struct node_error error;
+    struct problem error;
     AUTO_FREE char *path = realpath(arguments[0], NULL);
     AUTO_FD int directory = path ? open(path, O_PATH | O_DIRECTORY | O_CLOEXEC) : -1;
     AUTO_FD int alive = directory < 0 ? -1 : node_lock_open(directory);
     AUTO_FD int change = alive < 0 ? -1 : node_lock_open(directory);
     if (change < 0 || node_lock_take(change, NODE_LOCK_CHANGE, true)) {
-        node_fail_errno(&error, errno, "can't lock %s/" NODE_LOCK_FILE, arguments[0]);
+        problem_set_errno(&error, errno, "can't lock %s/" NODE_LOCK_FILE, arguments[0]);
         return complain(&error);
     }
     if (node_lock_take(alive, NODE_LOCK_ALIVE, false))
@@ -167,19 +165,19 @@ static int command_hold(char **arguments)
 
 static int command_enter(char **arguments)
 {
-    struct node_error error;
+    struct problem error;
     return holder_enter(arguments[0], &error) ? complain(&error) : execute(arguments + 1);
 }
 
 static int command_run(char **arguments)
 {
-    struct node_error error;
+    struct problem error;
     int go, status = 0;
     pid_t pid = userns_fork(&go, &error);
     if (pid < 0)
         return complain(&error);
     if (!pid && unshare(CLONE_NEWNET | CLONE_NEWNS)) {
-        node_fail_errno(&error, errno, "can't make a network and a mount namespace");
+        problem_set_errno(&error, errno, "can't make a network and a mount namespace");
         _exit(complain(&error));
     }
     if (!pid)

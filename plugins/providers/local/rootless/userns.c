@@ -34,12 +34,12 @@ static int wait_for(pid_t pid)
 }
 
 /* `program` PID 0 OWN 1 1 START 65536 */
-static int32_t map_ids(const char *program, const char *path, pid_t pid, uint32_t own, struct node_error *error)
+static int32_t map_ids(const char *program, const char *path, pid_t pid, uint32_t own, struct problem *error)
 {
     struct subid_range range;
     const struct passwd *user = getpwuid(getuid());
     if (!subid_read(path, user ? user->pw_name : NULL, getuid(), &range) || range.count < SUBID_COUNT)
-        return node_fail(error, MEMORIES_UNSUPPORTED, "%s has no range of %d ids for this user", path, SUBID_COUNT);
+        return problem_set(error, MEMORIES_UNSUPPORTED, "%s has no range of %d ids for this user", path, SUBID_COUNT);
     char numbers[3][16];
     snprintf(numbers[0], sizeof numbers[0], "%d", pid);
     snprintf(numbers[1], sizeof numbers[1], "%" PRIu32, own);
@@ -49,9 +49,9 @@ static int32_t map_ids(const char *program, const char *path, pid_t pid, uint32_
     pid_t mapper;
     int number = posix_spawnp(&mapper, program, NULL, NULL, arguments, environ);
     if (number)
-        return node_fail_errno(error, number, "can't run %s", program);
+        return problem_set_errno(error, number, "can't run %s", program);
     if (wait_for(mapper))
-        return node_fail(error, MEMORIES_UNSUPPORTED, "%s could not map this user's ids", program);
+        return problem_set(error, MEMORIES_UNSUPPORTED, "%s could not map this user's ids", program);
     return MEMORIES_OK;
 }
 
@@ -69,22 +69,22 @@ static int unshare_and_wait(int told, int go)
     return got == 1 && !setgroups(0, NULL) ? 0 : -1;
 }
 
-static int32_t map_child(pid_t pid, int told, struct node_error *error)
+static int32_t map_child(pid_t pid, int told, struct problem *error)
 {
     int number = 0;
     if (read(told, &number, sizeof number) != (ssize_t)sizeof number)
-        return node_fail(error, MEMORIES_FAILED, "the process for the user namespace has died");
+        return problem_set(error, MEMORIES_FAILED, "the process for the user namespace has died");
     if (number)
-        return node_fail_errno(error, number, "can't make a user namespace");
+        return problem_set_errno(error, number, "can't make a user namespace");
     int32_t failed = map_ids("newuidmap", "/etc/subuid", pid, getuid(), error);
     return failed ? failed : map_ids("newgidmap", "/etc/subgid", pid, getgid(), error);
 }
 
-pid_t userns_fork(int *go, struct node_error *error)
+pid_t userns_fork(int *go, struct problem *error)
 {
     int told[2], released[2];
     if (pipe2(told, O_CLOEXEC) || pipe2(released, O_CLOEXEC)) {
-        node_fail_errno(error, errno, "can't make a pipe");
+        problem_set_errno(error, errno, "can't make a pipe");
         return -1;
     }
     pid_t pid = fork();
@@ -98,7 +98,7 @@ pid_t userns_fork(int *go, struct node_error *error)
     close(told[1]);
     close(released[0]);
     if (pid < 0)
-        node_fail_errno(error, errno, "can't fork");
+        problem_set_errno(error, errno, "can't fork");
     else if (map_child(pid, told[0], error)) {
         close(released[1]); /* which ends the child */
         wait_for(pid);

@@ -11,7 +11,7 @@
  * called userns_release; in the parent returns its pid, or -1 with the reason in `error`. When the parent dies before,
  * the child ends.
  */
-pid_t userns_fork(int *go, struct node_error *error);
+pid_t userns_fork(int *go, struct problem *error);
 int userns_release(int go);
 
 #endif

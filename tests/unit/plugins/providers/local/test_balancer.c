@@ -23,6 +23,7 @@
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/balancer/control.h"
 #include "plugins/providers/local/fabric.h"
+#include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/program.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"

@@ -29,7 +29,7 @@ static void open_planned(struct deployed *deployed, const char *id, size_t nodes
 
 static int64_t service_pid(const struct deployed *deployed, const char *node)
 {
-    struct node_error error;
+    struct problem error;
     AUTO_FREE char *text = node_status(deployed_path(deployed, node, NULL), 5000, &error);
     ck_assert_msg(text, "%s", error.message);
     AUTO_JSON json_object *status = json_tokener_parse(text);
@@ -39,7 +39,7 @@ static int64_t service_pid(const struct deployed *deployed, const char *node)
 
 static int64_t supervisor_pid(const struct deployed *deployed, const char *node)
 {
-    struct node_error error;
+    struct problem error;
     AUTO_FREE char *text = node_status(deployed_path(deployed, node, NULL), 5000, &error);
     ck_assert_msg(text, "%s", error.message);
     AUTO_JSON json_object *status = json_tokener_parse(text);

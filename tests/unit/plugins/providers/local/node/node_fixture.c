@@ -130,22 +130,22 @@ const char *node_make(const char *name, const char *members, ...)
 
 void node_must_start(const char *node)
 {
-    struct node_error error = { .code = 0 };
+    struct problem error = { .code = 0 };
     int32_t result = node_start(node, fixture_program, &error);
     ck_assert_msg(result == MEMORIES_OK, "%s: %s (%s)", error.message, error.cause, error.hint);
 }
 
 void node_must_stop(const char *node)
 {
-    struct node_error error = { .code = 0 };
+    struct problem error = { .code = 0 };
     int32_t result = node_stop(node, 10000, &error);
     ck_assert_msg(result == MEMORIES_OK, "%s: %s (%s)", error.message, error.cause, error.hint);
     ck_assert(!node_is_running(node));
 }
 
-struct node_error node_must_not_start(const char *node)
+struct problem node_must_not_start(const char *node)
 {
-    struct node_error error = { .code = 0 };
+    struct problem error = { .code = 0 };
     int32_t result = node_start(node, fixture_program, &error);
     ck_assert_int_ne(result, MEMORIES_OK);
     ck_assert_int_eq(result, error.code);
@@ -155,7 +155,7 @@ struct node_error node_must_not_start(const char *node)
 
 json_object *status_of(const char *node)
 {
-    struct node_error error;
+    struct problem error;
     char *text = node_status(node, 5000, &error);
     ck_assert_msg(text != NULL, "%s: %s", error.message, error.cause);
     json_object *status = json_tokener_parse(text);

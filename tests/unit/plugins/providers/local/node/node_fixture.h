@@ -27,7 +27,7 @@ const char *node_make(const char *name, const char *members, ...) __attribute__(
 void node_must_start(const char *node);
 void node_must_stop(const char *node);
 /* The reason why it does not start. */
-struct node_error node_must_not_start(const char *node);
+struct problem node_must_not_start(const char *node);
 
 /* The status, parsed; the test fails when there is none. */
 json_object *status_of(const char *node);

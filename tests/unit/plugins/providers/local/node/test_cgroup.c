@@ -78,7 +78,7 @@ START_TEST(a_node_lies_beside_what_it_competes_with)
     AUTO_FREE char *directory =
         make_cgroup(machine->place, (const char *[]){ "cgroup.procs", "cpu.shares", "cpu.weight", NULL });
 
-    struct node_error note;
+    struct problem note;
     cgroups_join(&groups, NESTED, (struct cgroup_share){ .programs = machine->programs }, &note);
     ck_assert_msg(!note.code, "%s", note.message);
     assert_value(directory, "cgroup.procs", "0");
@@ -96,7 +96,7 @@ START_TEST(a_flat_cgroup_is_limited_and_measured)
     AUTO_FREE char *directory = make_cgroup(FLAT, (const char *[]){ "cgroup.procs", "cpu.max", NULL });
     AUTO_FREE char *leaf = make_cgroup(FLAT "/supervisor", (const char *[]){ "cgroup.procs", NULL });
 
-    struct node_error note;
+    struct problem note;
     cgroups_join(&groups, NESTED, (struct cgroup_share){ .vcpus = 1, .programs = 1 }, &note);
     ck_assert_msg(!note.code, "%s", note.message);
     assert_value(directory, "cpu.max", sysconf(_SC_NPROCESSORS_ONLN) > 1 ? "100000 100000" : "");
@@ -120,7 +120,7 @@ START_TEST(both_places_are_removed)
     AUTO_FREE char *flat = make_cgroup(FLAT "/docker", no_files);
     AUTO_FREE char *neighbour = make_cgroup(FLAT "0", no_files);
 
-    struct node_error error;
+    struct problem error;
     ck_assert_int_eq(cgroups_remove(&(struct cgroups){ &hierarchy, 1 }, NESTED, 0, &error), MEMORIES_OK);
     ck_assert(!exists_below(fixture_directory, "memories"));
     ck_assert(!exists_below(fixture_directory, FLAT));

@@ -195,7 +195,7 @@ START_TEST(a_missing_network_is_told)
                                  "'isolation': 'namespace', 'network_namespace': 'no-such-%d', "
                                  "'bootstrap': {}",
                                  getpid());
-    struct node_error error = node_must_not_start(node);
+    struct problem error = node_must_not_start(node);
     ck_assert_int_eq(error.code, MEMORIES_NOT_FOUND);
     ck_assert_msg(strstr(error.message, "can't enter the network namespace /run/netns/no-such-"), "%s", error.message);
 }

@@ -31,7 +31,7 @@ static struct samples *read_samples(const char *node)
 {
     static struct samples samples;
     samples.count = 0;
-    struct node_error error;
+    struct problem error;
     ck_assert_int_eq(node_metrics_read(node, 0, INT64_MAX, collect, &samples, &error), MEMORIES_OK);
     return &samples;
 }
@@ -305,7 +305,7 @@ END_TEST
 
 START_TEST(a_missing_node_has_no_metrics)
 {
-    struct node_error error;
+    struct problem error;
     ck_assert_int_eq(node_metrics_read("/nowhere/at/all", 0, INT64_MAX, collect, NULL, &error), MEMORIES_NOT_FOUND);
 }
 END_TEST

@@ -57,7 +57,7 @@ START_TEST(a_node_that_never_was_is_stopped)
     ck_assert(!node_is_running(path));
     ck_assert_int_eq(node_stop(path, 1000, NULL), MEMORIES_OK);
     ck_assert_int_eq(node_sweep(path, NULL), MEMORIES_OK);
-    struct node_error error;
+    struct problem error;
     ck_assert_ptr_null(node_status(path, 1000, &error));
     ck_assert_int_eq(error.code, MEMORIES_NOT_FOUND);
 }
@@ -97,7 +97,7 @@ START_TEST(one_service_is_restarted_alone)
                                       "'command': ['sh', '-c', 'trap : TERM; echo up; while :; do sleep 0.01; done']},"
                                       "{'name': 'c', 'restart': 'never', 'command': ['true']},"
                                       "{'name': 'd', 'start_delay_ms': 1000000, 'command': ['true']}]}");
-    struct node_error error = { 0 };
+    struct problem error = { 0 };
     node_must_start(node);
     pid_t a = service_pid(node, 0), b = service_pid(node, 1);
     char *log = NULL;
@@ -276,7 +276,7 @@ START_TEST(a_service_that_cannot_be_executed_fails_the_start)
     char path[4200];
     snprintf(path, sizeof path, "%s/data/garbage", node);
     chmod(path, 0700);
-    struct node_error error = node_must_not_start(node);
+    struct problem error = node_must_not_start(node);
     ck_assert_int_eq(error.code, unstartable[_i].code);
     ck_assert_msg(!strncmp(error.cause, unstartable[_i].cause, strlen(unstartable[_i].cause)), "%s", error.cause);
     ck_assert_msg(strstr(error.message, "service bad") && strstr(error.message, command), "%s", error.message);
@@ -288,7 +288,7 @@ START_TEST(a_missing_program_of_a_delayed_service_is_told_at_once)
 {
     const char *node = node_make("n", "'bootstrap': {'services': [{'name': 's', 'command': ['no-such-program'], "
                                       "'start_delay_ms': 60000}]}");
-    struct node_error error = node_must_not_start(node);
+    struct problem error = node_must_not_start(node);
     ck_assert_ptr_nonnull(strstr(error.message, "can't find the program no-such-program"));
     ck_assert_str_ne(error.hint, "");
 }
@@ -296,7 +296,7 @@ END_TEST
 
 START_TEST(a_missing_memories_node_is_told)
 {
-    struct node_error error;
+    struct problem error;
     if (!getenv("MEMORIES_UNDER_VALGRIND")) { /* whose posix_spawn does not tell */
         ck_assert_int_eq(node_start(node_make("n", SLEEPER), "/nowhere/memories-node", &error), MEMORIES_NOT_FOUND);
         ck_assert_str_eq(error.message, "can't run /nowhere/memories-node");
@@ -347,7 +347,7 @@ static const struct {
 
 START_TEST(a_wrong_definition_is_refused)
 {
-    struct node_error error = node_must_not_start(node_make("n", "%s", bad_definitions[_i].members));
+    struct problem error = node_must_not_start(node_make("n", "%s", bad_definitions[_i].members));
     ck_assert_int_eq(error.code, MEMORIES_INVALID);
     ck_assert_msg(strstr(error.message, bad_definitions[_i].message), "%s", error.message);
 }
@@ -457,7 +457,7 @@ START_TEST(a_supervisor_that_hangs_is_killed)
     node_must_start(node);
     pid_t supervisor = supervisor_pid(node), service = service_pid(node, 0);
     kill(supervisor, SIGSTOP);
-    struct node_error error;
+    struct problem error;
     ck_assert_ptr_null(node_status(node, 100, &error));
     ck_assert_int_eq(error.code, MEMORIES_TIMEOUT);
     ck_assert_int_eq(node_stop(node, 200, &error), MEMORIES_OK);
@@ -500,7 +500,7 @@ START_TEST(a_stop_works_without_the_socket)
     char path[4096];
     snprintf(path, sizeof path, "%s/control.sock", node);
     ck_assert_int_eq(unlink(path), 0);
-    struct node_error error;
+    struct problem error;
     ck_assert_ptr_null(node_status(node, 1000, &error));
     ck_assert_int_eq(error.code, MEMORIES_TRANSIENT);
     node_must_stop(node);
@@ -550,7 +550,7 @@ static pid_t stop_in_child(const char *node, int tell)
     if (child)
         return child;
     close(tell);
-    struct node_error error;
+    struct problem error;
     int32_t failed = node_stop(node, 10000, &error);
     if (failed)
         fprintf(stderr, "%s: %s\n", error.message, error.cause);
@@ -611,7 +611,7 @@ START_TEST(a_sweep_finds_a_process_without_an_environment)
     wait_until(runs_sleep(child) && runs_sleep(stranger));
     kill(supervisor_pid(node), SIGKILL);
     wait_until(!node_is_running(node));
-    struct node_error error;
+    struct problem error;
     ck_assert_int_eq(node_sweep(node, &error), MEMORIES_OK);
     ck_assert(!process_lives(child));
     ck_assert(process_lives(stranger));
@@ -653,7 +653,7 @@ START_TEST(a_running_node_is_not_swept)
 {
     const char *node = node_make("n", SLEEPER);
     node_must_start(node);
-    struct node_error error;
+    struct problem error;
     ck_assert_int_eq(node_sweep(node, &error), MEMORIES_BUSY);
     ck_assert_str_eq(service_member(node, 0, "state"), "running");
 }
