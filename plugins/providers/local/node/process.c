@@ -13,32 +13,42 @@
 #include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 
-static char *read_stat(pid_t pid)
+char *process_read(pid_t pid, const char *name, size_t *bytes)
 {
-    char path[32];
-    snprintf(path, sizeof path, "/proc/%d/stat", pid);
-    return fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
+    char path[64];
+    snprintf(path, sizeof path, "/proc/%d/%s", pid, name);
+    return fs_read(AT_FDCWD, path, SIZE_MAX, bytes);
+}
+
+/* The second field is the name, in brackets, and may hold anything; the third is the state. */
+struct process_stat process_read_stat(pid_t pid)
+{
+    struct process_stat stat = { 0 };
+    AUTO_FREE char *text = process_read(pid, "stat", NULL);
+    char *field = text ? strrchr(text, ')') : NULL;
+    if (!field || !field[1] || !field[2])
+        return stat;
+    stat.state = field[2];
+    field += 3;
+    for (size_t number = 4; number < ARRAY_COUNT(stat.fields); number++)
+        stat.fields[number] = strtoull(field, &field, 10);
+    return stat;
 }
 
 bool process_is_halted(pid_t pid)
 {
-    AUTO_FREE char *stat = read_stat(pid);
-    const char *field = stat ? strrchr(stat, ')') : NULL;
-    return field && !strncmp(field, ") T", 3);
+    return process_read_stat(pid).state == 'T';
+}
+
+bool process_has_ended(const struct process_stat *stat)
+{
+    return !stat->state || stat->state == 'Z' || stat->state == 'X';
 }
 
 uint64_t process_start_time(pid_t pid)
 {
-    AUTO_FREE char *stat = read_stat(pid);
-    /* The second field is the name, in brackets, and may hold anything; the third is the state, the 22nd the time. */
-    const char *field = stat ? strrchr(stat, ')') : NULL;
-    if (!field || !field[1] || strchr("ZX", field[2]))
-        return 0;
-    for (int number = 2; field && number < 22; number++) {
-        field = strchr(field, ' ');
-        field += field ? 1 : 0;
-    }
-    return field ? strtoull(field, NULL, 10) : 0;
+    const struct process_stat stat = process_read_stat(pid);
+    return process_has_ended(&stat) ? 0 : stat.fields[STAT_START_TIME];
 }
 
 bool process_hold(struct process *process, pid_t pid, uint64_t start_time)

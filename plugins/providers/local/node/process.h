@@ -22,6 +22,19 @@ struct process {
         0, 0, -1     \
     }
 
+/* The content of /proc/PID/NAME, as from fs_read. */
+char *process_read(pid_t pid, const char *name, size_t *bytes);
+
+/* /proc/PID/stat, with the numbers that its fields have in proc(5). */
+enum { STAT_FLAGS = 9, STAT_UTIME = 14, STAT_CSTIME = 17, STAT_START_TIME = 22, STAT_ENV_END = 51 };
+struct process_stat {
+    char state; /* '\0': there is no such process */
+    uint64_t fields[STAT_ENV_END + 1];
+};
+struct process_stat process_read_stat(pid_t pid);
+/* Whether there is no such process, or only a zombie. */
+bool process_has_ended(const struct process_stat *stat);
+
 /* The start time of process `pid` in /proc/PID/stat; 0: there is no such process, or it is a zombie. */
 uint64_t process_start_time(pid_t pid);
 

@@ -3,13 +3,10 @@
 
 #include <ctype.h>
 #include <dirent.h>
-#include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/array.h"
-#include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/process.h"
 
@@ -24,9 +21,9 @@ static int append(struct process_list *list, pid_t pid)
 /* A child is listed with the thread that forked it. */
 static int append_children_of_thread(struct process_list *list, pid_t pid, const char *thread)
 {
-    char path[64];
-    snprintf(path, sizeof path, "/proc/%d/task/%.20s/children", pid, thread);
-    AUTO_FREE char *children = fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
+    char name[40];
+    snprintf(name, sizeof name, "task/%.20s/children", thread);
+    AUTO_FREE char *children = process_read(pid, name, NULL);
     int failed = 0;
     for (char *at = children, *end; at && !failed; at = end) {
         long child = strtol(at, &end, 10);
@@ -73,13 +70,6 @@ void processes_free(struct process_list *list)
     *list = (struct process_list){ NULL, 0, 0 };
 }
 
-static char *read_of(pid_t pid, const char *name)
-{
-    char path[64];
-    snprintf(path, sizeof path, "/proc/%d/%s", pid, name);
-    return fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
-}
-
 bool processes_have_halted(pid_t leader)
 {
     struct process_list list = { NULL, 0, 0 };
@@ -95,26 +85,13 @@ bool processes_have_halted(pid_t leader)
     return is_halted;
 }
 
-char *processes_read_command(pid_t pid, size_t *bytes)
-{
-    char path[32];
-    snprintf(path, sizeof path, "/proc/%d/cmdline", pid);
-    return fs_read(AT_FDCWD, path, SIZE_MAX, bytes);
-}
-
 int64_t processes_cpu_ns(const struct process_list *list)
 {
     uint64_t ticks = 0;
     for (size_t i = 0; i < list->count; i++) {
-        AUTO_FREE char *stat = read_of(list->pids[i], "stat");
-        const char *behind_name = stat ? strrchr(stat, ')') : NULL;
-        uint64_t user, system;
-        int64_t children_user, children_system;
-        if (behind_name &&
-            sscanf(behind_name,
-                   ") %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %" SCNu64 " %" SCNu64 " %" SCNd64 " %" SCNd64, &user,
-                   &system, &children_user, &children_system) == 4)
-            ticks += user + system + (uint64_t)children_user + (uint64_t)children_system;
+        const struct process_stat stat = process_read_stat(list->pids[i]);
+        for (int number = STAT_UTIME; number <= STAT_CSTIME; number++) /* user and system time, own and of children */
+            ticks += stat.fields[number];
     }
     return (int64_t)(ticks * (UINT64_C(1000000000) / (uint64_t)sysconf(_SC_CLK_TCK)));
 }
@@ -132,11 +109,11 @@ static int64_t value_of(const char *text, const char *key)
 static int64_t memory_of(pid_t pid)
 {
     /* The proportional set size divides shared memory among its processes. Reading it needs rights on the process. */
-    AUTO_FREE char *rollup = read_of(pid, "smaps_rollup");
+    AUTO_FREE char *rollup = process_read(pid, "smaps_rollup", NULL);
     int64_t kib = rollup ? value_of(rollup, "Pss:") : -1;
     if (kib >= 0)
         return kib * 1024;
-    AUTO_FREE char *pages = read_of(pid, "statm");
+    AUTO_FREE char *pages = process_read(pid, "statm", NULL);
     long long resident;
     return pages && sscanf(pages, "%*s %lld", &resident) == 1 ? resident * sysconf(_SC_PAGESIZE) : 0;
 }
@@ -154,7 +131,7 @@ void processes_disk_bytes(const struct process_list *list, int64_t *read_bytes, 
     *read_bytes = *write_bytes = 0;
     bool any = false;
     for (size_t i = 0; i < list->count; i++) {
-        AUTO_FREE char *io = read_of(list->pids[i], "io");
+        AUTO_FREE char *io = process_read(list->pids[i], "io", NULL);
         int64_t in = io ? value_of(io, "read_bytes:") : -1;
         int64_t out = io ? value_of(io, "write_bytes:") : -1;
         any = any || (in >= 0 && out >= 0);

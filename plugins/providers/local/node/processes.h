@@ -23,8 +23,6 @@ int processes_list_children(struct process_list *list);
 
 /* Whether a signal has stopped a descendant of `leader` in its process group. The jobs of a shell have their own. */
 bool processes_have_halted(pid_t leader);
-/* Its words, each with a NUL behind it; the caller's (free). NULL: it has ended. */
-char *processes_read_command(pid_t pid, size_t *bytes);
 
 /* Sums over the processes of `list`. They include ended processes, because the kernel adds their times and transfers to
  * the process that waited for them. */

@@ -10,6 +10,7 @@
 
 #include "common/base/clock.h"
 #include "plugins/providers/local/node/base.h"
+#include "plugins/providers/local/node/process.h"
 #include "plugins/providers/local/node/processes.h"
 
 #define BACKOFF_MAX_MS 10000
@@ -223,7 +224,7 @@ static bool is_launcher(pid_t pid)
 {
     static const char mark[] = "/shipping/receiver.py\0launch";
     size_t bytes = 0, words = 0;
-    AUTO_FREE char *command = processes_read_command(pid, &bytes);
+    AUTO_FREE char *command = process_read(pid, "cmdline", &bytes);
     const char *found = command ? memmem(command, bytes, mark, sizeof mark) : NULL;
     for (const char *at = found ? found + sizeof mark : NULL; at && at < command + bytes; at++)
         words += !*at;

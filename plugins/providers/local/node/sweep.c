@@ -4,7 +4,6 @@
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
@@ -12,7 +11,6 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/process.h"
@@ -38,32 +36,19 @@ static const char *mark_of(const char *environment, size_t count)
     return NULL;
 }
 
-/* True while the process's environment can't be read for a moment, during an exec or its end. This uses fields of
- * /proc/PID/stat: state, flags (a kernel thread never has an environment), and the end of the environment in memory. */
+/* True while the process's environment can't be read for a moment, during an exec or its end. A kernel thread never has
+ * one. */
 static bool is_changing(pid_t pid)
 {
-    char path[32], state;
-    unsigned int flags;
-    unsigned long environment_end;
-    snprintf(path, sizeof path, "/proc/%d/stat", pid);
-    AUTO_FREE char *stat = fs_read(AT_FDCWD, path, SIZE_MAX, NULL);
-    const char *fields = stat ? strrchr(stat, ')') : NULL;
-    if (!fields || sscanf(fields, ") %c %*d %*d %*d %*d %*d %u", &state, &flags) != 2 || strchr("ZX", state))
-        return false;
-    for (int number = 2; fields && number < 51; number++) {
-        fields = strchr(fields, ' ');
-        fields += fields ? 1 : 0;
-    }
-    return fields && sscanf(fields, "%lu", &environment_end) == 1 && !environment_end && !(flags & PF_KTHREAD);
+    const struct process_stat stat = process_read_stat(pid);
+    return !process_has_ended(&stat) && !stat.fields[STAT_ENV_END] && !(stat.fields[STAT_FLAGS] & PF_KTHREAD);
 }
 
 /* Waits during such moments, or a program that is just being executed would not be found. */
 static char *read_environment(pid_t pid, size_t *bytes)
 {
-    char path[32];
-    snprintf(path, sizeof path, "/proc/%d/environ", pid);
     for (int64_t deadline_ms = clock_monotonic_ms() + CHANGE_MS;; poll(NULL, 0, 1)) {
-        char *environment = fs_read(AT_FDCWD, path, SIZE_MAX, bytes);
+        char *environment = process_read(pid, "environ", bytes);
         if (!environment || *bytes || !is_changing(pid) || clock_monotonic_ms() > deadline_ms)
             return environment;
         free(environment);
@@ -73,12 +58,8 @@ static char *read_environment(pid_t pid, size_t *bytes)
 /* A service leads a session, and the kernel kills it with its supervisor. */
 static bool has_lost_leader(pid_t pid)
 {
-    char path[32];
     pid_t leader = getsid(pid);
-    snprintf(path, sizeof path, "/proc/%d/stat", leader);
-    AUTO_FREE char *stat = leader > 0 ? fs_read(AT_FDCWD, path, SIZE_MAX, NULL) : NULL;
-    const char *fields = stat ? strrchr(stat, ')') : NULL;
-    return leader > 0 && (!fields || !strncmp(fields, ") Z", 3));
+    return leader > 0 && !process_start_time(leader);
 }
 
 static bool works_below(pid_t pid, const char *const *directories, size_t count)
