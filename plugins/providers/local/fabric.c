@@ -12,6 +12,7 @@
 #include <sys/file.h>
 #include <sys/vfs.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/base/json.h"
@@ -44,35 +45,6 @@ static const char fabric_rules[] = "table ip memories {\n"
                                    "        ct status dnat snat to ip saddr map @outside\n"
                                    "    }\n"
                                    "}\n";
-
-/* A script that is being written; it owns `text` when it is finished. */
-struct script {
-    FILE *out;
-    char *text;
-    size_t length;
-};
-
-static int script_begin(struct script *script)
-{
-    *script = (struct script){ 0 };
-    script->out = open_memstream(&script->text, &script->length);
-    return script->out ? 0 : -1;
-}
-
-static int script_finish(struct script *script)
-{
-    int failed = ferror(script->out) | fclose(script->out);
-    script->out = NULL;
-    return failed ? -1 : 0;
-}
-
-static void script_clear(struct script *script)
-{
-    if (script->out)
-        fclose(script->out);
-    free(script->text);
-}
-#define AUTO_SCRIPT __attribute__((cleanup(script_clear)))
 
 /* A change of a deployment's network. */
 struct fabric {
@@ -186,36 +158,35 @@ static void quote_failed_line(struct problem *problem, const char *script)
 }
 
 /* Runs a script of ip commands, in the fabric's namespace or here. */
-static int32_t run_ip(const struct fabric *fabric, bool inside, struct script *script, const char *purpose,
+static int32_t run_ip(const struct fabric *fabric, bool inside, struct buffer *script, const char *purpose,
                       struct problem *problem)
 {
-    if (script_finish(script))
+    if (script->failed)
         return problem_no_memory(problem);
     if (!script->length)
         return 0;
     const char *here[] = { "ip", "-batch", "-", NULL };
     const char *there[] = { "ip", "-n", fabric->names.space, "-batch", "-", NULL };
     struct local_run run = { .arguments = inside ? there : here,
-                             .input = script->text,
+                             .input = script->data,
                              .directory = fabric->lock ? fabric->directory : NULL,
                              .holder = fabric->holder,
                              .held = fabric->lock };
     int32_t failed = local_run(&run, purpose, problem);
     if (failed)
-        quote_failed_line(problem, script->text);
+        quote_failed_line(problem, script->data);
     return failed;
 }
 
-static int32_t run_nft(const struct fabric *fabric, struct script *script, const char *purpose,
-                       struct problem *problem)
+static int32_t run_nft(const struct fabric *fabric, struct buffer *script, const char *purpose, struct problem *problem)
 {
-    if (script_finish(script))
+    if (script->failed)
         return problem_no_memory(problem);
     if (!script->length)
         return 0;
     const char *arguments[] = { "ip", "netns", "exec", fabric->names.space, "nft", "-f", "-", NULL };
     struct local_run run = {
-        .arguments = arguments, .input = script->text, .holder = fabric->holder, .held = fabric->lock
+        .arguments = arguments, .input = script->data, .holder = fabric->holder, .held = fabric->lock
     };
     return local_run(&run, purpose, problem);
 }
@@ -271,19 +242,14 @@ int32_t fabric_probe(bool isolated, struct problem *problem)
     }
     static const char *const trial[] = { "unshare", "--net", "--mount", "--uts",       "--ipc", "--pid",
                                          "--fork",  "sh",    "-c",      TRIED_NETWORK, NULL };
-    AUTO_SCRIPT struct script rules = { 0 };
-    if (script_begin(&rules))
-        return problem_no_memory(problem);
-    fputs(fabric_rules, rules.out);
-    json_object *nothing = NULL;
     AUTO_JSON json_object *firewall = json_object_new_object();
-    firewall_write(rules.out, nothing, "10.0.0.0/8", problem);
-    firewall_write(rules.out, firewall, "10.0.0.0/8", problem);
-    if (script_finish(&rules))
+    AUTO_FREE char *filter = firewall_ruleset(firewall, "10.0.0.0/8", problem);
+    AUTO_FREE char *rules = filter && firewall ? text_format("%s%s", fabric_rules, filter) : NULL;
+    if (!rules)
         return problem_no_memory(problem);
     if (rootless())
-        return probe_rootless(rules.text, isolated, problem);
-    struct local_run run = { .arguments = trial, .input = rules.text };
+        return probe_rootless(rules, isolated, problem);
+    struct local_run run = { .arguments = trial, .input = rules };
     if (local_run(&run, "make a network namespace with a bridge, a veth pair and nft rules", problem) == 0)
         return 0;
     problem->code = MEMORIES_UNSUPPORTED;
@@ -313,26 +279,26 @@ static bool host_ends(json_object *network, char here[BLOCK_TEXT_BYTES], char th
 
 /* This machine gets one end of a veth pair, and routes to all access addresses. Without root it gets nothing, and the
  * network is in the holder's own namespace. */
-static void write_host_side(FILE *out, const struct fabric *fabric, json_object *network, bool whole, const char *here,
-                            const char *there)
+static void write_host_side(struct buffer *out, const struct fabric *fabric, json_object *network, bool whole,
+                            const char *here, const char *there)
 {
     const struct fabric_names *names = &fabric->names;
     if (fabric->holder) {
         if (!whole)
-            fprintf(out, "netns attach %s %d\n", names->space, holder_pid(fabric->holder));
+            buffer_printf(out, "netns attach %s %d\n", names->space, holder_pid(fabric->holder));
         return;
     }
     if (!whole) {
-        fprintf(out, "netns add %s\n", names->space);
-        fprintf(out, "link add %s type veth peer name " HOST_PORT " netns %s\n", names->link, names->space);
-        fprintf(out, "addr add %s peer %s/32 dev %s\n", here, there, names->link);
-        fprintf(out, "link set %s up\n", names->link);
+        buffer_printf(out, "netns add %s\n", names->space);
+        buffer_printf(out, "link add %s type veth peer name " HOST_PORT " netns %s\n", names->link, names->space);
+        buffer_printf(out, "addr add %s peer %s/32 dev %s\n", here, there, names->link);
+        buffer_printf(out, "link set %s up\n", names->link);
     }
     /* When the network is created, another program's route to these addresses must not be replaced. */
     json_object *blocks = json_get_array(network, "blocks");
     for (size_t i = 0; i < json_count(blocks); i++)
-        fprintf(out, "route %s %s via %s dev %s\n", whole ? "replace" : "add", json_string_at(blocks, i), there,
-                names->link);
+        buffer_printf(out, "route %s %s via %s dev %s\n", whole ? "replace" : "add", json_string_at(blocks, i), there,
+                      names->link);
 }
 
 /* The existing links by name: {"n11": {"master": "b0a000100-24", "up": true}}. */
@@ -350,12 +316,8 @@ static json_object *list_links(const struct fabric *fabric, struct problem *prob
         json_object *link = json_at(listed, i);
         const char *name = json_get_string(link, "ifname");
         json_object *known = name ? json_set_new_object(links, name) : NULL;
-        json_object *flags = json_get_array(link, "flags");
-        bool is_up = false;
-        for (size_t f = 0; f < json_count(flags); f++)
-            is_up |= !strcmp(json_string_at(flags, f), "UP");
         failed |= json_set_string(known, "master", json_get_string(link, "master"));
-        failed |= json_set_bool(known, "up", is_up);
+        failed |= json_set_bool(known, "up", json_has_string(json_get_array(link, "flags"), "UP"));
     }
     if (!failed)
         return STEAL(links);
@@ -363,27 +325,27 @@ static json_object *list_links(const struct fabric *fabric, struct problem *prob
     return NULL;
 }
 
-static void write_bridge(FILE *out, struct block subnet, const char *gateway)
+static void write_bridge(struct buffer *out, struct block subnet, const char *gateway)
 {
     char name[BLOCK_TEXT_BYTES];
     bridge_name(subnet, name);
     uint32_t address = subnet.address;
     /* The bridge gets a fixed hardware address, which would otherwise change with each new node. */
-    fprintf(out, "link add %s address 02:6d:%02x:%02x:%02x:%02x type bridge\n", name, address >> 24,
-            address >> 16 & 255, address >> 8 & 255, address & 255);
-    fprintf(out, "addr add %s/%u dev %s\n", gateway, subnet.prefix, name);
-    fprintf(out, "link set %s up\n", name);
+    buffer_printf(out, "link add %s address 02:6d:%02x:%02x:%02x:%02x type bridge\n", name, address >> 24,
+                  address >> 16 & 255, address >> 8 & 255, address & 255);
+    buffer_printf(out, "addr add %s/%u dev %s\n", gateway, subnet.prefix, name);
+    buffer_printf(out, "link set %s up\n", name);
 }
 
-static int32_t write_fabric_side(FILE *out, const struct fabric *fabric, json_object *network, json_object *links,
-                                 const char *here, const char *there, struct problem *problem)
+static int32_t write_fabric_side(struct buffer *out, const struct fabric *fabric, json_object *network,
+                                 json_object *links, const char *here, const char *there, struct problem *problem)
 {
     json_object *subnets = json_get_array(network, "subnets");
     if (!links && fabric->holder)
-        fprintf(out, "link set lo up\naddr add " RELAY_ADDRESS "/32 dev lo\n");
+        buffer_printf(out, "link set lo up\naddr add " RELAY_ADDRESS "/32 dev lo\n");
     else if (!links)
-        fprintf(out, "link set lo up\naddr add %s peer %s/32 dev " HOST_PORT "\nlink set " HOST_PORT " up\n", there,
-                here);
+        buffer_printf(out, "link set lo up\naddr add %s peer %s/32 dev " HOST_PORT "\nlink set " HOST_PORT " up\n",
+                      there, here);
     AUTO_JSON json_object *wanted = json_object_new_object();
     for (size_t i = 0; i < json_count(subnets); i++) {
         struct block subnet;
@@ -397,13 +359,9 @@ static int32_t write_fabric_side(FILE *out, const struct fabric *fabric, json_ob
         if (!json_get(links, name))
             write_bridge(out, subnet, json_get_string(one, "gateway"));
     }
-    if (!links)
-        return 0;
-    json_object_object_foreach(links, name, state)
-    {
-        (void)state;
+    json_each_member(links, name, state) {
         if (name[0] == 'b' && !json_get(wanted, name))
-            fprintf(out, "link del %s\n", name);
+            buffer_printf(out, "link del %s\n", name);
     }
     return 0;
 }
@@ -420,17 +378,12 @@ static int32_t start_routing(const struct fabric *fabric, struct problem *proble
 
 static int32_t write_firewall(const struct local *local, json_object *network, struct problem *problem)
 {
-    AUTO_SCRIPT struct script rules = { 0 };
     AUTO_FREE char *path = text_format("%s/%s/firewall.nft", local->state, local->deployment);
-    if (!path || script_begin(&rules))
+    if (!path)
         return problem_no_memory(problem);
-    int32_t failed =
-        firewall_write(rules.out, json_get_object(network, "firewall"), json_get_string(network, "cidr"), problem);
-    if (failed)
-        return failed;
-    if (script_finish(&rules))
-        return problem_no_memory(problem);
-    return local_file_write(path, rules.text, rules.length, 0600, true, problem);
+    AUTO_FREE char *rules =
+        firewall_ruleset(json_get_object(network, "firewall"), json_get_string(network, "cidr"), problem);
+    return rules ? local_file_write(path, rules, strlen(rules), 0600, true, problem) : problem->code;
 }
 
 /* How often links are listed again. The links of a deleted namespace disappear some time later, maybe after they were
@@ -439,15 +392,13 @@ static int32_t write_firewall(const struct local *local, json_object *network, s
 
 static int32_t try_to_remove_fabric(const struct fabric *fabric, struct problem *problem)
 {
-    AUTO_SCRIPT struct script script = { 0 };
-    if (script_begin(&script))
-        return problem_no_memory(problem);
+    AUTO_BUFFER struct buffer script = { 0 };
     /* The link is deleted first, so that it has disappeared when ip returns. With its namespace, it would disappear
      * some time later. */
     if (if_nametoindex(fabric->names.link))
-        fprintf(script.out, "link del %s\n", fabric->names.link);
+        buffer_printf(&script, "link del %s\n", fabric->names.link);
     if (space_file_exists(fabric, fabric->names.space))
-        fprintf(script.out, "netns del %s\n", fabric->names.space);
+        buffer_printf(&script, "netns del %s\n", fabric->names.space);
     return run_ip(fabric, false, &script, "remove the network's namespace", problem);
 }
 
@@ -471,18 +422,16 @@ int32_t fabric_make(const struct local *local, json_object *network, bool whole,
     char here[BLOCK_TEXT_BYTES], there[BLOCK_TEXT_BYTES];
     if (!host_ends(network, here, there))
         return problem_set(problem, MEMORIES_INTERNAL, "the network has no block of access addresses");
-    AUTO_SCRIPT struct script host_side = { 0 }, fabric_side = { 0 };
-    if (script_begin(&host_side) || script_begin(&fabric_side))
-        return problem_no_memory(problem);
+    AUTO_BUFFER struct buffer host_side = { 0 }, fabric_side = { 0 };
     if (fabric_begin(local, &fabric, problem) || write_firewall(local, network, problem) ||
         (!whole && remove_fabric(&fabric, problem)) || (fabric.holder && rootless_hold(fabric.holder, problem)))
         return problem->code;
     find_spaces(&fabric);
-    write_host_side(host_side.out, &fabric, network, whole, here, there);
+    write_host_side(&host_side, &fabric, network, whole, here, there);
     if (run_ip(&fabric, false, &host_side, "make the network's namespace and the route to it", problem))
         return problem->code;
     AUTO_JSON json_object *links = whole ? list_links(&fabric, problem) : NULL;
-    if ((whole && !links) || write_fabric_side(fabric_side.out, &fabric, network, links, here, there, problem) ||
+    if ((whole && !links) || write_fabric_side(&fabric_side, &fabric, network, links, here, there, problem) ||
         run_ip(&fabric, true, &fabric_side, "make the network's bridges", problem))
         return problem->code;
     return whole ? 0 : start_routing(&fabric, problem);
@@ -493,17 +442,15 @@ int32_t fabric_make(const struct local *local, json_object *network, bool whole,
 static int32_t remove_stray_spaces(const struct fabric *fabric, struct problem *problem)
 {
     struct local_names spaces;
-    AUTO_SCRIPT struct script script = { 0 };
+    AUTO_BUFFER struct buffer script = { 0 };
     if (fabric->holder)
         return 0;
-    if (script_begin(&script))
-        return problem_no_memory(problem);
     if (local_directory_list(fabric->spaces, &spaces, problem))
         return problem->code;
     size_t length = strlen(fabric->names.space);
     for (size_t i = 0; i < spaces.count; i++)
         if (!strncmp(spaces.names[i], fabric->names.space, length) && spaces.names[i][length] == '-')
-            fprintf(script.out, "netns del %s\n", spaces.names[i]);
+            buffer_printf(&script, "netns del %s\n", spaces.names[i]);
     local_names_clear(&spaces);
     return run_ip(fabric, false, &script, "remove the nodes' namespaces", problem);
 }
@@ -536,47 +483,47 @@ static bool is_connected(const struct fabric *fabric, const struct fabric_plug *
 }
 
 /* Creates a node's namespace, also when a crash has left parts of it. */
-static void write_node_side(FILE *out, const struct fabric *fabric, const struct fabric_plug *plug)
+static void write_node_side(struct buffer *out, const struct fabric *fabric, const struct fabric_plug *plug)
 {
     char address[BLOCK_TEXT_BYTES], port[BLOCK_TEXT_BYTES];
     block_address_format(plug->address, address);
     port_name(plug->port, port);
     if (space_exists(fabric, plug->space)) {
-        fprintf(out, "netns exec %s sh -c 'ip link del eth0 2>/dev/null || true'\n", plug->space);
+        buffer_printf(out, "netns exec %s sh -c 'ip link del eth0 2>/dev/null || true'\n", plug->space);
     } else {
         if (space_file_exists(fabric, plug->space))
-            fprintf(out, "netns del %s\n", plug->space);
-        fprintf(out, "netns add %s\n", plug->space);
+            buffer_printf(out, "netns del %s\n", plug->space);
+        buffer_printf(out, "netns add %s\n", plug->space);
     }
     /* The hardware address follows from the IP address. So a new node with the address of a deleted one is reachable at
      * once, because its neighbours know the hardware address already. */
-    fprintf(out, "link add eth0 address 02:6e:%02x:%02x:%02x:%02x netns %s type veth peer name %s netns %s\n",
-            plug->address >> 24, plug->address >> 16 & 255, plug->address >> 8 & 255, plug->address & 255, plug->space,
-            port, fabric->names.space);
-    fprintf(out,
-            "netns exec %s sh -c 'nft -f firewall.nft && ip link set lo up && ip addr add %s/%u dev eth0 && "
-            "ip link set eth0 up && ip route add default via %s'\n",
-            plug->space, address, plug->subnet.prefix, plug->gateway);
+    buffer_printf(out, "link add eth0 address 02:6e:%02x:%02x:%02x:%02x netns %s type veth peer name %s netns %s\n",
+                  plug->address >> 24, plug->address >> 16 & 255, plug->address >> 8 & 255, plug->address & 255,
+                  plug->space, port, fabric->names.space);
+    buffer_printf(out,
+                  "netns exec %s sh -c 'nft -f firewall.nft && ip link set lo up && ip addr add %s/%u dev eth0 && "
+                  "ip link set eth0 up && ip route add default via %s'\n",
+                  plug->space, address, plug->subnet.prefix, plug->gateway);
 }
 
-static void write_port(FILE *out, const struct fabric_plug *plug)
+static void write_port(struct buffer *out, const struct fabric_plug *plug)
 {
     char port[BLOCK_TEXT_BYTES], bridge[BLOCK_TEXT_BYTES];
     port_name(plug->port, port);
     bridge_name(plug->subnet, bridge);
-    fprintf(out, "link set %s master %s\nlink set %s up\n", port, bridge, port);
+    buffer_printf(out, "link set %s master %s\nlink set %s up\n", port, bridge, port);
 }
 
 /* Changes elements of the maps. nft accepts it when an element is added twice, but not when a missing one is deleted.
  * So elements are added before they are deleted. */
-static void write_translation(FILE *out, const struct fabric_plug *plug, const char *const *verbs)
+static void write_translation(struct buffer *out, const struct fabric_plug *plug, const char *const *verbs)
 {
     char address[BLOCK_TEXT_BYTES], access_address[BLOCK_TEXT_BYTES];
     block_address_format(plug->address, address);
     block_address_format(plug->access, access_address);
     for (; *verbs; verbs++) {
-        fprintf(out, "%s element ip memories inside { %s : %s }\n", *verbs, access_address, address);
-        fprintf(out, "%s element ip memories outside { %s : %s }\n", *verbs, address, access_address);
+        buffer_printf(out, "%s element ip memories inside { %s : %s }\n", *verbs, access_address, address);
+        buffer_printf(out, "%s element ip memories outside { %s : %s }\n", *verbs, address, access_address);
     }
 }
 
@@ -598,14 +545,12 @@ static int32_t relay(const struct local *local, const struct fabric *fabric, con
 static int32_t try_to_remove_ports(const struct fabric *fabric, const struct fabric_plug *plugs, size_t count,
                                    bool connected_too, json_object *links, struct problem *problem)
 {
-    AUTO_SCRIPT struct script script = { 0 };
-    if (script_begin(&script))
-        return problem_no_memory(problem);
+    AUTO_BUFFER struct buffer script = { 0 };
     for (size_t i = 0; i < count; i++) {
         char name[BLOCK_TEXT_BYTES];
         port_name(plugs[i].port, name);
         if (plugs[i].port && json_get(links, name) && (connected_too || !is_connected(fabric, &plugs[i], links)))
-            fprintf(script.out, "link del %s\n", name);
+            buffer_printf(&script, "link del %s\n", name);
     }
     return run_ip(fabric, true, &script, "disconnect the nodes", problem);
 }
@@ -634,17 +579,15 @@ int32_t fabric_plug(const struct local *local, const struct fabric_plug *plugs, 
     if (fabric_begin(local, &fabric, problem))
         return problem->code;
     AUTO_JSON json_object *links = remove_ports(&fabric, plugs, count, false, problem);
-    AUTO_SCRIPT struct script spaces = { 0 }, translations = { 0 }, ports = { 0 };
+    AUTO_BUFFER struct buffer spaces = { 0 }, translations = { 0 }, ports = { 0 };
     if (!links)
         return problem->code;
-    if (script_begin(&spaces) || script_begin(&translations) || script_begin(&ports))
-        return problem_no_memory(problem);
     for (size_t i = 0; i < count; i++) {
         if (is_connected(&fabric, &plugs[i], links))
             continue;
-        write_node_side(spaces.out, &fabric, &plugs[i]);
-        write_translation(translations.out, &plugs[i], add);
-        write_port(ports.out, &plugs[i]);
+        write_node_side(&spaces, &fabric, &plugs[i]);
+        write_translation(&translations, &plugs[i], add);
+        write_port(&ports, &plugs[i]);
     }
     if (run_ip(&fabric, false, &spaces, "make the nodes' network namespaces", problem) ||
         run_nft(&fabric, &translations, "translate the nodes' access addresses", problem))
@@ -670,18 +613,16 @@ int32_t fabric_unplug(const struct local *local, const struct fabric_plug *plugs
         return problem->code;
     bool has_fabric = space_exists(&fabric, fabric.names.space);
     AUTO_JSON json_object *links = has_fabric ? remove_ports(&fabric, plugs, count, true, problem) : NULL;
-    AUTO_SCRIPT struct script spaces = { 0 }, translations = { 0 };
+    AUTO_BUFFER struct buffer spaces = { 0 }, translations = { 0 };
     if (has_fabric && !links)
         return problem->code;
-    if (script_begin(&spaces) || script_begin(&translations))
-        return problem_no_memory(problem);
     for (size_t i = 0; i < count; i++) {
         if (plugs[i].port && has_fabric)
-            write_translation(translations.out, &plugs[i], add_and_delete);
+            write_translation(&translations, &plugs[i], add_and_delete);
         if (fabric.holder && has_fabric && unrelay(&fabric, &plugs[i], problem))
             return problem->code;
         if (space_file_exists(&fabric, plugs[i].space))
-            fprintf(spaces.out, "netns del %s\n", plugs[i].space);
+            buffer_printf(&spaces, "netns del %s\n", plugs[i].space);
     }
     if (run_nft(&fabric, &translations, "remove the nodes' access addresses", problem))
         return problem->code;
@@ -692,14 +633,12 @@ int32_t fabric_filter(const struct local *local, const struct fabric_plug *plugs
                       struct problem *problem)
 {
     AUTO_FABRIC struct fabric fabric = { 0 };
-    AUTO_SCRIPT struct script script = { 0 };
-    if (script_begin(&script))
-        return problem_no_memory(problem);
+    AUTO_BUFFER struct buffer script = { 0 };
     if (fabric_begin(local, &fabric, problem))
         return problem->code;
     for (size_t i = 0; i < count; i++)
         if (space_exists(&fabric, plugs[i].space))
-            fprintf(script.out, "netns exec %s nft -f firewall.nft\n", plugs[i].space);
+            buffer_printf(&script, "netns exec %s nft -f firewall.nft\n", plugs[i].space);
     if (run_ip(&fabric, false, &script, "load the firewall rules", problem))
         return problem->code;
     return relay(local, &fabric, plugs, count, problem);
@@ -711,16 +650,16 @@ int32_t fabric_filter(const struct local *local, const struct fabric_plug *plugs
 static int32_t set_guest(const struct fabric *fabric, const struct fabric_guest *guest, bool stays,
                          struct problem *problem)
 {
-    AUTO_SCRIPT struct script script = { 0 };
+    AUTO_BUFFER struct buffer script = { 0 };
     AUTO_JSON json_object *ports = stays ? json_ref(guest->ports) : json_object_new_array();
     char address[BLOCK_TEXT_BYTES];
-    if (!ports || script_begin(&script))
+    if (!ports)
         return problem_no_memory(problem);
     block_address_format(guest->address, address);
     if (guest->address)
-        fprintf(script.out, "addr replace %s/32 dev lo\n", address);
+        buffer_printf(&script, "addr replace %s/32 dev lo\n", address);
     if (guest->address && !stays)
-        fprintf(script.out, "addr del %s/32 dev lo\n", address);
+        buffer_printf(&script, "addr del %s/32 dev lo\n", address);
     if (run_ip(fabric, true, &script, "change the addresses of the network's namespace", problem))
         return problem->code;
     const struct relayed_node relayed = { guest->name, guest->address, guest->access };

@@ -86,7 +86,8 @@ struct fabric_guest {
 int32_t fabric_add_guest(const struct local *local, const struct fabric_guest *guest, struct problem *problem);
 int32_t fabric_remove_guest(const struct local *local, const struct fabric_guest *guest, struct problem *problem);
 
-/* Writes a node's ruleset: it lets in what the network's firewall allows, or everything without a firewall. Pure. */
-int32_t firewall_write(FILE *out, json_object *firewall, const char *network_cidr, struct problem *problem);
+/* A node's ruleset: it lets in what the network's firewall allows, or everything without a firewall. Pure. New string.
+ */
+char *firewall_ruleset(json_object *firewall, const char *network_cidr, struct problem *problem);
 
 #endif

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/fabric.h"
 #include "sdk/kit/quote.h"
@@ -131,7 +132,7 @@ static int32_t write_rule(FILE *out, json_object *rule, const char *network_cidr
     return 0;
 }
 
-int32_t firewall_write(FILE *out, json_object *firewall, const char *network_cidr, struct problem *problem)
+static int32_t write_ruleset(FILE *out, json_object *firewall, const char *network_cidr, struct problem *problem)
 {
     fputs(fresh_table, out);
     if (!firewall)
@@ -149,4 +150,15 @@ int32_t firewall_write(FILE *out, json_object *firewall, const char *network_cid
     }
     fputs(tail, out);
     return 0;
+}
+
+char *firewall_ruleset(json_object *firewall, const char *network_cidr, struct problem *problem)
+{
+    AUTO_FREE char *text = NULL;
+    size_t length;
+    FILE *out = open_memstream(&text, &length);
+    int32_t failed = out ? write_ruleset(out, firewall, network_cidr, problem) : problem_no_memory(problem);
+    if (out && (ferror(out) | fclose(out)) && !failed)
+        failed = problem_no_memory(problem);
+    return failed ? NULL : STEAL(text);
 }

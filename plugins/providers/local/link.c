@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -47,27 +48,27 @@ static void link_names(const struct local *caller, const struct local *called, c
     snprintf(from, LINK_NAME_BYTES, "f%.*s", FABRIC_ID_DIGITS, near.space + strlen("mem-"));
 }
 
-static int32_t run_script(FILE *out, char **text, int held, const char *purpose, struct problem *problem)
+static int32_t run_script(const struct buffer *script, int held, const char *purpose, struct problem *problem)
 {
     static const char *const shell[] = { "sh", "-s", NULL };
-    if (ferror(out) | fclose(out))
+    if (script->failed)
         return problem_no_memory(problem);
-    struct local_run run = { .arguments = shell, .input = *text, .held = held };
+    struct local_run run = { .arguments = shell, .input = script->data, .held = held };
     return local_run(&run, purpose, problem);
 }
 
 /* When a namespace is deleted, the other end of its links disappears some time later. So the rest of a broken link is
  * deleted first. */
-static void write_link(FILE *out, const char *near, const char *far, const char *to, const char *from)
+static void write_link(struct buffer *out, const char *near, const char *far, const char *to, const char *from)
 {
-    fprintf(out,
-            "set -e\n"
-            "if ! { ip -n %1$s link show dev %3$s && ip -n %2$s link show dev %4$s; } >/dev/null 2>&1; then\n"
-            "    ip -n %1$s link del %3$s 2>/dev/null || true\n"
-            "    ip -n %2$s link del %4$s 2>/dev/null || true\n"
-            "    ip link add %3$s netns %1$s type veth peer name %4$s netns %2$s\n"
-            "fi\n",
-            near, far, to, from);
+    buffer_printf(out,
+                  "set -e\n"
+                  "if ! { ip -n %1$s link show dev %3$s && ip -n %2$s link show dev %4$s; } >/dev/null 2>&1; then\n"
+                  "    ip -n %1$s link del %3$s 2>/dev/null || true\n"
+                  "    ip -n %2$s link del %4$s 2>/dev/null || true\n"
+                  "    ip link add %3$s netns %1$s type veth peer name %4$s netns %2$s\n"
+                  "fi\n",
+                  near, far, to, from);
 }
 
 /* The fabric's own address: .2 of its first block of access addresses. */
@@ -80,24 +81,26 @@ static void fabric_address(json_object *record, char text[BLOCK_TEXT_BYTES])
 
 /* One end of the link: its rules, and routes to the access addresses at the other end. It has an address of its own,
  * because private addresses may be the same in both networks, which could then not answer. */
-static void write_end(FILE *out, const char *space, const char *link, json_object *own, json_object *other, int metric)
+static void write_end(struct buffer *out, const char *space, const char *link, json_object *own, json_object *other,
+                      int metric)
 {
     json_object *blocks = json_get_array(other, "blocks");
     char address[BLOCK_TEXT_BYTES], gateway[BLOCK_TEXT_BYTES], text[BLOCK_TEXT_BYTES];
     fabric_address(own, address);
     fabric_address(other, gateway);
-    fprintf(out,
-            "ip netns exec %1$s sh -c 'echo 2 >/proc/sys/net/ipv4/conf/all/rp_filter; exec nft -f -' <<'END'\n"
-            "%2$sEND\n"
-            "ip -n %1$s addr replace %4$s/32 dev %3$s\n"
-            "ip -n %1$s link set %3$s up\n",
-            space, link_rules, link, address);
+    buffer_printf(out,
+                  "ip netns exec %1$s sh -c 'echo 2 >/proc/sys/net/ipv4/conf/all/rp_filter; exec nft -f -' <<'END'\n"
+                  "%2$sEND\n"
+                  "ip -n %1$s addr replace %4$s/32 dev %3$s\n"
+                  "ip -n %1$s link set %3$s up\n",
+                  space, link_rules, link, address);
     for (size_t i = 0; i < json_count(blocks); i++) {
         struct block block;
         if (!block_parse(json_string_at(blocks, i), &block))
             continue;
         block_format(block, text);
-        fprintf(out, "ip -n %s route replace %s via %s dev %s onlink metric %d\n", space, text, gateway, link, metric);
+        buffer_printf(out, "ip -n %s route replace %s via %s dev %s onlink metric %d\n", space, text, gateway, link,
+                      metric);
     }
 }
 
@@ -111,17 +114,13 @@ int32_t link_make(const struct joined_network *caller, const struct joined_netwo
     fabric_names(&caller->local, &near);
     fabric_names(&called->local, &far);
     link_names(&caller->local, &called->local, to, from);
-    AUTO_FREE char *text = NULL;
-    size_t length;
-    FILE *out = open_memstream(&text, &length);
-    if (!out)
-        return problem_no_memory(problem);
-    write_link(out, near.space, far.space, to, from);
-    write_end(out, near.space, to, caller->record, called->record, CALLER_METRIC);
-    write_end(out, far.space, from, called->record, caller->record, CALLED_METRIC);
+    AUTO_BUFFER struct buffer script = { 0 };
+    write_link(&script, near.space, far.space, to, from);
+    write_end(&script, near.space, to, caller->record, called->record, CALLER_METRIC);
+    write_end(&script, far.space, from, called->record, caller->record, CALLED_METRIC);
     AUTO_FREE char *purpose =
         text_format("join the networks of %s and %s", caller->local.deployment, called->local.deployment);
-    int32_t failed = run_script(out, &text, held, purpose ? purpose : "join two networks", problem);
+    int32_t failed = run_script(&script, held, purpose ? purpose : "join two networks", problem);
     /* If one of the networks was deleted in the meantime, there is nothing to link. */
     if (!failed || (fabric_exists(&caller->local) && fabric_exists(&called->local)))
         return failed;
@@ -136,27 +135,23 @@ int32_t link_remove_others(const struct local *caller, const struct joined_netwo
     fabric_names(caller, &names);
     if (!fabric_exists(caller))
         return 0;
-    AUTO_FREE char *text = NULL;
-    size_t length;
-    FILE *out = open_memstream(&text, &length);
-    if (!out)
-        return problem_no_memory(problem);
-    fprintf(out,
-            "set -e\n"
-            "links=$(ip -n %s -o link show type veth)\n"
-            "for link in $(echo \"$links\" | sed -n 's/^[0-9]*: \\(t[0-9a-f]\\{%d\\}\\)@.*/\\1/p'); do\n"
-            "    case $link in\n",
-            names.space, FABRIC_ID_DIGITS);
+    AUTO_BUFFER struct buffer script = { 0 };
+    buffer_printf(&script,
+                  "set -e\n"
+                  "links=$(ip -n %s -o link show type veth)\n"
+                  "for link in $(echo \"$links\" | sed -n 's/^[0-9]*: \\(t[0-9a-f]\\{%d\\}\\)@.*/\\1/p'); do\n"
+                  "    case $link in\n",
+                  names.space, FABRIC_ID_DIGITS);
     for (size_t i = 0; i < count; i++) {
         char to[LINK_NAME_BYTES], from[LINK_NAME_BYTES];
         link_names(caller, &called[i]->local, to, from);
-        fprintf(out, "    %s) ;;\n", to);
+        buffer_printf(&script, "    %s) ;;\n", to);
     }
     /* A link may disappear in between, with the network at its other end. */
-    fprintf(out,
-            "    *) ip -n %1$s link del \"$link\" || ! ip -n %1$s link show dev \"$link\" >/dev/null 2>&1 ;;\n"
-            "    esac\n"
-            "done\n",
-            names.space);
-    return run_script(out, &text, held, "part the network from others", problem);
+    buffer_printf(&script,
+                  "    *) ip -n %1$s link del \"$link\" || ! ip -n %1$s link show dev \"$link\" >/dev/null 2>&1 ;;\n"
+                  "    esac\n"
+                  "done\n",
+                  names.space);
+    return run_script(&script, held, "part the network from others", problem);
 }

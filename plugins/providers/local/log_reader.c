@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "common/base/array.h"
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
@@ -45,20 +46,17 @@ static void send_header(struct log_reader *reader, const struct log *log)
 static void send_lines(struct log_reader *reader, const struct log *log, struct line_times *times, off_t offset,
                        const char *bytes, size_t count)
 {
-    AUTO_FREE char *text = NULL;
-    size_t length = 0;
-    FILE *lines = open_memstream(&text, &length);
-    if (!lines)
-        return;
+    AUTO_BUFFER struct buffer lines = { 0 };
     for (const char *at = bytes, *end = bytes + count; at < end;) {
         const char *line_end = memchr(at, '\n', (size_t)(end - at)), *next = line_end ? line_end + 1 : end;
         if (at > bytes || !reader->is_midway)
-            fprintf(lines, "%lld ", (long long)line_times_at(times, offset + (at - bytes), at, (size_t)(end - at)));
-        fwrite(at, 1, (size_t)(next - at), lines);
+            buffer_printf(&lines, "%lld ",
+                          (long long)line_times_at(times, offset + (at - bytes), at, (size_t)(end - at)));
+        buffer_add_bytes(&lines, at, (size_t)(next - at));
         at = next;
     }
-    if (!fclose(lines))
-        send_bytes(reader, log, text, length);
+    if (!lines.failed)
+        send_bytes(reader, log, lines.data, lines.length);
 }
 
 static void send_text(struct log_reader *reader, const struct log *log, struct line_times *times, off_t offset,

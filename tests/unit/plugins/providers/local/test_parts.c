@@ -210,11 +210,8 @@ static int32_t write_firewall(const char *rules, char **text, struct problem *pr
         firewall = json_object_new_object();
         json_set(firewall, "rules", json_tokener_parse(document));
     }
-    size_t length;
-    FILE *out = open_memstream(text, &length);
-    int32_t failed = firewall_write(out, firewall, "10.0.0.0/16", problem);
-    fclose(out);
-    return failed;
+    *text = firewall_ruleset(firewall, "10.0.0.0/16", problem);
+    return *text ? 0 : problem->code;
 }
 
 START_TEST(rules_become_a_ruleset)
