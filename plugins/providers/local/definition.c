@@ -285,11 +285,10 @@ json_object *definition_make(const struct local *local, const struct memories_op
 static json_object *read_hosts(const struct local *local, struct problem *problem)
 {
     struct problem ignored;
-    AUTO_FREE char *path = text_format("%s/%s/network.json", local->state, local->deployment);
-    AUTO_JSON json_object *network = path ? local_json_read(path, &ignored) : NULL;
+    AUTO_JSON json_object *network = network_record(local, local->deployment, &ignored);
     json_object *known = json_get_object(network, "hosts");
     AUTO_JSON json_object *hosts = known ? json_ref(known) : json_object_new_object();
-    if (!path || !hosts)
+    if (!hosts)
         problem_no_memory(problem);
     else
         joins_add_hosts(local, hosts, problem);
@@ -323,21 +322,19 @@ static int32_t renew_file(const struct local *local, const char *node, const str
 int32_t definition_renew_hosts(const struct local *local, struct problem *problem)
 {
     AUTO_JSON json_object *known = read_hosts(local, problem);
-    AUTO_FREE char *directory = local_nodes_directory(local);
-    struct local_names nodes;
+    AUTO_LOCAL_NAMES struct local_names nodes = { 0 };
     if (!known)
         return problem->code;
     AUTO_FREE struct host_name *hosts = calloc((size_t)json_object_object_length(known) + 1, sizeof *hosts);
-    if (!directory || !hosts)
+    if (!hosts)
         return problem_no_memory(problem);
-    if (local_directory_list(directory, &nodes, problem))
+    if (local_nodes_list(local, &nodes, problem))
         return problem->code;
     size_t count = 0;
     json_object_object_foreach(known, name, address)
         hosts[count++] = (struct host_name){ name, (char *)json_object_get_string(address) };
     for (size_t i = 0; !problem->code && i < nodes.count; i++)
         renew_file(local, nodes.names[i], hosts, count, problem);
-    local_names_clear(&nodes);
     return problem->code;
 }
 

@@ -72,22 +72,18 @@ static int add_balancer(json_object *resources, const struct local *local)
 
 static int32_t add_deployment(json_object *resources, const struct local *local, struct problem *problem)
 {
-    AUTO_FREE char *directory = local_nodes_directory(local);
-    struct local_names nodes;
-    if (!directory)
-        return problem_no_memory(problem);
-    if (local_directory_list(directory, &nodes, problem))
+    AUTO_LOCAL_NAMES struct local_names nodes = { 0 };
+    if (local_nodes_list(local, &nodes, problem))
         return problem->code;
     int failed = add_network(resources, local);
     for (size_t i = 0; !failed && i < nodes.count; i++)
         failed = add_node(resources, local, nodes.names[i]);
-    local_names_clear(&nodes);
     return failed || add_balancer(resources, local) ? problem_no_memory(problem) : 0;
 }
 
 static int32_t find(const struct local *local, const char *wanted, json_object *resources, struct problem *problem)
 {
-    struct local_names deployments;
+    AUTO_LOCAL_NAMES struct local_names deployments = { 0 };
     if (local_directory_list(local->state, &deployments, problem))
         return problem->code;
     int32_t failed = 0;
@@ -96,7 +92,6 @@ static int32_t find(const struct local *local, const char *wanted, json_object *
         if (strcmp(one.deployment, "claims") != 0 && (!wanted || !strcmp(one.deployment, wanted)))
             failed = add_deployment(resources, &one, problem);
     }
-    local_names_clear(&deployments);
     return failed;
 }
 
@@ -133,17 +128,13 @@ static int add_choices(json_object *choices, const struct local *local, json_obj
 
 static int32_t choices_of(const struct local *local, json_object *result, struct problem *problem)
 {
-    AUTO_FREE char *directory = local_nodes_directory(local);
     json_object *network = NULL;
-    struct local_names names;
-    if (!directory)
-        return problem_no_memory(problem);
-    if (local_directory_list(directory, &names, problem))
+    AUTO_LOCAL_NAMES struct local_names names = { 0 };
+    if (local_nodes_list(local, &names, problem))
         return problem->code;
     network_state(local, &network);
     int failed = network ? add_choices(json_set_new_object(result, "choices"), local, network, &names) : 0;
     json_object_put(network);
-    local_names_clear(&names);
     return failed ? problem_no_memory(problem) : 0;
 }
 

@@ -441,7 +441,7 @@ int32_t fabric_make(const struct local *local, json_object *network, bool whole,
  * directory. */
 static int32_t remove_stray_spaces(const struct fabric *fabric, struct problem *problem)
 {
-    struct local_names spaces;
+    AUTO_LOCAL_NAMES struct local_names spaces = { 0 };
     AUTO_BUFFER struct buffer script = { 0 };
     if (fabric->holder)
         return 0;
@@ -451,7 +451,6 @@ static int32_t remove_stray_spaces(const struct fabric *fabric, struct problem *
     for (size_t i = 0; i < spaces.count; i++)
         if (!strncmp(spaces.names[i], fabric->names.space, length) && spaces.names[i][length] == '-')
             buffer_printf(&script, "netns del %s\n", spaces.names[i]);
-    local_names_clear(&spaces);
     return run_ip(fabric, false, &script, "remove the nodes' namespaces", problem);
 }
 
@@ -531,15 +530,14 @@ static void write_translation(struct buffer *out, const struct fabric_plug *plug
 static int32_t relay(const struct local *local, const struct fabric *fabric, const struct fabric_plug *plugs,
                      size_t count, struct problem *problem)
 {
-    AUTO_FREE char *path = text_format("%s/%s/network.json", local->state, local->deployment);
-    AUTO_JSON json_object *network = path && fabric->holder ? local_json_read(path, problem) : NULL;
+    AUTO_JSON json_object *network = fabric->holder ? network_record(local, local->deployment, problem) : NULL;
     for (size_t i = 0; network && !problem->code && i < count; i++) {
         AUTO_JSON json_object *ports = relay_ports(json_get_object(network, "firewall"), plugs[i].ports);
         const struct relayed_node node = { plugs[i].node, plugs[i].address, plugs[i].access };
         if (!ports || relays_set(fabric->holder, &node, ports, problem))
             return ports ? problem->code : problem_no_memory(problem);
     }
-    return path ? problem->code : problem_no_memory(problem);
+    return problem->code;
 }
 
 static int32_t try_to_remove_ports(const struct fabric *fabric, const struct fabric_plug *plugs, size_t count,

@@ -44,5 +44,6 @@ struct local_names {
 };
 int32_t local_directory_list(const char *path, struct local_names *names, struct problem *problem);
 void local_names_clear(struct local_names *names);
+#define AUTO_LOCAL_NAMES __attribute__((cleanup(local_names_clear)))
 
 #endif

@@ -24,8 +24,7 @@
 static json_object *read_record(const struct local *local, const char *deployment)
 {
     struct problem ignored;
-    AUTO_FREE char *path = text_format("%s/%s/network.json", local->state, deployment);
-    return path ? local_json_read(path, &ignored) : NULL;
+    return network_record(local, deployment, &ignored);
 }
 
 /* ---- The deployments of this state directory ---- */
@@ -47,7 +46,7 @@ static void networks_clear(struct networks *networks)
 
 static int32_t networks_read(const struct local *local, struct networks *networks, struct problem *problem)
 {
-    struct local_names names;
+    AUTO_LOCAL_NAMES struct local_names names = { 0 };
     *networks = (struct networks){ 0 };
     if (local_directory_list(local->state, &names, problem))
         return problem->code;
@@ -64,7 +63,6 @@ static int32_t networks_read(const struct local *local, struct networks *network
         if (!one->local.deployment)
             problem_no_memory(problem);
     }
-    local_names_clear(&names);
     return problem->code;
 }
 

@@ -35,6 +35,12 @@ char *local_node_directory(const struct local *local, const char *node)
     return text_format("%s/%s/nodes/%s", local->state, local->deployment, node);
 }
 
+int32_t local_nodes_list(const struct local *local, struct local_names *nodes, struct problem *problem)
+{
+    AUTO_FREE char *directory = local_nodes_directory(local);
+    return directory ? local_directory_list(directory, nodes, problem) : problem_no_memory(problem);
+}
+
 /* The name becomes part of paths, of a namespace's name and of scripts. */
 bool local_node_name_allowed(const char *name)
 {

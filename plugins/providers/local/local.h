@@ -23,7 +23,7 @@
 #include <memories/plugin.h>
 
 #include "plugins/providers/local/claims.h"
-#include "plugins/providers/local/problem.h"
+#include "plugins/providers/local/files.h"
 
 #define LOCAL_NETWORK_KEY "network"
 #define LOCAL_NETWORK_TYPE "local.network"
@@ -89,6 +89,8 @@ char *local_claims_directory(const struct local *local);
 char *local_deployment_directory(const struct local *local);
 char *local_nodes_directory(const struct local *local);
 char *local_node_directory(const struct local *local, const char *node);
+/* The names of the nodes that have a directory. */
+int32_t local_nodes_list(const struct local *local, struct local_names *nodes, struct problem *problem);
 
 /* Longest name of a node: that of a host. */
 #define LOCAL_NODE_NAME_MAX 63
@@ -97,6 +99,8 @@ bool local_node_name_allowed(const char *name);
 /* "node/node1" -> "node1"; NULL for anything else. */
 const char *local_node_of_key(const char *key);
 
+/* network.json of a deployment in the same state directory. New reference. */
+json_object *network_record(const struct local *local, const char *deployment, struct problem *problem);
 /* The states of network and nodes, out of their records. */
 uint32_t network_state(const struct local *local, json_object **network);
 json_object *network_outputs(json_object *network);

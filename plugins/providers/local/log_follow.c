@@ -94,19 +94,18 @@ static int32_t watch_node(struct watching *watching, const char *node, struct pr
         return problem_set_errno(problem, errno, "can't watch %s", watched->directory);
     if (watched->watch < 0 || watched->watch == before)
         return 0;
-    struct local_names files;
+    AUTO_LOCAL_NAMES struct local_names files = { 0 };
     if (local_directory_list(watched->directory, &files, problem))
         return problem->code;
     for (size_t i = 0; i < files.count && !watching->reader->stopped; i++)
         log_reader_send_new(watching->reader, watched->node, watched->directory, files.names[i]);
-    local_names_clear(&files);
     return 0;
 }
 
 static int32_t look_for_nodes(struct watching *watching, struct problem *problem)
 {
     AUTO_FREE char *directory = local_nodes_directory(watching->reader->local);
-    struct local_names nodes;
+    AUTO_LOCAL_NAMES struct local_names nodes = { 0 };
     if (!directory)
         return problem_no_memory(problem);
     if (watching->nodes < 0)
@@ -119,7 +118,6 @@ static int32_t look_for_nodes(struct watching *watching, struct problem *problem
     for (size_t i = 0; i < nodes.count && !problem->code && !watching->reader->stopped; i++)
         if (!watching->wanted || !strcmp(nodes.names[i], watching->wanted))
             watch_node(watching, nodes.names[i], problem);
-    local_names_clear(&nodes);
     if (!problem->code && !watching->wanted && balancer_exists(watching->reader->local))
         watch_node(watching, LOG_BALANCER_NAME, problem);
     return problem->code;

@@ -269,7 +269,7 @@ static void expire(struct log_reader *reader, const char *node, const char *dire
 int32_t log_reader_send_node(struct log_reader *reader, const char *node, size_t lines, struct problem *problem)
 {
     AUTO_FREE char *directory = log_directory(reader->local, node);
-    struct local_names names;
+    AUTO_LOCAL_NAMES struct local_names names = { 0 };
     if (!directory)
         return problem_no_memory(problem);
     expire(reader, node, directory);
@@ -280,7 +280,6 @@ int32_t log_reader_send_node(struct log_reader *reader, const char *node, size_t
         if (log)
             send_last_lines(reader, log, lines);
     }
-    local_names_clear(&names);
     return 0;
 }
 

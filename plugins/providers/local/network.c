@@ -19,9 +19,17 @@
 #include "plugins/providers/local/rootless.h"
 #include "sdk/kit/plugin.h"
 
-static char *record_path(const struct local *local)
+static char *record_path(const struct local *local, const char *deployment)
 {
-    return text_format("%s/%s/network.json", local->state, local->deployment);
+    return text_format("%s/%s/network.json", local->state, deployment);
+}
+
+json_object *network_record(const struct local *local, const char *deployment, struct problem *problem)
+{
+    AUTO_FREE char *path = record_path(local, deployment);
+    if (!path)
+        problem_no_memory(problem);
+    return path ? local_json_read(path, problem) : NULL;
 }
 
 static bool has_namespaces(json_object *network)
@@ -37,26 +45,18 @@ static bool is_whole(const struct local *local, json_object *network)
 /* Whether there are nodes, or a balancer. */
 static bool is_needed(const struct local *local)
 {
-    if (balancer_exists(local))
-        return true;
-    AUTO_FREE char *directory = local_nodes_directory(local);
-    struct local_names nodes;
+    AUTO_LOCAL_NAMES struct local_names nodes = { 0 };
     struct problem ignored;
-    if (!directory || local_directory_list(directory, &nodes, &ignored))
-        return false;
-    size_t count = nodes.count;
-    local_names_clear(&nodes);
-    return count > 0;
+    return balancer_exists(local) || (!local_nodes_list(local, &nodes, &ignored) && nodes.count);
 }
 
 /* Namespaces disappear when the machine restarts. Then the network is absent: it is created again, and the nodes keep
  * their data. If nothing needs it, the state is broken, because the rest can be deleted without a loss. */
 uint32_t network_state(const struct local *local, json_object **network)
 {
-    AUTO_FREE char *path = record_path(local);
     AUTO_FREE char *directory = local_deployment_directory(local);
     struct problem ignored;
-    *network = path ? local_json_read(path, &ignored) : NULL;
+    *network = network_record(local, local->deployment, &ignored);
     if (*network && is_whole(local, *network))
         return MEMORIES_STATE_READY;
     if (!directory || !local_exists(directory))
@@ -82,13 +82,10 @@ json_object *network_outputs(json_object *network)
 static int32_t release_other_claims(const struct local *local, json_object *blocks, struct problem *problem)
 {
     AUTO_FREE char *claims = local_claims_directory(local);
-    AUTO_JSON json_object *kept = json_object_new_object();
-    int failed = !claims || !kept;
-    for (size_t i = 0; i < json_count(blocks); i++)
-        failed |= json_set_bool(kept, json_string_at(blocks, i), true);
-    if (failed)
+    if (!claims)
         return problem_no_memory(problem);
-    struct local_names names;
+    int32_t failed = 0;
+    AUTO_LOCAL_NAMES struct local_names names = { 0 };
     if (local_directory_list(claims, &names, problem))
         return problem->code;
     for (size_t i = 0; i < names.count && !failed; i++) {
@@ -96,10 +93,9 @@ static int32_t release_other_claims(const struct local *local, json_object *bloc
         char *separator = strchr(names.names[i], '_');
         if (separator)
             *separator = '/';
-        if (!json_get(kept, names.names[i]) && block_parse(names.names[i], &block))
+        if (!json_has_string(blocks, names.names[i]) && block_parse(names.names[i], &block))
             failed = block_release(claims, block, local->deployment, problem);
     }
-    local_names_clear(&names);
     if (!blocks)
         rmdir(claims); /* fails while others have claims */
     return failed;
@@ -123,24 +119,20 @@ static int32_t take_claims(const struct local *local, json_object *network, stru
 
 static int32_t remove_nodes(const struct local *local, struct problem *problem)
 {
-    AUTO_FREE char *directory = local_nodes_directory(local);
-    struct local_names nodes;
-    if (!directory)
-        return problem_no_memory(problem);
-    if (local_directory_list(directory, &nodes, problem))
+    AUTO_LOCAL_NAMES struct local_names nodes = { 0 };
+    if (local_nodes_list(local, &nodes, problem))
         return problem->code;
-    struct problem *problems = calloc(nodes.count + 1, sizeof *problems);
-    if (problems)
-        nodes_remove(local, (const char *const *)nodes.names, nodes.count, problems);
-    int32_t failed = problems ? 0 : problem_no_memory(problem);
-    for (size_t i = 0; problems && !failed && i < nodes.count; i++) {
-        failed = problems[i].code;
-        if (failed)
+    AUTO_FREE struct problem *problems = calloc(nodes.count + 1, sizeof *problems);
+    if (!problems)
+        return problem_no_memory(problem);
+    nodes_remove(local, (const char *const *)nodes.names, nodes.count, problems);
+    for (size_t i = 0; i < nodes.count; i++) {
+        if (problems[i].code) {
             *problem = problems[i];
+            return problem->code;
+        }
     }
-    free(problems);
-    local_names_clear(&nodes);
-    return failed;
+    return 0;
 }
 
 /* Deletes the network, the rest of its nodes and its balancer, and the deployment's directory. */
@@ -198,7 +190,7 @@ static int32_t build(const struct local *local, json_object *record, bool whole,
 static int32_t make(const struct local *local, json_object *record, bool whole, struct problem *problem)
 {
     AUTO_FREE char *directory = local_deployment_directory(local);
-    AUTO_FREE char *path = record_path(local);
+    AUTO_FREE char *path = record_path(local, local->deployment);
     if (!directory || !path)
         return problem_no_memory(problem);
     /* The directory is created before the claims, because a claim is free when its holder has no directory. */

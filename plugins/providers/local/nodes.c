@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
@@ -100,11 +101,8 @@ json_object *node_outputs(const struct local *local, json_object *definition)
 int32_t plugged_nodes_read(const struct local *local, struct plugged_nodes *nodes, struct problem *problem)
 {
     *nodes = (struct plugged_nodes){ 0 };
-    AUTO_FREE char *directory = local_nodes_directory(local);
-    struct local_names names;
-    if (!directory)
-        return problem_no_memory(problem);
-    if (local_directory_list(directory, &names, problem))
+    AUTO_LOCAL_NAMES struct local_names names = { 0 };
+    if (local_nodes_list(local, &names, problem))
         return problem->code;
     nodes->plugs = calloc(names.count + 1, sizeof *nodes->plugs);
     nodes->definitions = calloc(names.count + 1, sizeof *nodes->definitions);
@@ -117,7 +115,6 @@ int32_t plugged_nodes_read(const struct local *local, struct plugged_nodes *node
         else
             json_object_put(definition);
     }
-    local_names_clear(&names);
     if (failed)
         plugged_nodes_clear(nodes);
     return failed;
@@ -145,9 +142,9 @@ static void unplug(const struct local *local, const char *const *names, size_t c
 {
     struct fabric_names fabric;
     fabric_names(local, &fabric);
-    struct fabric_plug *plugs = calloc(count + 1, sizeof *plugs);
-    json_object **definitions = calloc(count + 1, sizeof *definitions);
-    char **spaces = calloc(count + 1, sizeof *spaces);
+    AUTO_FREE struct fabric_plug *plugs = calloc(count + 1, sizeof *plugs);
+    AUTO_FREE json_object **definitions = calloc(count + 1, sizeof *definitions);
+    AUTO_FREE char **spaces = calloc(count + 1, sizeof *spaces);
     struct problem problem = { 0 };
     if (!plugs || !definitions || !spaces)
         problem_no_memory(&problem);
@@ -171,17 +168,14 @@ static void unplug(const struct local *local, const char *const *names, size_t c
         if (spaces)
             free(spaces[i]);
     }
-    free(spaces);
-    free(definitions);
-    free(plugs);
 }
 
 /* Each step is done for all nodes at once. If a step fails for a node, the later ones are left for the next try. */
 void nodes_remove(const struct local *local, const char *const *names, size_t count, struct problem *problems)
 {
-    struct node_job *jobs = calloc(count + 1, sizeof *jobs);
-    char **directories = calloc(count + 1, sizeof *directories);
-    size_t *positions = calloc(count + 1, sizeof *positions);
+    AUTO_FREE struct node_job *jobs = calloc(count + 1, sizeof *jobs);
+    AUTO_FREE char **directories = calloc(count + 1, sizeof *directories);
+    AUTO_FREE size_t *positions = calloc(count + 1, sizeof *positions);
     size_t present = 0;
     for (size_t i = 0; i < count; i++) {
         char *directory = jobs && directories && positions ? local_node_directory(local, names[i]) : NULL;
@@ -207,9 +201,6 @@ void nodes_remove(const struct local *local, const char *const *names, size_t co
             rootless_directory_remove(directories[i], &problems[positions[i]]);
         free(directories[i]);
     }
-    free(positions);
-    free(directories);
-    free(jobs);
 }
 
 /* ---- batches ---- */
@@ -219,8 +210,8 @@ struct work {
     const char *node;
     char *directory;
     json_object *definition;
+    bool stops;  /* it is switched off, or runs with an old definition */
     bool starts; /* it has to run at the end of the batch */
-    bool restarts; /* it runs with an old definition */
     struct problem problem;
 };
 
@@ -269,76 +260,53 @@ static void plug_works(const struct batch *batch, struct work *works)
             works[i].problem = problem;
 }
 
-typedef size_t node_function(struct node_job *jobs, size_t count, const void *argument);
-
-static size_t start_jobs(struct node_job *jobs, size_t count, const void *program)
+/* Starts the nodes that have to run, with this supervisor; or, with NULL, stops those that have to stop, and gives them
+ * the time of their slowest service. Nodes that have failed are left out. */
+static void switch_works(const struct batch *batch, struct work *works, const char *supervisor)
 {
-    return node_start_all(jobs, count, program);
-}
-
-static size_t stop_jobs(struct node_job *jobs, size_t count, const void *timeout_ms)
-{
-    return node_stop_all(jobs, count, *(const uint32_t *)timeout_ms);
-}
-
-/* Calls `function` for all chosen nodes that have not failed yet. */
-static void run_jobs(const struct batch *batch, struct work *works, const bool *chosen, node_function *function,
-                     const void *argument)
-{
-    struct node_job *jobs = calloc(batch->count, sizeof *jobs);
-    size_t *positions = calloc(batch->count, sizeof *positions);
+    AUTO_FREE struct node_job *jobs = calloc(batch->count, sizeof *jobs);
+    AUTO_FREE size_t *positions = calloc(batch->count, sizeof *positions);
+    uint32_t timeout_ms = 0;
     size_t count = 0;
     for (size_t i = 0; i < batch->count; i++) {
-        if (works[i].problem.code || !chosen[i])
+        if (works[i].problem.code || !(supervisor ? works[i].starts : works[i].stops))
             continue;
         if (!jobs || !positions) {
             problem_no_memory(&works[i].problem);
             continue;
         }
+        timeout_ms = MAX(timeout_ms, definition_stop_timeout_ms(works[i].definition));
         jobs[count].directory = works[i].directory;
         positions[count++] = i;
     }
-    if (count)
-        function(jobs, count, argument);
+    if (supervisor)
+        node_start_all(jobs, count, supervisor);
+    else
+        node_stop_all(jobs, count, timeout_ms + STOP_MARGIN_MS);
     for (size_t i = 0; i < count; i++)
         blame(&works[positions[i]].problem, &jobs[i]);
-    free(positions);
-    free(jobs);
+}
+
+static void stop_works(const struct batch *batch, struct work *works)
+{
+    switch_works(batch, works, NULL);
 }
 
 /* Connects and starts the nodes that have to run. */
 static void start_works(const struct batch *batch, struct work *works)
 {
     struct problem problem = { 0 };
-    AUTO_FREE char *program = local_supervisor(&problem);
-    AUTO_FREE bool *chosen = calloc(batch->count, sizeof *chosen);
-    if (!chosen)
-        problem_no_memory(&problem);
+    AUTO_FREE char *supervisor = local_supervisor(&problem);
     for (size_t i = 0; i < batch->count; i++) {
         if (!works[i].starts || works[i].problem.code)
             continue;
         plugin_host->progress(batch->call, i, "starts");
-        if (problem.code)
-            works[i].problem = problem;
-        else
-            chosen[i] = true;
+        works[i].problem = problem;
     }
-    if (problem.code)
+    if (!supervisor)
         return;
     plug_works(batch, works);
-    run_jobs(batch, works, chosen, start_jobs, program);
-}
-
-/* Stops the chosen nodes, and gives them the time of their slowest service. */
-static void stop_works(const struct batch *batch, struct work *works, const bool *chosen)
-{
-    uint32_t timeout_ms = 0;
-    for (size_t i = 0; i < batch->count; i++) {
-        uint32_t one = chosen[i] ? definition_stop_timeout_ms(works[i].definition) : 0;
-        timeout_ms = one > timeout_ms ? one : timeout_ms;
-    }
-    timeout_ms += STOP_MARGIN_MS;
-    run_jobs(batch, works, chosen, stop_jobs, &timeout_ms);
+    switch_works(batch, works, supervisor);
 }
 
 static void answer(const struct batch *batch, struct work *works)
@@ -364,36 +332,36 @@ static void tell_names(const struct batch *batch)
         joins_tell(batch);
 }
 
-/* Deletes the rest of an earlier node of the same name, so that the new node does not get its files. */
-static void remove_strangers(const struct batch *batch, struct work *works)
+/* Deletes the nodes for which `is_meant` holds, or all. Those that have failed are left out. */
+static void remove_works(const struct batch *batch, struct work *works,
+                         bool (*is_meant)(const struct batch *batch, size_t index, const struct work *work))
 {
-    const char **names = calloc(batch->count, sizeof *names);
-    struct problem *problems = calloc(batch->count, sizeof *problems);
-    size_t *positions = calloc(batch->count, sizeof *positions);
+    AUTO_FREE const char **names = calloc(batch->count, sizeof *names);
+    AUTO_FREE struct problem *problems = calloc(batch->count, sizeof *problems);
+    AUTO_FREE size_t *positions = calloc(batch->count, sizeof *positions);
     size_t count = 0;
     for (size_t i = 0; i < batch->count; i++) {
         if (!names || !problems || !positions) {
             problem_no_memory(&works[i].problem);
-            continue;
+        } else if (!works[i].problem.code && (!is_meant || is_meant(batch, i, &works[i]))) {
+            names[count] = works[i].node;
+            positions[count++] = i;
         }
-        if (works[i].problem.code || !local_exists(works[i].directory))
-            continue;
-        struct problem ignored;
-        AUTO_JSON json_object *existing = definition_read(batch->local, works[i].node, &ignored);
-        const char *token = json_get_string(existing, "token");
-        if (token && !strcmp(token, batch->operations[i]->token))
-            continue;
-        names[count] = works[i].node;
-        positions[count++] = i;
     }
     if (count)
         nodes_remove(batch->local, names, count, problems);
     for (size_t i = 0; i < count; i++)
-        if (problems[i].code)
-            works[positions[i]].problem = problems[i];
-    free(positions);
-    free(problems);
-    free(names);
+        works[positions[i]].problem = problems[i];
+}
+
+/* Whether the directory is the rest of an earlier node of the same name, whose files the new node must not get. */
+static bool is_earlier_node(const struct batch *batch, size_t index, const struct work *work)
+{
+    struct problem ignored;
+    if (!local_exists(work->directory))
+        return false;
+    AUTO_JSON json_object *existing = definition_read(batch->local, work->node, &ignored);
+    return !json_says(existing, "token", batch->operations[index]->token);
 }
 
 int32_t nodes_create(const struct batch *batch)
@@ -401,7 +369,7 @@ int32_t nodes_create(const struct batch *batch)
     struct work *works = works_new(batch);
     if (!works)
         return plugin_no_memory(batch->call);
-    remove_strangers(batch, works);
+    remove_works(batch, works, is_earlier_node);
     for (size_t i = 0; i < batch->count; i++) {
         struct work *work = &works[i];
         bool changed = false;
@@ -459,26 +427,20 @@ static void redefine(const struct batch *batch, size_t index, struct work *work)
     if ((is_outdated && setup_prepare_change(work->directory, old, work->definition, &work->problem)) ||
         definition_write(batch->local, batch->call, work->definition, &changed, &work->problem))
         return;
-    work->restarts = runs && (changed || is_outdated);
-    work->starts = work->restarts;
+    work->stops = work->starts = runs && (changed || is_outdated);
 }
 
 int32_t nodes_update(const struct batch *batch)
 {
     struct work *works = works_new(batch);
-    AUTO_FREE bool *chosen = calloc(batch->count, sizeof *chosen);
-    if (!works || !chosen) {
-        works_free(works, works ? batch->count : 0);
+    if (!works)
         return plugin_no_memory(batch->call);
-    }
-    for (size_t i = 0; i < batch->count; i++) {
+    for (size_t i = 0; i < batch->count; i++)
         if (!works[i].problem.code)
             redefine(batch, i, &works[i]);
-        chosen[i] = works[i].restarts;
-    }
-    stop_works(batch, works, chosen);
+    stop_works(batch, works);
     for (size_t i = 0; i < batch->count; i++) /* for their secrets */
-        if (chosen[i] && !works[i].problem.code)
+        if (works[i].stops && !works[i].problem.code)
             definition_write(batch->local, batch->call, works[i].definition, &(bool){ false }, &works[i].problem);
     start_works(batch, works);
     answer(batch, works);
@@ -489,31 +451,18 @@ int32_t nodes_update(const struct batch *batch)
 int32_t nodes_destroy(const struct batch *batch)
 {
     struct work *works = works_new(batch);
-    const char **names = calloc(batch->count, sizeof *names);
-    struct problem *problems = calloc(batch->count, sizeof *problems);
-    size_t count = 0;
-    for (size_t i = 0; works && names && i < batch->count; i++) {
+    if (!works)
+        return plugin_no_memory(batch->call);
+    for (size_t i = 0; i < batch->count; i++)
         plugin_host->progress(batch->call, i, "deletes the node");
-        if (!works[i].problem.code)
-            names[count++] = works[i].node;
-    }
-    if (works && names && problems)
-        nodes_remove(batch->local, names, count, problems);
+    remove_works(batch, works, NULL);
     tell_names(batch);
-    for (size_t i = 0, removed = 0; works && i < batch->count; i++) {
-        if (!problems || !names)
-            problem_no_memory(&works[i].problem);
-        else if (!works[i].problem.code)
-            works[i].problem = problems[removed++];
+    for (size_t i = 0; i < batch->count; i++) {
         if (works[i].problem.code)
             problem_fail_operation(batch->call, i, &works[i].problem);
         else
             plugin_operation_result(batch->call, i, MEMORIES_STATE_ABSENT, NULL, 0);
     }
-    free(problems);
-    free(names);
-    if (!works)
-        return plugin_no_memory(batch->call);
     works_free(works, batch->count);
     return MEMORIES_OK;
 }
@@ -545,11 +494,8 @@ static void read_or_restore(const struct batch *batch, size_t index, struct work
 int32_t nodes_power(const struct batch *batch)
 {
     struct work *works = works_new(batch);
-    AUTO_FREE bool *stops = calloc(batch->count, sizeof *stops);
-    if (!works || !stops) {
-        works_free(works, works ? batch->count : 0);
+    if (!works)
         return plugin_no_memory(batch->call);
-    }
     for (size_t i = 0; i < batch->count; i++) {
         struct work *work = &works[i];
         if (work->problem.code)
@@ -558,12 +504,12 @@ int32_t nodes_power(const struct batch *batch)
         if (work->problem.code)
             continue;
         work->starts = batch->operations[i]->power_on;
-        stops[i] = !work->starts;
+        work->stops = !work->starts;
         refresh(batch, work);
-        if (stops[i])
+        if (work->stops)
             plugin_host->progress(batch->call, i, "stops");
     }
-    stop_works(batch, works, stops);
+    stop_works(batch, works);
     start_works(batch, works);
     answer(batch, works);
     works_free(works, batch->count);
