@@ -42,23 +42,15 @@ static void no_memory(struct reader *reader)
                                      "out of memory reading %s/" NODE_DEFINITION_FILE, reader->path);
 }
 
-static char *copy(struct reader *reader, const char *text)
-{
-    char *result = strdup(text);
-    if (!result)
-        no_memory(reader);
-    return result;
-}
-
-/* A text member; NULL when it is absent or null. */
-static char *read_text(struct reader *reader, json_object *from, const char *where, const char *key)
+/* A text member, borrowed; NULL when it is absent or null. */
+static const char *read_text(struct reader *reader, json_object *from, const char *where, const char *key)
 {
     json_object *value = json_object_object_get(from, key);
     if (!value)
         return NULL;
     if (json_object_is_type(value, json_type_string) &&
         strlen(json_object_get_string(value)) == (size_t)json_object_get_string_len(value))
-        return copy(reader, json_object_get_string(value));
+        return json_object_get_string(value);
     wrong(reader, where, key, "a text");
     return NULL;
 }
@@ -99,10 +91,10 @@ static char **read_command(struct reader *reader, json_object *from, const char 
     }
     for (size_t i = 0; i < count && !reader->failed; i++) {
         json_object *word = json_object_array_get_idx(from, i);
-        if (json_object_is_type(word, json_type_string))
-            command[i] = copy(reader, json_object_get_string(word));
-        else
+        if (!json_object_is_type(word, json_type_string))
             wrong(reader, where, key, "a list of texts");
+        else if (!(command[i] = strdup(json_object_get_string(word))))
+            no_memory(reader);
     }
     if (!count || (command[0] && !*command[0]))
         wrong(reader, where, key, "a program and its arguments");
@@ -165,7 +157,7 @@ static bool service_name_valid(const char *name)
 static enum restart_policy read_restart(struct reader *reader, json_object *from, const char *where)
 {
     static const char *const names[] = { "always", "on-failure", "never" };
-    AUTO_FREE char *name = read_text(reader, from, where, "restart");
+    const char *name = read_text(reader, from, where, "restart");
     for (size_t i = 0; name && i < ARRAY_COUNT(names); i++)
         if (!strcmp(name, names[i]))
             return (enum restart_policy)i;
@@ -266,7 +258,7 @@ static void read_commands(struct reader *reader, json_object *bootstrap, struct 
         return;
     }
     definition->command_count = count;
-    definition->command_list = json_object_get(list);
+    definition->command_list = list;
     for (size_t i = 0; i < count && !reader->failed; i++) {
         char key[32];
         snprintf(key, sizeof key, "commands[%zu]", i);
@@ -298,9 +290,7 @@ static void read_hosts(struct reader *reader, json_object *from, struct node_def
             wrong(reader, "hosts", name, "an address");
             return;
         }
-        struct host_name *host = &definition->hosts[definition->host_count++];
-        host->name = copy(reader, name);
-        host->address = copy(reader, json_object_get_string(address));
+        definition->hosts[definition->host_count++] = (struct host_name){ name, json_object_get_string(address) };
     }
 }
 
@@ -314,7 +304,7 @@ static void read_machine(struct reader *reader, json_object *from, struct node_d
 
 static void read_isolation(struct reader *reader, json_object *from, struct node_definition *definition)
 {
-    AUTO_FREE char *isolation = read_text(reader, from, "", "isolation");
+    const char *isolation = read_text(reader, from, "", "isolation");
     bool is_machine = isolation && !strcmp(isolation, "machine");
     definition->namespaces = is_machine || (isolation && !strcmp(isolation, "namespace"));
     if (isolation && !definition->namespaces && strcmp(isolation, "process"))
@@ -330,8 +320,8 @@ static void read_isolation(struct reader *reader, json_object *from, struct node
     if (definition->holder && (!definition->namespaces || *definition->holder != '/'))
         wrong(reader, "", "holder", "an absolute path, with namespace isolation");
     definition->hostname = read_text(reader, from, "", "hostname");
-    if (!definition->hostname && definition->name)
-        definition->hostname = copy(reader, definition->name);
+    if (!definition->hostname)
+        definition->hostname = definition->name;
     if (definition->hostname && (!*definition->hostname || strlen(definition->hostname) > 64))
         wrong(reader, "", "hostname", "a host name");
 }
@@ -361,7 +351,7 @@ static void read_definition(struct reader *reader, json_object *from, struct nod
     json_object *bootstrap = read_part(reader, from, "", "bootstrap", json_type_object);
     read_commands(reader, bootstrap, definition);
     read_services(reader, bootstrap, definition);
-    definition->files = json_ref(json_get_array(bootstrap, "files"));
+    definition->files = json_get_array(bootstrap, "files");
     definition->has_low_port = has_low_port(json_get_array(bootstrap, "ports"));
     definition->private_directories = read_directories(reader, bootstrap, "private_directories");
 }
@@ -399,6 +389,7 @@ int32_t definition_read(int directory, const char *path, struct node_definition 
             problem_cause(error, "%s", json_tokener_error_desc(parsed));
         return MEMORIES_INVALID;
     }
+    definition->document = json_ref(from);
     struct reader reader = { path, error, MEMORIES_OK };
     read_definition(&reader, from, definition);
     if (reader.failed)
@@ -408,28 +399,16 @@ int32_t definition_read(int directory, const char *path, struct node_definition 
 
 void definition_free(struct node_definition *definition)
 {
-    char *texts[] = { definition->deployment,        definition->key,     definition->name,        definition->token,
-                      definition->hostname,          definition->address, definition->interface,   definition->cgroup,
-                      definition->network_namespace, definition->holder,  definition->machine_root };
-    for (size_t i = 0; i < ARRAY_COUNT(texts); i++)
-        free(texts[i]);
-    for (size_t i = 0; i < definition->host_count; i++) {
-        free(definition->hosts[i].name);
-        free(definition->hosts[i].address);
-    }
     free(definition->hosts);
     for (size_t i = 0; i < definition->command_count; i++)
         text_free_list(definition->commands[i]);
     free(definition->commands);
-    json_object_put(definition->command_list);
-    json_object_put(definition->files);
     text_free_list(definition->private_directories);
     for (size_t i = 0; i < definition->service_count; i++) {
-        free(definition->services[i].name);
-        free(definition->services[i].user);
         text_free_list(definition->services[i].command);
         text_free_list(definition->services[i].environment);
     }
     free(definition->services);
+    json_object_put(definition->document);
     *definition = (struct node_definition){ 0 };
 }

@@ -17,10 +17,10 @@ enum restart_policy {
 };
 
 struct service_definition {
-    char *name;
+    const char *name;
     char **command;     /* ended by NULL */
     char **environment; /* "KEY=value", ended by NULL */
-    char *user;         /* NULL: the supervisor's */
+    const char *user;   /* NULL: the supervisor's */
     bool has_low_ports; /* it may listen below 1024, although it is apart */
     bool is_apart;      /* its account shares nothing with the others */
     bool manages_children;
@@ -33,23 +33,24 @@ struct service_definition {
 };
 
 struct node_definition {
-    char *deployment; /* NULL where node.json has none; so are key, token, holder, network_namespace, address,
-                       * interface, cgroup, machine_root */
-    char *key;
-    char *name;
-    char *token;
+    json_object *document;  /* node.json, which holds the constant texts and the other objects */
+    const char *deployment; /* NULL where node.json has none; so are key, token, holder, network_namespace, address,
+                             * interface, cgroup, machine_root */
+    const char *key;
+    const char *name;
+    const char *token;
     int64_t generation;
     bool namespaces;    /* a machine has them, too */
-    char *machine_root; /* the node is a machine with this root file system */
-    char *holder;
-    char *network_namespace;
-    char *hostname;
+    const char *machine_root; /* the node is a machine with this root file system */
+    const char *holder;
+    const char *network_namespace;
+    const char *hostname;
     struct host_name *hosts;
     size_t host_count;
-    char *address;
-    char *interface;
+    const char *address;
+    const char *interface;
     uint32_t vcpus;
-    char *cgroup;
+    const char *cgroup;
     char **private_directories; /* ended by NULL */
     char ***commands; /* command_count of them, each ended by NULL */
     size_t command_count;

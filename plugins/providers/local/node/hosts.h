@@ -8,8 +8,8 @@
 #define NODE_HOSTS_FILE "run/hosts"
 
 struct host_name {
-    char *name;
-    char *address;
+    const char *name;
+    const char *address;
 };
 
 /* Ends with the node's own name, if it is not among the others; address: its own, or NULL. The caller's (free). */
