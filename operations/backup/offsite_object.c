@@ -13,7 +13,6 @@
 
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 #define REQUEST_TIMEOUT_MS 15000
-#define LIST_TIMEOUT_MS 3000
 /* Without progress. A backup that is given up has to be made again, which may stop services. */
 #define TRANSFER_TIMEOUT_MS 300000
 
@@ -81,13 +80,15 @@ int backup_object_send(const struct backup_object *object, enum place_verb verb,
     return failed ? failed : outcome;
 }
 
-int64_t backup_object_bytes(const struct backup_object *object)
+int backup_object_find(const struct backup_object *object, const char *name, struct place_limits limits, int64_t *bytes,
+                       memories_error **error)
 {
-    struct place_request list = { .verb = PLACE_LIST, .name = "", .only = object->name };
-    place_send(object->folder, &list, 1, (struct place_limits){ &object->context->cancel, LIST_TIMEOUT_MS }, NULL);
-    int64_t bytes = list.object_count ? list.objects[0].bytes : 0;
+    struct place_request list = { .verb = PLACE_LIST, .name = "", .only = name };
+    int failed = place_send(object->folder, &list, 1, limits, error), found = list.object_count > 0;
+    if (found && bytes)
+        *bytes = list.objects[0].bytes;
     place_requests_clear(&list, 1);
-    return bytes;
+    return failed ? failed : found;
 }
 
 /* So that nobody waits for the long timeout of a transfer if the place is away from the beginning. It asks for

@@ -26,8 +26,10 @@ char *backup_object_spool(struct backup_object *object, memories_error **error);
 /* Uploads, downloads or deletes it. Returns an enum place_outcome, or a negative code. */
 int backup_object_send(const struct backup_object *object, enum place_verb verb, const char *file,
                        memories_error **error);
-/* Its size; 0 if the place does not tell that soon. */
-int64_t backup_object_bytes(const struct backup_object *object);
+/* Looks for a name in its folder by a listing, which a key that may only put and list can do. 1: it is there, and has
+ * *bytes (may be NULL); 0: it is not; or a negative code. */
+int backup_object_find(const struct backup_object *object, const char *name, struct place_limits limits, int64_t *bytes,
+                       memories_error **error);
 /* MEMORIES_NOT_FOUND: it is absent. */
 int backup_object_download(const struct backup_object *object, const char *file, memories_error **error);
 

@@ -66,15 +66,9 @@ static int choose_passphrase(struct upload *upload, const char *given, memories_
     return upload->offsite.passphrase ? 0 : MEMORIES_FAILED;
 }
 
-/* By a listing, which a key that may only put and list can do. 1: it is there; 0: it is not; or a negative code. */
 static int is_listed(const struct backup_object *object, const char *name, memories_error **error)
 {
-    struct place_request listing = { .verb = PLACE_LIST, .name = "" };
-    int found = place_send(object->folder, &listing, 1, backup_limits(object->context), error);
-    for (size_t i = 0; !found && i < listing.object_count; i++)
-        found = text_equals(listing.objects[i].name, name);
-    place_requests_clear(&listing, 1);
-    return found;
+    return backup_object_find(object, name, backup_limits(object->context), NULL, error);
 }
 
 static bool is_refusal(int code)
