@@ -187,29 +187,18 @@ struct subnet_cursor {
     struct block block;
     const char *name;
     uint32_t next;
-    json_object *used; /* addresses as keys */
+    json_object *used; /* addresses as keys; borrowed, and the same for all subnets, which do not overlap */
 };
 
-static void cursors_free(struct subnet_cursor *cursors, size_t count)
-{
-    for (size_t i = 0; cursors && i < count; i++)
-        json_object_put(cursors[i].used);
-    free(cursors);
-}
-
-static struct subnet_cursor *cursors_new(json_object *subnets)
+static struct subnet_cursor *cursors_new(json_object *subnets, json_object *used)
 {
     size_t count = json_count(subnets);
     struct subnet_cursor *cursors = calloc(count + 1, sizeof *cursors);
     for (size_t i = 0; cursors && i < count; i++) {
         cursors[i].name = json_get_string(json_at(subnets, i), "name");
-        cursors[i].used = json_object_new_object();
+        cursors[i].used = used;
         block_parse(json_get_string(json_at(subnets, i), "cidr"), &cursors[i].block);
         cursors[i].next = cursors[i].block.prefix >= SMALL_SUBNET_PREFIX ? SMALL_SUBNET_FIRST_HOST : LOCAL_FIRST_HOST;
-        if (!cursors[i].used) {
-            cursors_free(cursors, i);
-            return NULL;
-        }
     }
     return cursors;
 }
@@ -273,8 +262,9 @@ static int32_t choose_private_addresses(struct chooser *chooser)
     json_object *subnets = json_get_array(json_get_object(chooser->preparation->choices, "network"), "subnets");
     json_object *nodes = json_get_array(chooser->preparation->spec, "nodes");
     size_t count = json_count(subnets);
-    struct subnet_cursor *cursors = cursors_new(subnets);
-    if (!cursors)
+    AUTO_JSON json_object *used = json_object_new_object();
+    AUTO_FREE struct subnet_cursor *cursors = cursors_new(subnets, used);
+    if (!used || !cursors)
         return problem_no_memory(&chooser->preparation->problem);
     for (int pass = 0; pass < 2; pass++) {
         for (size_t i = 0; i < json_count(nodes) && !chooser->preparation->problem.code; i++) {
@@ -285,7 +275,6 @@ static int32_t choose_private_addresses(struct chooser *chooser)
                 give_private_address(chooser, cursor, json_at(nodes, i));
         }
     }
-    cursors_free(cursors, count);
     return chooser->preparation->problem.code;
 }
 
@@ -497,9 +486,7 @@ static int32_t choose_addresses(struct chooser *chooser)
 static int32_t list_addresses(struct chooser *chooser)
 {
     json_object *nodes = json_get_object(chooser->preparation->choices, "nodes");
-    json_object_object_foreach(nodes, name, choice)
-    {
-        (void)name;
+    json_each_member(nodes, name, choice) {
         const char *access_address = json_get_string(choice, "access_address");
         json_object *addresses = json_set_new_array(choice, "addresses");
         if (json_add_string(addresses, json_get_string(choice, "address")) ||

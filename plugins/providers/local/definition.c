@@ -180,20 +180,10 @@ static int set_isolation(const struct local *local, json_object *definition, con
 /* Adds the arguments and variables that a service needs without root. */
 static int make_rootless(json_object *service)
 {
-    json_object *wish = json_get_object(service, "rootless");
-    json_object *arguments = json_get_array(wish, "arguments");
-    json_object *variables = json_get_object(wish, "environment");
-    json_object *environment = json_get_object(service, "environment");
-    int failed = 0;
-    for (size_t i = 0; i < json_count(arguments); i++)
-        failed |= json_add(json_get_array(service, "command"), json_ref(json_at(arguments, i)));
-    if (variables && !environment)
-        environment = json_set_new_object(service, "environment");
-    if (variables) {
-        json_object_object_foreach(variables, name, value)
-            failed |= json_set(environment, name, json_ref(value));
-    }
-    return failed;
+    json_object *additions = json_get_object(service, "rootless");
+    json_object *variables = json_get_object(additions, "environment");
+    return json_add_all(json_get_array(service, "command"), json_get_array(additions, "arguments")) |
+           (variables ? json_set_all(json_ensure_object(service, "environment"), variables) : 0);
 }
 
 static int settle_rootless(json_object *bootstrap, bool applies)

@@ -49,8 +49,7 @@ static int add_members(json_object *resources, const struct local *local, json_o
     bool is_late;
     AUTO_JSON json_object *seen = balancer_see(local, &is_late);
     int failed = 0;
-    json_object_object_foreach(json_get(record, "members"), node, address) {
-        (void)address;
+    json_each_member(json_get(record, "members"), node, address) {
         AUTO_FREE char *key = text_format(LOCAL_MEMBER_PREFIX "%s", node);
         failed |= key ? add_resource(resources, local, key, LOCAL_MEMBER_TYPE, MEMORIES_STATE_READY,
                                      member_outputs(record, seen, is_late, node))
@@ -142,17 +141,14 @@ static int32_t choices_of(const struct local *local, json_object *result, struct
 
 static int add_difference(json_object *changed, const char *key, const char *name)
 {
-    json_object *names = json_get_array(changed, key);
-    return json_add_string(names ? names : json_set_new_array(changed, key), name);
+    return json_add_string(json_ensure_array(changed, key), name);
 }
 
 /* Names the members of `wanted` that are missing in the record or differ. */
 static int compare_members(json_object *changed, const char *key, json_object *wanted, json_object *record)
 {
     int failed = 0;
-    if (!wanted)
-        return 0;
-    json_object_object_foreach(wanted, name, value) {
+    json_each_member(wanted, name, value) {
         if (!json_object_equal(value, json_get(record, name)))
             failed |= add_difference(changed, key, name);
     }

@@ -68,11 +68,9 @@ static int32_t networks_read(const struct local *local, struct networks *network
 
 static const struct joined_network *find_network(const struct networks *networks, const char *key, const char *value)
 {
-    for (size_t i = 0; value && i < networks->count; i++) {
-        const char *candidate = json_get_string(networks->items[i].record, key);
-        if (candidate && !strcmp(candidate, value))
+    for (size_t i = 0; value && i < networks->count; i++)
+        if (json_says(networks->items[i].record, key, value))
             return &networks->items[i];
-    }
     return NULL;
 }
 
@@ -257,9 +255,7 @@ int32_t joins_add_hosts(const struct local *local, json_object *hosts, struct pr
         return problem_no_memory(problem);
     struct problem ignored;
     AUTO_JSON json_object *names = local_exists(path) ? local_json_read(path, &ignored) : NULL;
-    if (!names)
-        return 0;
-    json_object_object_foreach(names, name, address)
+    json_each_member(names, name, address)
         if (!json_get(hosts, name) && json_set(hosts, name, json_ref(address)))
             return problem_no_memory(problem);
     return 0;

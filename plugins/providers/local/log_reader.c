@@ -219,12 +219,12 @@ static bool is_wanted(const struct log_reader *reader, const char *name)
            (!reader->service || (strlen(name) == length + strlen(SUFFIX) && !memcmp(name, reader->service, length)));
 }
 
-static bool is_known(const struct log_reader *reader, const char *node, const char *file)
+static struct log *find_log(const struct log_reader *reader, const char *node, const char *file)
 {
     for (size_t i = 0; i < reader->count; i++)
         if (!strcmp(reader->logs[i].node, node) && !strcmp(reader->logs[i].file, file))
-            return true;
-    return false;
+            return &reader->logs[i];
+    return NULL;
 }
 
 /* The texts are copied. */
@@ -320,11 +320,9 @@ void log_reader_send_new(struct log_reader *reader, const char *node, const char
 {
     if (!is_wanted(reader, file))
         return;
-    if (!is_known(reader, node, file))
-        add_log(reader, node, directory, file);
-    for (size_t i = 0; i < reader->count; i++)
-        if (!strcmp(reader->logs[i].node, node) && !strcmp(reader->logs[i].file, file))
-            catch_up(reader, &reader->logs[i]);
+    struct log *log = find_log(reader, node, file);
+    if (log || (log = add_log(reader, node, directory, file)))
+        catch_up(reader, log);
 }
 
 void log_reader_send_all_new(struct log_reader *reader)

@@ -16,7 +16,7 @@
 #include <sys/socket.h>
 
 #include "common/base/cleanup.h"
-#include "plugins/providers/local/files.h"
+#include "plugins/providers/local/node/process.h"
 
 #define LISTENING 0x0a
 
@@ -25,17 +25,12 @@ struct listener {
     unsigned long inode;
 };
 
-/* 0, or the errno of bind. */
-static int try_bind(uint32_t address, uint16_t port)
+int port_bind(int fd, uint32_t address, uint16_t port)
 {
-    AUTO_FD int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd < 0)
-        return errno;
-    /* Servers set this option too, so that closing connections of an earlier server don't block the port. */
-    int on = 1;
-    setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
     struct sockaddr_in name = { .sin_family = AF_INET, .sin_port = htons(port), .sin_addr.s_addr = htonl(address) };
-    return bind(fd, (struct sockaddr *)&name, sizeof name) ? errno : 0;
+    /* Servers set this option too, so that closing connections of an earlier server don't block the port. */
+    setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int));
+    return bind(fd, (struct sockaddr *)&name, sizeof name);
 }
 
 /* The socket that listens on `port` of every address, if there is one. */
@@ -65,7 +60,8 @@ static bool listener_everywhere(uint16_t port, struct listener *listener)
 enum port_state port_state(uint32_t address, uint16_t port)
 {
     struct listener listener;
-    switch (try_bind(address, port)) {
+    AUTO_FD int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    switch (fd < 0 || port_bind(fd, address, port) ? errno : 0) {
     case 0:
         return PORT_FREE;
     case EACCES:
@@ -75,22 +71,11 @@ enum port_state port_state(uint32_t address, uint16_t port)
     }
 }
 
-static bool process_has_socket(const char *pid, unsigned long inode)
+/* Sets the wanted inode to 0 when it comes. */
+static void cross_off(void *wanted, uint64_t inode)
 {
-    char path[300], target[64], wanted[64];
-    snprintf(wanted, sizeof wanted, "socket:[%lu]", inode);
-    snprintf(path, sizeof path, "/proc/%s/fd", pid);
-    DIR *entries = opendir(path);
-    if (!entries)
-        return false;
-    bool found = false;
-    for (struct dirent *entry; !found && (entry = readdir(entries));) {
-        ssize_t length = readlinkat(dirfd(entries), entry->d_name, target, sizeof target - 1);
-        target[length < 0 ? 0 : length] = '\0';
-        found = !strcmp(target, wanted);
-    }
-    closedir(entries);
-    return found;
+    if (*(uint64_t *)wanted == inode)
+        *(uint64_t *)wanted = 0;
 }
 
 /* "sshd (process 812)". The sockets of other users' processes can't be read, so there it is the user. */
@@ -101,14 +86,13 @@ static void describe_holder(const struct listener *listener, char *text, size_t 
     if (!processes)
         return;
     for (struct dirent *entry; (entry = readdir(processes));) {
-        if (!strspn(entry->d_name, "0123456789") || !process_has_socket(entry->d_name, listener->inode))
+        pid_t pid = atoi(entry->d_name);
+        uint64_t wanted = listener->inode;
+        process_each_socket(pid, cross_off, &wanted);
+        AUTO_FREE char *name = wanted ? NULL : process_read(pid, "comm", NULL);
+        if (!name)
             continue;
-        char path[300];
-        snprintf(path, sizeof path, "/proc/%s/comm", entry->d_name);
-        struct problem ignored;
-        AUTO_FREE char *name = local_file_read(path, NULL, &ignored);
-        snprintf(text, size, "%.*s (process %.20s)", name ? (int)strcspn(name, "\n") : 0,
-                 name ? name : "", entry->d_name);
+        snprintf(text, size, "%.*s (process %d)", (int)strcspn(name, "\n"), name, pid);
         break;
     }
     closedir(processes);

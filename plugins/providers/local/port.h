@@ -20,4 +20,7 @@ enum port_state port_state(uint32_t address, uint16_t port);
 /* Fills `problem` with the reason why TCP `port` can't be used, and the process that uses it. */
 int32_t port_problem(struct problem *problem, enum port_state state, uint16_t port);
 
+/* Binds a TCP socket as a server does. 0, or -1 with errno. */
+int port_bind(int fd, uint32_t address, uint16_t port);
+
 #endif

@@ -1,7 +1,5 @@
 /* relays.c - finds the ports of a node that are relayed, and tells them to the holder (rootless/relay.h) */
-#include <arpa/inet.h>
 #include <errno.h>
-#include <netinet/in.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -24,10 +22,7 @@
 
 static int add_port(json_object *ports, int port)
 {
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_object_get_int(json_at(ports, i)) == port)
-            return 0;
-    return json_add(ports, json_object_new_int(port));
+    return json_has_int(ports, port) ? 0 : json_add(ports, json_object_new_int(port));
 }
 
 static bool is_from_anywhere(json_object *rule)
@@ -141,12 +136,8 @@ static json_object *ask(int holder, const struct relayed_node *node, json_object
 
 static int listen_on(uint32_t address, uint16_t port)
 {
-    const struct sockaddr_in name = { .sin_family = AF_INET,
-                                      .sin_port = htons(port),
-                                      .sin_addr.s_addr = htonl(address) };
     AUTO_FD int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){ 1 }, sizeof(int)) ||
-        bind(fd, (const struct sockaddr *)&name, sizeof name) || listen(fd, SOMAXCONN))
+    if (fd < 0 || port_bind(fd, address, port) || listen(fd, SOMAXCONN))
         return -1;
     int listening = fd;
     fd = -1;

@@ -50,10 +50,7 @@ static char *controllers_of(char *options)
     char *result = calloc(1, strlen(options) + 1);
     for (char *state, *option = strtok_r(options, ",", &state); result && option;
          option = strtok_r(NULL, ",", &state)) {
-        bool other = !strncmp(option, "release_agent=", 14);
-        for (size_t i = 0; i < ARRAY_COUNT(others); i++)
-            other = other || !strcmp(option, others[i]);
-        if (other)
+        if (text_begins_with(option, "release_agent=") || text_is_among(option, others, ARRAY_COUNT(others)))
             continue;
         if (*result)
             strcat(result, ",");

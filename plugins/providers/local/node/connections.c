@@ -2,7 +2,6 @@
 #include "plugins/providers/local/node/connections.h"
 
 #include <arpa/inet.h>
-#include <dirent.h>
 #include <errno.h>
 #include <linux/filter.h>
 #include <linux/inet_diag.h>
@@ -17,6 +16,7 @@
 
 #include "common/base/array.h"
 #include "plugins/providers/local/node/base.h"
+#include "plugins/providers/local/node/process.h"
 
 /* States with data: all but LISTEN, TIME_WAIT and CLOSE, numbered as in the kernel's include/net/tcp_states.h. */
 enum { STATE_ESTABLISHED = 1, STATE_TIME_WAIT = 6, STATE_CLOSE = 7, STATE_LISTEN = 10, STATE_CLOSING = 11 };
@@ -280,32 +280,12 @@ static void dump(struct connections *connections, uint8_t family)
     }
 }
 
-static void add_inode(struct inode_list *list, uint64_t inode)
+static void add_inode(void *context, uint64_t inode)
 {
+    struct inode_list *list = context;
     if (!ARRAY_RESERVE(list->items, list->capacity, list->count + 1))
         return;
     list->items[list->count++] = inode;
-}
-
-/* The sockets among a process' descriptors: links to "socket:[INODE]". */
-static void add_sockets_of(struct inode_list *list, pid_t pid)
-{
-    char path[32];
-    snprintf(path, sizeof path, "/proc/%d/fd", pid);
-    DIR *descriptors = opendir(path);
-    if (!descriptors)
-        return;
-    for (struct dirent *entry; (entry = readdir(descriptors));) {
-        char link[64];
-        ssize_t length = readlinkat(dirfd(descriptors), entry->d_name, link, sizeof link - 1);
-        unsigned long long inode;
-        if (length <= 0)
-            continue;
-        link[length] = '\0';
-        if (sscanf(link, "socket:[%llu]", &inode) == 1)
-            add_inode(list, inode);
-    }
-    closedir(descriptors);
 }
 
 void connections_sample(struct connections *connections, const struct process_list *processes, int64_t *received_bytes,
@@ -313,7 +293,7 @@ void connections_sample(struct connections *connections, const struct process_li
 {
     connections->inodes.count = 0;
     for (size_t i = 0; i < processes->count; i++)
-        add_sockets_of(&connections->inodes, processes->pids[i]);
+        process_each_socket(processes->pids[i], add_inode, &connections->inodes);
     if (connections->inodes.count)
         qsort(connections->inodes.items, connections->inodes.count, sizeof *connections->inodes.items, compare_inodes);
     if (connections->announcements >= 0)

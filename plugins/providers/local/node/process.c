@@ -1,6 +1,7 @@
 /* process.c - holds a process that is not a child of this one, see process.h */
 #include "plugins/providers/local/node/process.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -33,6 +34,24 @@ struct process_stat process_read_stat(pid_t pid)
     for (size_t number = 4; number < ARRAY_COUNT(stat.fields); number++)
         stat.fields[number] = strtoull(field, &field, 10);
     return stat;
+}
+
+/* A socket's descriptor is a link to "socket:[INODE]". */
+void process_each_socket(pid_t pid, void (*visit)(void *context, uint64_t inode), void *context)
+{
+    char path[32], link[64];
+    snprintf(path, sizeof path, "/proc/%d/fd", pid);
+    DIR *descriptors = opendir(path);
+    if (!descriptors)
+        return;
+    for (struct dirent *entry; (entry = readdir(descriptors));) {
+        ssize_t length = readlinkat(dirfd(descriptors), entry->d_name, link, sizeof link - 1);
+        unsigned long long inode;
+        link[length < 0 ? 0 : length] = '\0';
+        if (sscanf(link, "socket:[%llu]", &inode) == 1)
+            visit(context, inode);
+    }
+    closedir(descriptors);
 }
 
 bool process_is_halted(pid_t pid)

@@ -35,6 +35,9 @@ struct process_stat process_read_stat(pid_t pid);
 /* Whether there is no such process, or only a zombie. */
 bool process_has_ended(const struct process_stat *stat);
 
+/* Calls back for each socket that the process has open. */
+void process_each_socket(pid_t pid, void (*visit)(void *context, uint64_t inode), void *context);
+
 /* The start time of process `pid` in /proc/PID/stat; 0: there is no such process, or it is a zombie. */
 uint64_t process_start_time(pid_t pid);
 
