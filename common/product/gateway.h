@@ -13,6 +13,9 @@
 #define GATEWAY_CHECK_PORT 8436
 #define GATEWAY_CHECK_PATH "/healthz"
 #define GATEWAY_STATUS_PATH "/status"
+/* There the gateway also makes the workload's health check, which may take so long. */
+#define GATEWAY_HEALTH_PATH "/workload"
+#define GATEWAY_HEALTH_TIMEOUT_MS 2000
 
 /* The Memories Server takes the gateways' connections here. They begin with the client's address (PROXY protocol). */
 #define SERVER_PROXY_PORT 8435

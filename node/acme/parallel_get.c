@@ -9,8 +9,13 @@
 #include "common/service/program/sockets.h"
 #include "node/acme/await.h"
 
-#define TIMEOUT_MS 2500
 #define PIECE_BYTES (16 << 10)
+
+static bool give_up(struct get_target *target, const char *failure)
+{
+    target->failure = failure;
+    return false;
+}
 
 /* Returns whether more is to come. The request is so short that a new connection takes it whole. */
 static bool advance(struct get_target *target, struct pollfd *polled, const char *request, size_t body_bytes_max)
@@ -19,14 +24,16 @@ static bool advance(struct get_target *target, struct pollfd *polled, const char
     struct reply *reply = &target->reply;
     if (!target->is_connected) {
         polled->events = POLLIN;
-        return target->is_connected = send(polled->fd, request, strlen(request), MSG_NOSIGNAL) > 0;
+        target->is_connected = send(polled->fd, request, strlen(request), MSG_NOSIGNAL) > 0;
+        return target->is_connected || give_up(target, strerrordesc_np(errno));
     }
     ssize_t count = recv(polled->fd, piece, sizeof piece, 0);
     if (count < 0)
-        return errno == EAGAIN;
+        return errno == EAGAIN || give_up(target, strerrordesc_np(errno));
     const char *flaw = count ? reply_take(reply, piece, (size_t)count) : reply_take_end(reply);
-    if (flaw || reply->body.length > body_bytes_max || !buffer_text(&reply->body))
-        return false;
+    target->is_malformed = count && (flaw || reply->body.length > body_bytes_max);
+    if (flaw || target->is_malformed || !buffer_text(&reply->body))
+        return give_up(target, flaw ? flaw : "its answer is too long");
     target->is_answered = reply->part == REPLY_WHOLE;
     return count && !target->is_answered;
 }
@@ -41,11 +48,12 @@ void parallel_get_run(struct parallel_get *get)
     if (!request)
         return;
     for (size_t i = 0; i < get->count; i++) {
-        const struct get_target *target = &get->targets[i];
+        struct get_target *target = &get->targets[i];
         polled[i] = (struct pollfd){ .fd = socket_connect_stream(target->address, target->port), .events = POLLOUT };
+        target->failure = polled[i].fd < 0 ? strerrordesc_np(errno) : "no answer in time";
         open += polled[i].fd >= 0;
     }
-    int64_t deadline_ms = clock_monotonic_ms() + TIMEOUT_MS;
+    int64_t deadline_ms = clock_monotonic_ms() + get->timeout_ms;
     while (open && await_ready(polled, get->count, deadline_ms, get->cancel)) {
         for (size_t i = 0; i < get->count; i++) {
             if (!polled[i].revents || advance(&get->targets[i], &polled[i], request, get->body_bytes_max))

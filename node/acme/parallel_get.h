@@ -7,21 +7,25 @@
 #include "common/service/http/reply.h"
 
 #define PARALLEL_GET_TARGETS_MAX 64
+#define PARALLEL_GET_TIMEOUT_MS 2500 /* for other machines: it allows for one lost packet */
 
 struct parallel_get {
     const char *host, *path;
     size_t body_bytes_max;
     const atomic_int *cancel;
+    int timeout_ms;
     size_t count;
     struct get_target {
         const char *address;
         unsigned port;
-        bool is_connected, is_answered; /* these and the reply are results, and at first all zero */
+        bool is_connected, is_answered; /* these and what follows are results, and at first all zero */
+        const char *failure;            /* why it is not answered */
+        bool is_malformed;              /* that is because the reply is too long, or is not strictly HTTP/1.1 */
         struct reply reply;
     } targets[PARALLEL_GET_TARGETS_MAX];
 };
 
-/* Returns when all targets have answered or failed, or after a timeout of a few seconds. */
+/* Returns when all targets have answered or failed, or after the timeout. */
 void parallel_get_run(struct parallel_get *get);
 
 void parallel_get_clear(struct parallel_get *get);

@@ -93,7 +93,9 @@ static void ask_some(const struct peer_query *query, struct peer *peers, size_t 
     char nonce[32], path[128];
     snprintf(nonce, sizeof nonce, "%08x%08x%08x", arc4random(), arc4random(), arc4random());
     snprintf(path, sizeof path, PEER_REPORT_PATH "%s/%s", query->record->id, nonce);
-    AUTO_PARALLEL_GET struct parallel_get get = { "localhost", path, RECORD_BYTES_MAX, query->cancel, .count = count };
+    AUTO_PARALLEL_GET struct parallel_get get = {
+        "localhost", path, RECORD_BYTES_MAX, query->cancel, PARALLEL_GET_TIMEOUT_MS, .count = count
+    };
     for (size_t i = 0; i < count; i++)
         get.targets[i] = (struct get_target){ .address = peers[i].address, .port = peers[i].port };
     parallel_get_run(&get);

@@ -78,8 +78,9 @@ static void challenge(const struct check *check, const char *name, const struct 
     char path[sizeof CHALLENGE_PATH + 32], expected[CHALLENGE_BYTES_MAX];
     snprintf(path, sizeof path, CHALLENGE_PATH "memories-%08x%08x", arc4random(), arc4random());
     snprintf(expected, sizeof expected, "%s.%s", path + strlen(CHALLENGE_PATH), check->settings->thumbprint);
-    AUTO_PARALLEL_GET struct parallel_get get = { name, path, CHALLENGE_BYTES_MAX, check->resolver.cancel,
-                                                  .count = found->count };
+    AUTO_PARALLEL_GET struct parallel_get get = {
+        name, path, CHALLENGE_BYTES_MAX, check->resolver.cancel, PARALLEL_GET_TIMEOUT_MS, .count = found->count
+    };
     for (size_t i = 0; i < found->count; i++)
         get.targets[i] = (struct get_target){ .address = found->items[i], .port = CHALLENGE_PORT };
     parallel_get_run(&get);

@@ -1,6 +1,7 @@
 /* settings.c - reads and checks the file of routes, see settings.h */
 #include "node/ingress/settings.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 
@@ -358,13 +359,45 @@ static int read_resolver(const struct json_member *member, struct endpoint *reso
     return 0;
 }
 
+static bool lists_port(const struct json_member *ports, unsigned port)
+{
+    struct json_reader reader = json_member_reader(ports);
+    int64_t listed;
+    if (json_reader_enter(&reader, JSON_KIND_ARRAY))
+        while (json_reader_item(&reader) && json_reader_integer(&reader, &listed))
+            if (listed == port)
+                return true;
+    return false;
+}
+
+/* The routes have to be read first. While two versions of a program overlap, the new one is its route's first target.
+ */
+static int read_health(struct json_span object, struct settings *settings, struct problem *problem)
+{
+    enum { PORTS, PATH, END };
+    struct json_member members[END + 1] = { [PORTS].name = "ports", [PATH].name = "path" };
+    struct health_check *health = &settings->health;
+    const char *path = "";
+    if (json_members_take(object, members, NULL, problem) ||
+        read_text(&members[PATH], &check_form, &settings->arena, &path, problem))
+        return problem->status;
+    snprintf(health->path, sizeof health->path, "%s", path);
+    for (size_t i = 0; !health->target.port && i < settings->route_count; i++) {
+        const struct endpoint *first = &settings->routes[i].targets->endpoint;
+        if (settings->routes[i].target_count && first->family != AF_UNSPEC && lists_port(&members[PORTS], first->port))
+            health->target = *first;
+    }
+    return 0;
+}
+
 /* Unknown members are passed over, here and in a route: a running gateway may be older than its file. */
 static int read_document(const char *text, struct settings *settings, struct problem *problem)
 {
-    enum { HOLD, RESOLVER, AUTHORITY, ROUTES, SITES, ACME, END };
+    enum { HOLD, RESOLVER, AUTHORITY, ROUTES, SITES, ACME, HEALTH, END };
     struct json_member members[END + 1] = {
         [HOLD].name = "hold_s",   [RESOLVER].name = "resolver", [AUTHORITY].name = "fallback_authority",
         [ROUTES].name = "routes", [SITES].name = "sites",       [ACME].name = "acme",
+        [HEALTH].name = "health",
     };
     if (json_members_take((struct json_span){ text, strlen(text) }, members, NULL, problem) ||
         read_number(&members[HOLD], HOLD_MAX_S, &settings->hold_s, problem) ||
@@ -374,6 +407,8 @@ static int read_document(const char *text, struct settings *settings, struct pro
         return problem->status;
     if (members[SITES].value.length && read_sites(members[SITES].value, settings, problem))
         return problem_within(problem, "sites");
+    if (members[HEALTH].value.length && read_health(members[HEALTH].value, settings, problem))
+        return problem_within(problem, "health");
     return acme_settings_read(&members[ACME], &settings->arena, &settings->acme, problem);
 }
 

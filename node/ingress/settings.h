@@ -63,6 +63,12 @@ struct sites {
     size_t name_count;
 };
 
+/* The workload's health check, which the gateway makes on request. It decides nothing about the traffic. */
+struct health_check {
+    struct endpoint target;                /* its port is 0 if there is no check */
+    char path[GATEWAY_PATH_BYTES_MAX + 1]; /* empty: a connection is enough */
+};
+
 /* At first all zero. */
 struct settings {
     struct arena arena;
@@ -75,6 +81,7 @@ struct settings {
     unsigned ports[INGRESS_PORTS_MAX]; /* on which the gateway listens */
     size_t port_count;
     struct sites sites;
+    struct health_check health;
     struct acme_settings acme;
 };
 

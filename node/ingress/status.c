@@ -1,10 +1,11 @@
-/* status.c - /healthz, /status and the route for peers, see status.h */
+/* status.c - /healthz, /status, /workload and the route for peers, see status.h */
 #include "node/ingress/status.h"
 
 #include <inttypes.h>
 
 #include "common/base/clock.h"
 #include "node/acme/peer_report.h"
+#include "node/ingress/health.h"
 
 #define REQUEST_TIMEOUT_MS 10000
 
@@ -110,11 +111,30 @@ static int answer_status(struct request *request)
     return 0;
 }
 
+/* The path and the target are the file's: a caller must not reach other pages of the workload by way of this port. A
+ * version that has handed over meanwhile may have ended during the check, so its successor is checked too. */
+static int answer_workload(struct request *request)
+{
+    const char *host = request_header(request, "Host");
+    struct health_check check;
+    if (!host || !gateway_can_send_host(host))
+        return problem_invalid(&request->problem, "Host", "expected NAME or NAME:PORT");
+    do {
+        check = read_report(request->context).health;
+        if (!check.target.port)
+            return problem_set(&request->problem, 404, "not_found", "this gateway has no health check of a workload");
+        buffer_clear(&request->answer);
+        health_check_run(&check, host, &request->answer);
+    } while (read_report(request->context).health.target.port != check.target.port);
+    return 0;
+}
+
 int status_serve(struct status *status, struct daemon *daemon, struct problem *problem)
 {
     static const struct route probes[] = {
         { .method = "GET", .path = GATEWAY_CHECK_PATH, .answer = answer_health },
         { .method = "GET", .path = GATEWAY_STATUS_PATH, .answer = answer_status },
+        { .method = "GET", .path = GATEWAY_HEALTH_PATH, .answer = answer_workload },
         { .method = "GET", .path = PEER_REPORT_PATH "*", .answer = answer_peer },
         { 0 },
     };

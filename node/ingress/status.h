@@ -16,6 +16,7 @@ struct status {
     struct report {
         struct phase phase;
         struct traffic traffic;
+        struct health_check health;
         char message[sizeof(struct problem){ 0 }.message]; /* why the last settings are not in force; or empty */
     } report;
 };

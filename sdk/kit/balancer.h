@@ -18,6 +18,9 @@ struct balancer_file {
 /* Replaces a member of "acme" in the plan's settings, if they order certificates. The value is borrowed. */
 void balancer_set_acme(struct balancer_setup *plan, struct spec *spec, const char *key, json_object *value);
 
+/* Gives the plan's settings the workload's health check (docs/gateway.md). The value is borrowed. */
+void balancer_set_health(struct balancer_setup *plan, struct spec *spec, json_object *health);
+
 /* How long requests wait while nothing can serve them. */
 int64_t balancer_hold_s(const struct spec *spec);
 

@@ -55,6 +55,13 @@ void balancer_set_fallbacks(struct balancer_setup *plan, struct spec *spec, json
     plan->files[0].content = balancer_write_settings(spec, settings);
 }
 
+void balancer_set_health(struct balancer_setup *plan, struct spec *spec, json_object *health)
+{
+    AUTO_JSON json_object *settings = read_settings(plan, spec);
+    spec->failed |= json_set_new(settings, "health", json_ref(health));
+    plan->files[0].content = balancer_write_settings(spec, settings);
+}
+
 void balancer_set_acme(struct balancer_setup *plan, struct spec *spec, const char *key, json_object *value)
 {
     AUTO_JSON json_object *settings = read_settings(plan, spec);

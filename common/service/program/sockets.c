@@ -9,46 +9,23 @@
 #include <sys/socket.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/tcp.h"
 #include "common/service/support/failure.h"
 
 #define CHECK_TIMEOUT_S 3
 /* Otherwise the kernel keeps megabytes for each client that does not read. Connections inherit it from the listener. */
 #define UNSENT_BYTES_MAX (128 << 10)
 
-/* Large enough for either family. */
-union address {
-    struct sockaddr any;
-    struct sockaddr_in v4;
-    struct sockaddr_in6 v6;
-};
-
-/* Returns its size; 0 if the text is not an address. */
-static socklen_t make_address(const char *text, long port, union address *address)
-{
-    memset(address, 0, sizeof *address);
-    if (inet_pton(AF_INET, text, &address->v4.sin_addr) == 1) {
-        address->v4.sin_family = AF_INET;
-        address->v4.sin_port = htons((uint16_t)port);
-        return sizeof address->v4;
-    }
-    if (inet_pton(AF_INET6, text, &address->v6.sin6_addr) == 1) {
-        address->v6.sin6_family = AF_INET6;
-        address->v6.sin6_port = htons((uint16_t)port);
-        return sizeof address->v6;
-    }
-    return 0;
-}
-
 bool socket_is_address(const char *text)
 {
-    union address address;
-    return make_address(text, 0, &address);
+    union ip_address address;
+    return ip_address_parse(text, 0, &address);
 }
 
 int socket_listen(const char *text, long *port, int *fd, struct problem *problem)
 {
-    union address address;
-    socklen_t size = make_address(text, *port, &address);
+    union ip_address address;
+    socklen_t size = ip_address_parse(text, *port, &address);
     int yes = 1, unsent_bytes = UNSENT_BYTES_MAX;
     *fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (*fd < 0 || setsockopt(*fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) || bind(*fd, &address.any, size) ||
@@ -61,8 +38,8 @@ int socket_listen(const char *text, long *port, int *fd, struct problem *problem
 
 static int begin_connection(const char *text, long port, int type)
 {
-    union address address;
-    socklen_t size = make_address(text, port, &address);
+    union ip_address address;
+    socklen_t size = ip_address_parse(text, port, &address);
     int fd = socket(address.any.sa_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (fd < 0 || !connect(fd, &address.any, size) || errno == EINPROGRESS)
         return fd;
@@ -84,9 +61,9 @@ int socket_check_health(const char *text, long port, struct health_answer *answe
 {
     static const char request[] = "GET /healthz HTTP/1.0\r\n\r\n";
     static const struct timeval patience = { .tv_sec = CHECK_TIMEOUT_S };
-    union address address;
+    union ip_address address;
     *answer = (struct health_answer){ "" };
-    socklen_t size = make_address(text, port, &address);
+    socklen_t size = ip_address_parse(text, port, &address);
     AUTO_FD int fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience) ||
         connect(fd, &address.any, size) || send(fd, request, strlen(request), MSG_NOSIGNAL) < 0 ||

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/server.h"
@@ -83,6 +84,22 @@ static void name_scheme(struct spec *spec)
         spec->failed |= json_set_string(entry, "scheme", "http");
 }
 
+/* The gateway makes the health check of a port that it leads to, since it knows where the workload listens now. */
+static void hand_over_health(struct balancer_setup *plan, struct spec *spec)
+{
+    json_object *health = json_get(spec->document, "health"), *overlap = json_get(spec->document, "overlap");
+    const char *path = json_get_string(health, "path");
+    int port = (int)json_get_int(health, "port", 0);
+    if (!port || !balancer_takes(spec, port) || (path && !gateway_can_check(path)))
+        return;
+    AUTO_JSON json_object *check = json_object_new_object();
+    json_object *ports = json_set_new_array(check, "ports");
+    spec->failed |=
+        overlap ? json_add_all(ports, json_get(overlap, "ports")) : json_add(ports, json_object_new_int(port));
+    spec->failed |= json_set_string(check, "path", path);
+    balancer_set_health(plan, spec, check);
+}
+
 static void warn_of_slow_start(struct spec *spec)
 {
     int64_t hold_s = json_get_int(json_get(spec->document, "load_balancer"), "hold_s", 0);
@@ -110,8 +127,10 @@ int32_t balancing_plan(struct spec *spec, json_object *bootstrap, bool is_server
         code = balancer_plan(&plan, spec, &wish);
     if (code)
         return code;
-    if (!is_server)
+    if (!is_server) {
         name_health_host(spec);
+        hand_over_health(&plan, spec);
+    }
     name_scheme(spec);
     server_open_aside(spec);
     balancer_add_member(spec, NODE);

@@ -27,7 +27,4 @@ int32_t standalone_status(struct memories_call *call, const char *request);
 /* Whether an answer with this HTTP status passes the check of a spec. */
 bool health_passes(json_object *health, int status);
 
-/* tcp.c: whether a program answers at a numeric address. NULL when it does; otherwise what is wrong. */
-const char *tcp_problem(const char *address, int port, int timeout_ms);
-
 #endif

@@ -12,8 +12,7 @@ plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/jobs.c plugins/topologies/standalone/jobs.h \
 	plugins/topologies/standalone/standalone.c \
 	plugins/topologies/standalone/standalone.h \
-	plugins/topologies/standalone/status.c \
-	plugins/topologies/standalone/tcp.c
+	plugins/topologies/standalone/status.c
 nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/postgresql.py.c
 plugins_topologies_standalone_libstandalone_la_CFLAGS = $(plugin_cflags)
 

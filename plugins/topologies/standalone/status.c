@@ -1,4 +1,9 @@
-/* status.c - checks whether the workload answers: `converge` waits until it does, `status` reports it */
+/*
+ * status.c - checks whether the workload answers: `converge` waits until it does, `status` reports it
+ *
+ * The node's gateway makes the health check, and tells what it has seen. Only where no gateway can is the check made
+ * from this machine. Either result is judged in the same way.
+ */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -6,6 +11,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
+#include "common/base/tcp.h"
 #include "common/base/text.h"
 #include "common/product/notes.h"
 #include "plugins/common/server.h"
@@ -71,21 +77,10 @@ bool health_passes(json_object *health, int status)
            !(json_get(health, "host") && is_refusal(status));
 }
 
-static int32_t probe_http(struct probe *probe, const char *authority, json_object *health)
+static int32_t judge_http(struct probe *probe, json_object *health, const struct memories_http_response *response)
 {
-    const char *path = json_get_string(health, "path"), *host = json_get_string(health, "host");
     struct memories_call *call = probe->call;
-    struct memories_http_request request =
-        http_node_request(plugin_format(call, "http://%s%s", authority, path), authority, NULL);
-    /* A connection that is kept would block a server that serves one at a time, and hide that it accepts no more. */
-    const char *const headers[] = { "Connection: close", host ? plugin_format(call, "Host: %s", host) : NULL, NULL };
-    if (host && !headers[1])
-        return plugin_no_memory(call);
-    request.headers = headers;
-    const struct memories_http_response *response = NULL;
-    int32_t code = http_send_all(call, &request, 1, &response);
-    if (code)
-        return code;
+    const char *host = json_get_string(health, "host");
     probe->has_answered = response->status != 0;
     if (probe->is_server)
         probe->server = server_judge(call, response);
@@ -97,39 +92,95 @@ static int32_t probe_http(struct probe *probe, const char *authority, json_objec
     const char *reason = probe->is_server ? probe->server.reason : http_problem(call, response);
     if (reason && probe->refuses_check)
         reason = plugin_format(call, "%s; if the program refuses \"Host: %s\", set workload.health.host", reason,
-                               host ? host : authority);
-    return set_problem(probe, reason ? plugin_format(call, "%s: %s", request.url, reason) : NULL);
+                               host ? host : probe->authority);
+    const char *path = json_get_string(health, "path");
+    return set_problem(probe, reason ? plugin_format(call, "%s%s: %s", probe->address, path, reason) : NULL);
 }
 
-/* There is no health check, but clients find the workload at its first port. */
-static int32_t name_first_port(struct probe *probe)
+/* reason: as from tcp_problem. */
+static int32_t judge_tcp(struct probe *probe, const char *reason)
 {
-    json_object *node = json_at(json_get_array(json_get_object(probe->request, "spec"), "nodes"), 0);
-    json_object *port = json_at(json_get_array(json_get_object(node, "bootstrap"), "ports"), 0);
-    if (!port || !probe->address)
-        return MEMORIES_OK;
-    probe->unasked_port = json_object_get_int(port);
-    probe->address = http_authority(probe->call, probe->address, probe->unasked_port);
+    return reason ? set_problem(probe, plugin_format(probe->call, "%s: %s", probe->authority, reason)) : MEMORIES_OK;
+}
+
+static int32_t name_checked_port(struct probe *probe, json_object *health, int port)
+{
+    probe->port = port;
+    probe->authority = probe->address = http_authority(probe->call, json_get_string(probe->outputs, "address"), port);
+    if (probe->authority && json_get_string(health, "path"))
+        probe->address = plugin_format(probe->call, "http://%s", probe->authority);
     return probe->address ? MEMORIES_OK : plugin_no_memory(probe->call);
 }
 
-static int32_t probe_port(struct probe *probe, json_object *health, int port)
+/* ---- The check by the node's gateway ---- */
+
+/* Whether a gateway's answer is about the check of this spec. Its file may still be that of an earlier one. */
+static bool is_planned_check(json_object *spec, json_object *seen)
 {
-    const char *address = json_get_string(probe->outputs, "address"), *path = json_get_string(health, "path");
-    const char *authority = http_authority(probe->call, address, port);
-    probe->address = path ? plugin_format(probe->call, "http://%s", authority ? authority : "") : authority;
-    if (!authority || !probe->address)
-        return plugin_no_memory(probe->call);
-    probe->authority = authority;
-    probe->port = port;
-    if (path)
-        return probe_http(probe, authority, health);
-    const char *reason = tcp_problem(address, port, NODE_TIMEOUT_MS);
-    return reason ? set_problem(probe, plugin_format(probe->call, "%s: %s", authority, reason)) : MEMORIES_OK;
+    json_object *health = json_get(spec, "health");
+    int planned = (int)json_get_int(health, "port", 0), port = (int)json_get_int(seen, "port", -1);
+    bool is_slot = false;
+    for (size_t i = 0; i < OVERLAP_SLOTS; i++)
+        is_slot |= port == overlap_port(spec, planned, i);
+    return (overlap_port(spec, planned, 0) ? is_slot : port == planned) &&
+           json_equal(json_get(seen, "path"), json_get(health, "path"));
 }
 
-/* Only the node knows which of the two ports serves. The first is asked again, in case they have just changed places.
+/* probe->authority stays NULL if the gateway is down, is of an earlier release, or does not lead to the checked port.
  */
+static int32_t probe_by_gateway(struct probe *probe, json_object *spec, int gateway_port)
+{
+    struct memories_call *call = probe->call;
+    json_object *health = json_get(spec, "health");
+    const char *address = json_get_string(probe->outputs, "address"), *host = json_get_string(health, "host");
+    const char *gateway = http_authority(call, address, gateway_port);
+    if (!gateway || (!host && !(host = http_authority(call, address, (int)json_get_int(health, "port", 0)))))
+        return plugin_no_memory(call);
+    const char *const headers[] = { plugin_format(call, "Host: %s", host), NULL }; /* the gateway passes it on */
+    if (!*headers)
+        return plugin_no_memory(call);
+    struct memories_http_request request =
+        http_node_request(plugin_format(call, "http://%s" GATEWAY_HEALTH_PATH, gateway), gateway, NULL);
+    request.headers = headers;
+    request.timeout_ms += GATEWAY_HEALTH_TIMEOUT_MS;
+    const struct memories_http_response *answer = NULL;
+    int32_t code = http_send_all(call, &request, 1, &answer);
+    AUTO_JSON json_object *seen =
+        !code && answer->status == 200 && answer->body ? json_tokener_parse(answer->body) : NULL;
+    if (!is_planned_check(spec, seen))
+        return code;
+    if ((code = name_checked_port(probe, health, balancer_bypass(spec, (int)json_get_int(seen, "port", 0)))))
+        return code;
+    const struct memories_http_response response = { .status = (int32_t)json_get_int(seen, "status", 0),
+                                                     .body = answer->body, /* it has the workload's "error" */
+                                                     .error = json_get_string(seen, "failure") };
+    return json_get_string(health, "path") ? judge_http(probe, health, &response) : judge_tcp(probe, response.error);
+}
+
+/* ---- The check from this machine ---- */
+
+static int32_t probe_port(struct probe *probe, json_object *health, int port)
+{
+    struct memories_call *call = probe->call;
+    const char *path = json_get_string(health, "path"), *host = json_get_string(health, "host");
+    int32_t code = name_checked_port(probe, health, port);
+    if (code)
+        return code;
+    if (!path)
+        return judge_tcp(probe, tcp_problem(json_get_string(probe->outputs, "address"), port, NODE_TIMEOUT_MS));
+    struct memories_http_request request =
+        http_node_request(plugin_format(call, "%s%s", probe->address, path), probe->authority, NULL);
+    /* A connection that is kept would block a server that serves one at a time, and hide that it accepts no more. */
+    const char *const headers[] = { "Connection: close", host ? plugin_format(call, "Host: %s", host) : NULL, NULL };
+    if (host && !headers[1])
+        return plugin_no_memory(call);
+    request.headers = headers;
+    const struct memories_http_response *response = NULL;
+    code = http_send_all(call, &request, 1, &response);
+    return code ? code : judge_http(probe, health, response);
+}
+
+/* Either of the two ports may serve. The first is asked again, in case they have just changed places. */
 static int32_t probe_slots(struct probe *probe, json_object *spec, int port)
 {
     const struct probe before = *probe;
@@ -146,6 +197,20 @@ static int32_t probe_slots(struct probe *probe, json_object *spec, int port)
     return MEMORIES_OK;
 }
 
+/* ---- The verdict ---- */
+
+/* There is no health check, but clients find the workload at its first port. */
+static int32_t name_first_port(struct probe *probe)
+{
+    json_object *node = json_at(json_get_array(json_get_object(probe->request, "spec"), "nodes"), 0);
+    json_object *port = json_at(json_get_array(json_get_object(node, "bootstrap"), "ports"), 0);
+    if (!port || !probe->address)
+        return MEMORIES_OK;
+    probe->unasked_port = json_object_get_int(port);
+    probe->address = http_authority(probe->call, probe->address, probe->unasked_port);
+    return probe->address ? MEMORIES_OK : plugin_no_memory(probe->call);
+}
+
 static int32_t probe_workload(struct probe *probe)
 {
     json_object *spec = json_get_object(probe->request, "spec"), *health = json_get_object(spec, "health");
@@ -158,6 +223,10 @@ static int32_t probe_workload(struct probe *probe)
         return name_first_port(probe);
     if (!address)
         return set_problem(probe, "the node has no address");
+    int gateway_port = probe->is_server ? 0 : (int)json_get_int(json_get(spec, "load_balancer"), "check_port", 0);
+    int32_t code = gateway_port ? probe_by_gateway(probe, spec, gateway_port) : MEMORIES_OK;
+    if (code || probe->authority)
+        return code;
     return overlap_port(spec, port, 0) ? probe_slots(probe, spec, port)
                                        : probe_port(probe, health, balancer_bypass(spec, port));
 }

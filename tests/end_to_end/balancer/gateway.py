@@ -2,6 +2,7 @@
 import contextlib
 import glob
 import http.client
+import json
 import os
 import select
 import shutil
@@ -371,6 +372,54 @@ class Targets(Case):
                          resolver=resolver.address)
         self.gateway.await_route(targets=300, working=1)
         self.assertEqual(self.ask("POST")["name"], "a")
+
+
+class Workload(Case):
+    def check(self, path, *targets):
+        """Gives the gateway the health check, and waits until it is in force."""
+        self.gateway.set(self.route(*targets), health={"ports": [each.port for each in self.versions], "path": path})
+        wanted = {"port": targets[0].port, "path": path}
+        wait_until(lambda: wanted.items() <= {"path": None, **self.gateway.get("/workload")[1]}.items())
+
+    def setUp(self):
+        super().setUp()
+        self.versions = self.old, self.new = self.target("old").start(), self.target("new").start()
+        self.serve(self.old)
+
+    def test_the_version_that_serves_is_checked(self):
+        self.assertEqual(self.gateway.get("/workload")[0], 404)
+        self.check("/ready", self.old)
+        self.assertEqual(self.gateway.get("/workload", Host="shop:80"),
+                         (200, {"port": self.old.port, "path": "/ready", "status": 200}))
+        self.assertEqual((self.old.checked_host, self.new.checks), ("shop:80", 0))
+        self.assertEqual(self.gateway.get("/workload", Host="two words")[0], 400)
+        self.check("/broken", self.new, self.old)
+        self.assertEqual(self.gateway.get("/workload")[1],
+                         {"port": self.new.port, "path": "/broken", "status": 500, "error": "no disk"})
+        self.check("/sloppy", self.new)
+        self.assertEqual(self.gateway.get("/workload")[1]["status"], 200)
+        self.check(None, self.new)
+        self.assertEqual(self.gateway.get("/workload")[1], {"port": self.new.port, "failure": None})
+        self.new.kill()
+        self.assertEqual(self.gateway.get("/workload")[1]["failure"], "Connection refused")
+        self.check("/ready", self.new)
+        self.assertEqual(self.gateway.get("/workload")[1],
+                         {"port": self.new.port, "path": "/ready", "failure": "Connection refused"})
+
+    def test_a_version_that_ends_during_its_check_is_not_blamed(self):
+        self.old.may_answer.set()
+        self.new.may_answer.set()
+        self.check("/slow", self.old)
+        self.old.may_answer.clear()
+        self.addCleanup(self.old.may_answer.set)
+        self.old.requests.clear()
+        pending = Pending(self.connect(self.gateway.port), path="/workload")
+        wait_until(lambda: self.old.requests)
+        self.gateway.set(self.route(self.new), health={"ports": [self.new.port], "path": "/slow"})
+        self.assertEqual(self.gateway.tell(f"await {self.new.port}"), "working")
+        self.old.kill()
+        self.assertEqual(json.load(pending.connection.getresponse()),
+                         {"port": self.new.port, "path": "/slow", "status": 200})
 
 
 class FixedSlots(Case):

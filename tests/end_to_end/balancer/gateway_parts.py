@@ -54,8 +54,8 @@ def in_thread(function, *arguments):
 
 class Target:
     """Answers HTTP with its name and the headers, and echoes anything else. Some paths do more: /ready tells
-    `is_ready`, /slow waits for `may_answer`, /mute closes without an answer, /upgrade becomes an echo, and /events
-    never ends."""
+    `is_ready`, /slow waits for `may_answer`, /broken says why it fails, /sloppy repeats a header, /mute closes
+    without an answer, /upgrade becomes an echo, and /events never ends."""
 
     def __init__(self, name, host, port, reads_proxy=False):
         self.name, self.host, self.port, self.reads_proxy = name, host, port, reads_proxy
@@ -122,6 +122,12 @@ class Target:
             self.checked_host = headers["Host"]
             return connection.sendall(b"HTTP/1.1 %d -\r\nContent-Length: 0\r\n\r\n" % status)
         self.requests.append((method, path))
+        if path == "/broken":
+            text = b'{"error":"no disk","password":"secret"}'
+            return connection.sendall(b"HTTP/1.1 103 -\r\n\r\nHTTP/1.1 500 -\r\nContent-Length: %d\r\n\r\n%s"
+                                      % (len(text), text))
+        if path == "/sloppy":
+            return connection.sendall(b"HTTP/1.1 200 -\r\nContent-Length: 0\r\nContent-Length: 0\r\n\r\n")
         if path == "/mute":
             return False
         if path == "/upgrade":
@@ -203,9 +209,9 @@ class Gateway:
     def set(self, *routes, **settings):
         self.write(self.file, json.dumps({"routes": routes, **settings}))
 
-    def get(self, path):
+    def get(self, path, **headers):
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE_S)
-        connection.request("GET", path, headers={"Connection": "close"})
+        connection.request("GET", path, headers={"Connection": "close", **headers})
         with connection.getresponse() as answer:
             return answer.status, json.load(answer)
 

@@ -9,6 +9,8 @@ contains "$MEMORIES_ENDPOINT" http://
 hands_over one two
 refuses_broken
 expect 0 memories status shop
+gateway=${MEMORIES_ENDPOINT%:*}:8436
+contains "$(curl -sS --noproxy '*' -m 60 "$gateway/workload")" "{\"port\":$(get /port),\"path\":\"/\",\"status\":200}"
 memories logs shop --service web | finds "two starts"
 equal "$(memories exec shop --service web -- printenv PORT)" "$(get /port)"
 takes_other_port memories rollback shop 1

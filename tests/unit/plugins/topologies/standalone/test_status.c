@@ -151,6 +151,57 @@ START_TEST(converge_and_status)
 }
 END_TEST
 
+/* The workload's own ports answer 418, so a message shows who has made the check. */
+static struct fake_response play_gateway(const struct memories_http_request *request, void *user_data)
+{
+    bool is_gateway = !strcmp(request->url, "http://127.9.0.1:8436/workload");
+    if (is_gateway)
+        ck_assert_str_eq(request->headers[0], "Host: 127.9.0.1:8000");
+    return is_gateway ? answer : (struct fake_response){ .status = 418 };
+}
+
+#define GATEWAY ",\"load_balancer\":{\"check_port\":8436},\"overlap\":{\"port\":8000,\"ports\":[8430,8431]}"
+#define TCP_HEALTH "{\"path\":null,\"port\":8000}"
+#define SEEN(members)                               \
+    {                                               \
+        200, "{\"port\":8431," members "}", 0, NULL \
+    }
+#define FROM_HERE "http://127.9.0.1:8431/healthz: HTTP status 418"
+
+static const struct {
+    const char *spec;
+    struct fake_response answer;
+    const char *problem; /* NULL: it works */
+} views[] = {
+    { HTTP_HEALTH GATEWAY, SEEN("\"path\":\"/healthz\",\"status\":200"), NULL },
+    { HTTP_HEALTH GATEWAY, SEEN("\"path\":\"/healthz\",\"status\":500,\"error\":\"no disk\""),
+      "http://127.9.0.1:8431/healthz: HTTP status 500: no disk" },
+    { HTTP_HEALTH GATEWAY, SEEN("\"path\":\"/healthz\",\"failure\":\"Connection refused\""),
+      "http://127.9.0.1:8431/healthz: Connection refused" },
+    { TCP_HEALTH GATEWAY, SEEN("\"failure\":null"), NULL },
+    { TCP_HEALTH GATEWAY, SEEN("\"failure\":\"Connection refused\""), "127.9.0.1:8431: Connection refused" },
+    /* The gateway has another check, is of an earlier release, or is down. */
+    { HTTP_HEALTH GATEWAY, SEEN("\"path\":\"/former\",\"status\":200"), FROM_HERE },
+    { HTTP_HEALTH GATEWAY, { 200, "{\"port\":0,\"path\":\"/healthz\",\"status\":200}", 0, NULL }, FROM_HERE },
+    { HTTP_HEALTH GATEWAY, { 404, "{\"error\":\"not_found\"}", 0, NULL }, FROM_HERE },
+    { HTTP_HEALTH GATEWAY, { 0, NULL, MEMORIES_TRANSIENT, "connection refused" }, FROM_HERE },
+};
+
+START_TEST(the_gateway_tells_what_it_sees)
+{
+    const char *request = request_for(views[_i].spec, "ready", "127.9.0.1");
+    answer = views[_i].answer;
+    fake_host_set_http(play_gateway, NULL);
+    ck_assert_int_eq(ops->status(call, request), MEMORIES_OK);
+    AUTO_JSON json_object *status = json_tokener_parse(fake_call_result_text(call));
+    json_object *member = json_at(json_get(status, "members"), 0);
+    ck_assert_pstr_eq(json_get_string(member, "message"), views[_i].problem);
+    ck_assert_ptr_nonnull(strstr(json_get_string(member, "address"), "127.9.0.1:8431"));
+    ck_assert_int_eq(ops->converge(call, request), MEMORIES_OK);
+    ck_assert_ptr_nonnull(strstr(fake_call_result_text(call), views[_i].problem ? "\"done\":false" : "\"done\":true"));
+}
+END_TEST
+
 START_TEST(an_ipv6_address_stands_in_brackets)
 {
     answer = (struct fake_response){ .status = 200 };
@@ -279,6 +330,7 @@ int main(void)
     TCase *test_case = tcase_create("status");
     tcase_add_checked_fixture(test_case, setup, teardown);
     tcase_add_loop_test(test_case, converge_and_status, 0, (int)ARRAY_COUNT(cases));
+    tcase_add_loop_test(test_case, the_gateway_tells_what_it_sees, 0, (int)ARRAY_COUNT(views));
     tcase_add_test(test_case, an_ipv6_address_stands_in_brackets);
     tcase_add_test(test_case, with_restored_data_a_program_has_to_stay_up_although_it_answers);
     tcase_add_test(test_case, a_tcp_port_is_enough_when_somebody_is_there);

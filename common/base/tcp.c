@@ -4,19 +4,34 @@
  * The kernel accepts connections even for a program that hangs. So this side closes its half of the connection. A
  * program that works notices that, whatever its protocol is, and closes the connection too or sends something.
  */
+#include "common/base/tcp.h"
+
+#include <arpa/inet.h>
 #include <errno.h>
-#include <netdb.h>
 #include <poll.h>
-#include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
 
 #include "common/base/cleanup.h"
-#include "plugins/topologies/standalone/standalone.h"
 
-static int connect_within(int fd, const struct addrinfo *address, int timeout_ms)
+socklen_t ip_address_parse(const char *text, long port, union ip_address *address)
 {
-    if (connect(fd, address->ai_addr, address->ai_addrlen) == 0)
+    memset(address, 0, sizeof *address);
+    if (inet_pton(AF_INET, text, &address->v4.sin_addr) == 1) {
+        address->v4.sin_family = AF_INET;
+        address->v4.sin_port = htons((uint16_t)port);
+        return sizeof address->v4;
+    }
+    if (inet_pton(AF_INET6, text, &address->v6.sin6_addr) == 1) {
+        address->v6.sin6_family = AF_INET6;
+        address->v6.sin6_port = htons((uint16_t)port);
+        return sizeof address->v6;
+    }
+    return 0;
+}
+
+static int connect_within(int fd, const union ip_address *address, socklen_t address_size, int timeout_ms)
+{
+    if (connect(fd, &address->any, address_size) == 0)
         return 0;
     if (errno != EINPROGRESS)
         return errno;
@@ -41,15 +56,12 @@ static int await_answer(int fd, int timeout_ms)
 
 const char *tcp_problem(const char *address, int port, int timeout_ms)
 {
-    const struct addrinfo wanted = { .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV, .ai_socktype = SOCK_STREAM };
-    struct addrinfo *found = NULL;
-    char service[16];
-    snprintf(service, sizeof service, "%d", port);
-    if (getaddrinfo(address, service, &wanted, &found))
+    union ip_address parsed;
+    socklen_t size = ip_address_parse(address, port, &parsed);
+    if (!size)
         return "not an IP address";
-    AUTO_FD int fd = socket(found->ai_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int number = fd < 0 ? errno : connect_within(fd, found, timeout_ms);
-    freeaddrinfo(found);
+    AUTO_FD int fd = socket(parsed.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    int number = fd < 0 ? errno : connect_within(fd, &parsed, size, timeout_ms);
     if (number)
         return strerrordesc_np(number);
     return await_answer(fd, timeout_ms) ? "the port is open, and nothing answers" : NULL;

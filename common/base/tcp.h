@@ -1,0 +1,20 @@
+/* tcp.h - checks whether a program answers at a port */
+#ifndef COMMON_BASE_TCP_H
+#define COMMON_BASE_TCP_H
+
+#include <netinet/in.h>
+
+/* Large enough for either family. */
+union ip_address {
+    struct sockaddr any;
+    struct sockaddr_in v4;
+    struct sockaddr_in6 v6;
+};
+
+/* Returns its size; 0 if the text is not an IP address. */
+socklen_t ip_address_parse(const char *text, long port, union ip_address *address);
+
+/* NULL if a program answers at this IP address; otherwise what is wrong. */
+const char *tcp_problem(const char *address, int port, int timeout_ms);
+
+#endif
