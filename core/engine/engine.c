@@ -128,7 +128,7 @@ static uint32_t recorded_group(const struct engine *engine, const struct plan_op
     return 0;
 }
 
-static int prepare_tasks(struct executor *executor, json_object *recorded, memories_error **error)
+static void prepare_tasks(struct executor *executor)
 {
     const struct plan *plan = executor->plan;
     for (size_t i = 0; i < plan->count; i++) {
@@ -156,13 +156,6 @@ static int prepare_tasks(struct executor *executor, json_object *recorded, memor
         task->group = recorded_group(executor->engine, operation) + is_spent;
         task->attempt = task->may_exist ? 1 : 0;
     }
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
-        json_object *outputs = json_get_object(resource, "outputs");
-        if (outputs && json_set(executor->outputs, json_get_string(resource, "key"), json_ref(outputs)))
-            return error_no_memory(error);
-    }
-    return 0;
 }
 
 /* Whether operations are left, but none is running and none can begin. Then the loop would wait for ever. */
@@ -240,14 +233,14 @@ int engine_execute(struct engine *engine, struct plan *plan, json_object *record
                    memories_error **error)
 {
     struct executor executor;
-    int failed = executor_init(&executor, engine, plan->count, error);
+    int failed = executor_init(&executor, engine, plan->count, recorded, error);
     executor.plan = plan;
     executor.stopped = stopped;
     executor.goes_on = goes_on;
-    if (!failed)
-        failed = prepare_tasks(&executor, recorded, error);
-    if (!failed)
+    if (!failed) {
+        prepare_tasks(&executor);
         failed = execute(&executor, error);
+    }
     executor_clear(&executor);
     return failed;
 }

@@ -155,15 +155,16 @@ static int resolve_inputs(struct executor *executor, struct task *task, memories
         error_hint(&problem, "this is a defect of the provider %s", executor->engine->provider->name);
         return error_move(error, STEAL(problem));
     }
-    task->inputs_text = json_text(task->inputs);
-    return task->inputs_text ? 0 : error_no_memory(error);
+    task->inputs_text = reference_inputs_text(task->inputs, executor->inputs);
+    return task->inputs_text && !json_set(executor->inputs, task->key, json_ref(task->inputs)) ? 0
+                                                                                               : error_no_memory(error);
 }
 
 /* Prepares the texts and the token for the next call of a task. */
 static int make_ready(struct executor *executor, struct task *task, memories_error **error)
 {
     if (task->sought && !task->inputs_text) {
-        task->inputs_text = json_text(task->sought);
+        task->inputs_text = reference_inputs_text(task->sought, executor->inputs);
         if (!task->inputs_text)
             return error_no_memory(error);
     }
@@ -535,15 +536,24 @@ int64_t executor_next_look(const struct executor *executor)
     return next;
 }
 
-int executor_init(struct executor *executor, struct engine *engine, size_t count, memories_error **error)
+int executor_init(struct executor *executor, struct engine *engine, size_t count, json_object *recorded,
+                  memories_error **error)
 {
     static atomic_uint runs;
     *executor = (struct executor){ .engine = engine, .count = count, .run = atomic_fetch_add(&runs, 1) + 1 };
     executor->tasks = calloc(count + 1, sizeof *executor->tasks);
     executor->outputs = json_object_new_object();
+    executor->inputs = json_object_new_object();
     pthread_mutex_init(&executor->lock, NULL);
     condition_init(&executor->completion);
-    return executor->tasks && executor->outputs ? 0 : error_no_memory(error);
+    int failed = !executor->tasks || !executor->outputs || !executor->inputs;
+    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
+        json_object *resource = json_at(recorded, i), *outputs = json_get_object(resource, "outputs");
+        const char *key = json_get_string(resource, "key");
+        failed = json_set(executor->inputs, key, json_ref(json_get(resource, "inputs"))) ||
+                 (outputs && json_set(executor->outputs, key, json_ref(outputs)));
+    }
+    return failed ? error_no_memory(error) : 0;
 }
 
 void executor_clear(struct executor *executor)
@@ -552,6 +562,7 @@ void executor_clear(struct executor *executor)
         task_clear(&executor->tasks[i]);
     free(executor->tasks);
     json_object_put(executor->outputs);
+    json_object_put(executor->inputs);
     memories_error_free(executor->error);
     memories_error_free(executor->setback);
     pthread_cond_destroy(&executor->completion);

@@ -73,6 +73,7 @@ struct executor {
     uint32_t run;            /* as in engine_event */
     bool stopped;            /* the wanted power state */
     json_object *outputs;    /* {key: outputs} of all resources that exist */
+    json_object *inputs;     /* {key: inputs}, as recorded or as given in this run */
     size_t running;          /* number of jobs */
     _Atomic size_t finished; /* number of operations */
     size_t held;             /* operations of nodes whose turn has not come */
@@ -112,7 +113,8 @@ bool task_is_refused_late(const struct task *task, const memories_error *error);
 /* Whether an operation of this kind has succeeded when the resource is in this state. */
 bool operation_is_settled(enum operation_kind kind, uint32_t state);
 
-int executor_init(struct executor *executor, struct engine *engine, size_t count, memories_error **error);
+int executor_init(struct executor *executor, struct engine *engine, size_t count, json_object *recorded,
+                  memories_error **error);
 void executor_clear(struct executor *executor);
 void executor_report(struct executor *executor, uint32_t kind, const struct task *task, const memories_error *error,
                      const char *text);

@@ -10,9 +10,9 @@ struct reference {
     const char *name;
 };
 
-static bool is_reference(json_object *value, struct reference *reference)
+static bool is_reference(json_object *value, const char *kind, struct reference *reference)
 {
-    json_object *pair = json_get_array(value, "$output");
+    json_object *pair = json_get_array(value, kind);
     if (json_count(pair) != 2 || json_object_object_length(value) != 1)
         return false;
     json_object *key = json_object_array_get_idx(pair, 0), *name = json_object_array_get_idx(pair, 1);
@@ -26,7 +26,7 @@ int reference_each(json_object *value, reference_fn *found, void *user_data)
 {
     struct reference reference;
     int failed = 0;
-    if (is_reference(value, &reference))
+    if (is_reference(value, "$output", &reference))
         return found(reference.key, user_data);
     if (json_object_is_type(value, json_type_object)) {
         json_object_object_foreach(value, name, inner) {
@@ -95,7 +95,7 @@ static int resolve_array(const struct resolution *resolution, json_object *array
 static int resolve(const struct resolution *resolution, json_object *value, json_object **resolved)
 {
     struct reference reference;
-    if (is_reference(value, &reference))
+    if (is_reference(value, "$output", &reference))
         return resolve_reference(resolution, &reference, resolved);
     if (json_object_is_type(value, json_type_object))
         return resolve_object(resolution, value, resolved);
@@ -111,4 +111,17 @@ int reference_resolve(json_object *value, reference_outputs_fn *outputs_of, void
     const struct resolution resolution = { outputs_of, user_data, error };
     *resolved = NULL;
     return resolve(&resolution, value, resolved);
+}
+
+char *reference_inputs_text(json_object *inputs, json_object *inputs_by_key)
+{
+    AUTO_JSON json_object *given = json_object_new_object();
+    json_each_member(inputs, name, value) {
+        struct reference reference;
+        if (is_reference(value, "$input", &reference))
+            value = json_get(json_get(inputs_by_key, reference.key), reference.name);
+        if (json_set(given, name, json_ref(value)))
+            return NULL;
+    }
+    return given ? json_text(given) : NULL;
 }

@@ -1,4 +1,5 @@
-/* reference.h - {"$output": [key, name]} in the inputs of a resource stands for an output of another resource */
+/* reference.h - {"$output": [key, name]} in the inputs of a resource stands for an output of another resource, and
+ * {"$input": [key, name]} for one of its inputs */
 #ifndef CORE_ENGINE_REFERENCE_H
 #define CORE_ENGINE_REFERENCE_H
 
@@ -16,5 +17,9 @@ typedef json_object *reference_outputs_fn(const char *key, void *user_data);
  * MEMORIES_INTERNAL names it. */
 int reference_resolve(json_object *value, reference_outputs_fn *outputs_of, void *user_data, json_object **resolved,
                       memories_error **error);
+
+/* The text of resolved inputs, as the provider gets it. Only here is a member that is an `$input` replaced, so what
+ * many resources share is recorded once. inputs_by_key: {key: inputs}. The caller's (free); NULL: no memory. */
+char *reference_inputs_text(json_object *inputs, json_object *inputs_by_key);
 
 #endif

@@ -338,7 +338,7 @@ json_object *engine_refresh_awaiting(struct engine *engine, json_object *wanted,
         return error_null(error);
     struct refresh refresh = { .resources = resources, .recorded = by_key, .wanted = wanted_by_key, .error = error };
     size_t count = json_count(resources);
-    int failed = executor_init(&refresh.executor, engine, count, error);
+    int failed = executor_init(&refresh.executor, engine, count, resources, error);
     refresh.executor.stopped = stopped;
     refresh.changes = calloc(count + 1, sizeof *refresh.changes);
     if (!failed && !refresh.changes)

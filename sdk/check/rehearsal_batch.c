@@ -64,6 +64,15 @@ static bool resolve_inputs(struct rehearsal *rehearsal, struct object *object)
     return true;
 }
 
+static char *inputs_text(const struct rehearsal *rehearsal, const struct object *object)
+{
+    AUTO_JSON json_object *by_key = json_object_new_object();
+    for (size_t i = 0; i < rehearsal->count; i++)
+        if (json_set(by_key, rehearsal->objects[i].key, json_ref(rehearsal->objects[i].inputs)))
+            return NULL;
+    return reference_inputs_text(object->inputs, by_key);
+}
+
 static bool fill_operation(struct rehearsal *rehearsal, const struct batch_request *request, struct object *object,
                            struct memories_operation *operation, struct texts *texts)
 {
@@ -72,7 +81,7 @@ static bool fill_operation(struct rehearsal *rehearsal, const struct batch_reque
     if (makes && !resolve_inputs(rehearsal, object))
         return false;
     bool with_inputs = object->inputs && (makes || !with_outputs || (request->under_way && object->is_making));
-    texts->inputs = with_inputs ? json_text(object->inputs) : NULL;
+    texts->inputs = with_inputs ? inputs_text(rehearsal, object) : NULL;
     texts->outputs = with_outputs ? json_text(object->outputs) : NULL;
     if ((with_inputs && !texts->inputs) || (with_outputs && !texts->outputs))
         return check_no_memory(rehearsal->check);

@@ -20,6 +20,14 @@ int32_t firewall_mark_silent(struct memories_call *call, struct provider *provid
     return MEMORIES_OK;
 }
 
+/* The rules and the claim name every node. A copy for each node would make the records grow with the square of their
+ * number. */
+static int share_input(json_object *node, const char *as, const char *name)
+{
+    json_object *pair = json_set_new_array(json_set_new_object(json_get(node, "inputs"), as), "$input");
+    return json_add_string(pair, FIREWALL_KEY) || json_add_string(pair, name);
+}
+
 int32_t firewall_lower(struct memories_call *call, json_object *spec, json_object *choices, json_object *resources)
 {
     static const char *const of_choices[] = { "layout", "operators", NULL }, *const of_place[] = { "ssh", "address",
@@ -40,8 +48,7 @@ int32_t firewall_lower(struct memories_call *call, json_object *spec, json_objec
                     *place = json_get(json_get(choices, "nodes"), json_get_string(node, "node"));
         failed = json_take_members(json_add_new_object(places), place, of_place) ||
                  json_add_string(json_ensure_array(node, "depends_on"), FIREWALL_KEY) ||
-                 json_set(json_get(node, "inputs"), "firewall", json_ref(json_get(inputs, "rules"))) ||
-                 (sites && json_set(json_get(node, "inputs"), "sites", json_ref(json_get(inputs, "sites"))));
+                 share_input(node, "firewall", "rules") || (sites && share_input(node, "sites", "sites"));
     }
     return failed ? plugin_no_memory(call) : MEMORIES_OK;
 }

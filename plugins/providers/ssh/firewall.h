@@ -15,7 +15,7 @@
 int32_t firewall_mark_silent(struct memories_call *call, struct provider *provider, const struct hosts *hosts,
                              json_object *choices);
 
-/* For lower: adds the resource to those of the nodes, and the rules to their inputs. */
+/* For lower: adds the resource to those of the nodes, and lets their inputs refer to its rules. */
 int32_t firewall_lower(struct memories_call *call, json_object *spec, json_object *choices, json_object *resources);
 
 /* For discover: adds the resource to `changed` if a host has other rules. */

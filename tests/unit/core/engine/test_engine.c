@@ -919,6 +919,32 @@ START_TEST(an_input_for_the_creation_only_updates_nothing)
 }
 END_TEST
 
+/* The nodes take their size from an input of the firewall. */
+static void run_with_shared_size(int size, int nodes)
+{
+    AUTO_JSON json_object *desired = wanted((struct wish){ three.cidr, three.label, 0, nodes });
+    AUTO_JSON json_object *reference = json_parse("{\"$input\":[\"fw\",\"size\"]}", "reference", NULL);
+    for (int i = 0; i < nodes; i++)
+        json_set(json_get(json_at(desired, (size_t)i), "inputs"), "size", json_ref(reference));
+    json_set_int(json_get(json_find(desired, "key", "fw"), "inputs"), "size", size);
+    memories_error *error = NULL;
+    int failed = engine_run(&engine, desired, false, &error);
+    ok(failed, error);
+    AUTO_JSON json_object *recorded = store_resource_list(store, ID, NULL);
+    ck_assert(json_equal(json_get(json_get(json_find(recorded, "key", "node/0"), "inputs"), "size"), reference));
+}
+
+START_TEST(a_shared_input_is_recorded_once_and_reaches_new_resources)
+{
+    run_with_shared_size(5, 1);
+    run_with_shared_size(5, 2);
+    run_with_shared_size(7, 3);
+    ck_assert_int_eq(cloud_find("node/0")->size, 5);
+    ck_assert_int_eq(cloud_find("node/1")->size, 5);
+    ck_assert_int_eq(cloud_find("node/2")->size, 7);
+}
+END_TEST
+
 START_TEST(a_round_in_which_others_get_through_costs_no_try)
 {
     without_pauses = true;
@@ -1498,6 +1524,7 @@ int main(void)
     tcase_add_test(tests, a_creation_that_is_refused_again_is_not_in_doubt);
     tcase_add_test(tests, a_creation_that_is_refused_late_gets_a_new_token);
     tcase_add_test(tests, an_input_for_the_creation_only_updates_nothing);
+    tcase_add_test(tests, a_shared_input_is_recorded_once_and_reaches_new_resources);
     tcase_add_test(tests, a_round_in_which_others_get_through_costs_no_try);
     tcase_add_test(tests, a_pause_ends_with_the_callers_patience);
     tcase_add_test(tests, several_failures_are_all_told);

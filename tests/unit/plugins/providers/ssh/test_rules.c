@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "plugins/providers/ssh/firewall.h"
 #include "plugins/providers/ssh/rules.h"
 #include "plugins/providers/ssh/sites.h"
 #include "tests/unit/support/fake_host.h"
@@ -111,6 +112,31 @@ START_TEST(the_rules_of_sites_are_in_their_claim)
 }
 END_TEST
 
+/* The text of the first node's resource, in a deployment whose rules and claim name all nodes. */
+static const char *first_of(int count)
+{
+    AUTO_JSON json_object *spec = json_tokener_parse(
+        "{'nodes': [], 'load_balancer': {'shared': true, 'sites': [{'names': ['a.test']}],"
+        "'ports': [{'port': 443, 'node_port': 8433, 'sites': true, 'source_ranges': ['network']}]}}");
+    AUTO_JSON json_object *choices = json_tokener_parse("{'layout': 'x', 'nodes': {}}");
+    AUTO_JSON json_object *resources = json_object_new_array();
+    for (int i = 0; i < count; i++) {
+        const char *name = plugin_format(call, "n%d", i);
+        json_set_string(json_add_new_object(json_get(spec, "nodes")), "name", name);
+        json_set_string(json_set_new_object(json_get(choices, "nodes"), name), "address",
+                        plugin_format(call, "10.0.%d.%d", i / 250, i % 250));
+        json_add(resources, json_tokener_parse(plugin_format(call, "{'node': '%s', 'inputs': {}}", name)));
+    }
+    ck_assert_int_eq(firewall_lower(call, spec, choices, resources), MEMORIES_OK);
+    return plugin_json_text(call, json_at(resources, 0));
+}
+
+START_TEST(a_node_does_not_grow_with_the_others)
+{
+    ck_assert_uint_eq(strlen(first_of(1000)), strlen(first_of(1)));
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("rules");
@@ -120,6 +146,7 @@ int main(void)
     tcase_add_test(tests, only_listeners_are_filtered_and_never_ssh);
     tcase_add_test(tests, without_listeners_the_bootstraps_tell_the_ports);
     tcase_add_loop_test(tests, the_rules_of_sites_are_in_their_claim, 0, (int)ARRAY_COUNT(claims));
+    tcase_add_test(tests, a_node_does_not_grow_with_the_others);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
