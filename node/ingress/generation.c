@@ -115,11 +115,10 @@ bool generation_has_failed(struct generation *generation, struct problem *proble
 
 static int set_closing(struct generation *generation, bool is_closing, struct problem *problem)
 {
-    AUTO_BUFFER struct buffer command = { 0 };
     if (generation->is_closing == is_closing)
         return 0;
-    buffer_printf(&command, "experimental-mode on;set var " CLOSING_VARIABLE " bool(%d)", is_closing);
-    if (runtime_run(generation->scratch.path, &command, NULL, problem))
+    if (runtime_run(generation->scratch.path, NULL, problem,
+                    "experimental-mode on;set var " CLOSING_VARIABLE " bool(%d)", is_closing))
         return problem->status;
     generation->is_closing = is_closing;
     return 0;
@@ -132,7 +131,9 @@ static int retire(struct generation *generation, struct problem *problem)
     const struct stats *stats = &generation->stats;
     for (size_t i = 0; i < stats->port_count; i++)
         buffer_printf(&commands, "%sset maxconn frontend " FRONTEND_PREFIX "%u 0", i ? ";" : "", stats->ports[i]);
-    if (stats->port_count && runtime_run(generation->scratch.path, &commands, NULL, problem))
+    if (commands.failed)
+        return problem_no_memory(problem);
+    if (commands.length && runtime_run(generation->scratch.path, NULL, problem, "%s", commands.data))
         return problem->status;
     generation->is_retired = true;
     return 0;

@@ -1,3 +1,4 @@
+ingress_sources += common/product/haproxy_cli.c common/product/haproxy_cli.h
 ingress_sources += %D%/configuration.c
 ingress_sources += %D%/configuration.h
 ingress_sources += %D%/control.c

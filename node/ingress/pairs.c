@@ -191,8 +191,9 @@ static bool run_and_expect(const char *directory, const struct buffer *command, 
 {
     AUTO_BUFFER struct buffer answer = { 0 };
     struct problem problem;
-    return command->length <= COMMAND_BYTES_MAX && !runtime_run(directory, command, &answer, &problem) &&
-           answer.length && strstr(answer.data, words);
+    return !command->failed && command->length <= COMMAND_BYTES_MAX &&
+           !runtime_run(directory, &answer, &problem, "%s", command->data) && answer.length &&
+           strstr(answer.data, words);
 }
 
 /* An empty line would end the pair, and what follows would be taken for commands. */

@@ -51,7 +51,6 @@ static int occupy(struct placeholder *placeholder, const char *directory, int li
                   struct problem *problem)
 {
     static const char head[] = "POST / HTTP/1.1\r\nHost: placeholder\r\nContent-Length: 2000000000\r\n\r\n";
-    AUTO_BUFFER struct buffer command = { 0 };
     char name[sizeof "http-4294967295.sock"];
     *placeholder = (struct placeholder){ -1, -1 };
     snprintf(name, sizeof name, CLIENT_SOCKET, mode_name(mode), id);
@@ -61,9 +60,9 @@ static int occupy(struct placeholder *placeholder, const char *directory, int li
         TEMP_FAILURE_RETRY(poll(&(struct pollfd){ .fd = listener, .events = POLLIN }, 1, ARRIVAL_TIMEOUT_MS)) < 0 ||
         (placeholder->server = accept4(listener, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC)) < 0)
         return FAIL(problem, "can't make HAProxy hold requests: %m");
-    buffer_printf(&command, "set weight " BACKEND_NAME "/placeholder 1;", mode_name(mode), id);
-    buffer_printf(&command, "set server " BACKEND_NAME "/starting state maint", mode_name(mode), id);
-    return runtime_run(directory, &command, NULL, problem);
+    return runtime_run(directory, NULL, problem,
+                       "set weight " BACKEND_NAME "/placeholder 1;set server " BACKEND_NAME "/starting state maint",
+                       mode_name(mode), id, mode_name(mode), id);
 }
 
 int placeholders_occupy(struct placeholders *placeholders, const char *directory, const struct settings *settings,

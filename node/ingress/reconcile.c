@@ -18,12 +18,10 @@ struct reconciliation {
 
 static int disable_server(struct reconciliation *pass, const struct slot *slot, struct problem *problem)
 {
-    AUTO_BUFFER struct buffer command = { 0 };
     char path[SERVER_PATH_BYTES];
-    buffer_printf(&command, "set server %s state maint",
-                  server_path(pass->backend, slot->server.role, slot->number, path));
     *pass->has_changed = true;
-    return runtime_run(pass->directory, &command, NULL, problem);
+    return runtime_run(pass->directory, NULL, problem, "set server %s state maint",
+                       slot_path(pass->backend, slot, path));
 }
 
 static const struct slot *take_unused_slot(struct reconciliation *pass, enum role role)
@@ -52,27 +50,28 @@ static int enable_server(struct reconciliation *pass, const struct server *serve
     if (!slot && pass->backend->has_fixed_slots)
         return 0;
     char path[SERVER_PATH_BYTES];
-    server_path(pass->backend, server->role, slot ? slot->number : pass->next_number++, path);
+    slot_path(pass->backend, slot ? slot : &(struct slot){ .server = *server, .number = pass->next_number++ }, path);
     if (slot) {
         write_new_address(&commands, path, server->address);
     } else {
         buffer_printf(&commands, "add server %s", path);
         ingress_write_server(&commands, server);
     }
-    buffer_printf(&commands, ";enable health %s;set server %s state drain;set server %s health down", path, path, path);
-    buffer_printf(&commands, ";set server %s state ready", path);
+    if (commands.failed)
+        return problem_no_memory(problem);
     *pass->has_changed = true;
-    return runtime_run(pass->directory, &commands, NULL, problem);
+    return runtime_run(
+        pass->directory, NULL, problem,
+        "%s;enable health %s;set server %s state drain;set server %s health down;set server %s state ready",
+        commands.data, path, path, path, path);
 }
 
 /* One thread may queue a request just after another has emptied the queue. This command has the server look again. */
 static int wake_queue(const struct reconciliation *pass, const struct slot *slot, struct problem *problem)
 {
-    AUTO_BUFFER struct buffer command = { 0 };
     char path[SERVER_PATH_BYTES];
-    buffer_printf(&command, "set maxconn server %s %d",
-                  server_path(pass->backend, slot->server.role, slot->number, path), SERVER_REQUESTS_MAX);
-    return runtime_run(pass->directory, &command, NULL, problem);
+    return runtime_run(pass->directory, NULL, problem, "set maxconn server %s %d", slot_path(pass->backend, slot, path),
+                       SERVER_REQUESTS_MAX);
 }
 
 static bool may_serve(const struct server *server, bool are_held)
@@ -132,15 +131,14 @@ int reconcile_health(const char *directory, const struct backend *backend, const
                      bool *has_changed, struct problem *problem)
 {
     for (const struct slot *slot = backend->slots; slot < backend->slots + backend->slot_count; slot++) {
-        AUTO_BUFFER struct buffer commands = { 0 };
         char path[SERVER_PATH_BYTES];
         bool works = slot->state == SLOT_WORKING;
         if (slot->state == SLOT_UNUSED || works == works_in(model, &slot->server))
             continue;
-        server_path(backend, slot->server.role, slot->number, path);
-        buffer_printf(&commands, "disable health %s;set server %s health %s", path, path, works ? "down" : "up");
+        slot_path(backend, slot, path);
         *has_changed = true;
-        if (runtime_run(directory, &commands, NULL, problem))
+        if (runtime_run(directory, NULL, problem, "disable health %s;set server %s health %s", path, path,
+                        works ? "down" : "up"))
             return problem->status;
     }
     return 0;
@@ -149,10 +147,8 @@ int reconcile_health(const char *directory, const struct backend *backend, const
 int backend_close_streams(const char *directory, const struct backend *backend, const struct slot *slot,
                           struct problem *problem)
 {
-    AUTO_BUFFER struct buffer command = { 0 };
     char path[SERVER_PATH_BYTES];
     if (slot->state != SLOT_UNUSED || !slot->streams || slot->open)
         return 0;
-    buffer_printf(&command, "shutdown sessions server %s", server_path(backend, slot->server.role, slot->number, path));
-    return runtime_run(directory, &command, NULL, problem);
+    return runtime_run(directory, NULL, problem, "shutdown sessions server %s", slot_path(backend, slot, path));
 }

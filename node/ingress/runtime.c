@@ -2,35 +2,25 @@
 #include "node/ingress/runtime.h"
 
 #include <errno.h>
-#include <poll.h>
-#include <sys/socket.h>
+#include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/product/haproxy_cli.h"
 #include "common/service/support/failure.h"
-#include "common/service/support/local_socket.h"
 
-#define ANSWER_TIMEOUT_MS 20000
-#define PIECE_BYTES (16 << 10)
+#define ANSWER_TIMEOUT_S 20
 
-int runtime_run(const char *directory, const struct buffer *commands, struct buffer *answer, struct problem *problem)
+int runtime_run(const char *directory, struct buffer *answer, struct problem *problem, const char *format, ...)
 {
-    AUTO_FD int fd = -1;
-    if (commands->failed)
-        return problem_no_memory(problem);
-    if (local_socket_connect(directory, RUNTIME_SOCKET, &fd, problem))
-        return problem->status;
-    if (send(fd, commands->data, commands->length, MSG_NOSIGNAL) < 0 || send(fd, "\n", 1, MSG_NOSIGNAL) < 0)
-        return FAIL(problem, "can't send HAProxy a command: %m");
-    for (;;) {
-        char piece[PIECE_BYTES];
-        if (TEMP_FAILURE_RETRY(poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, ANSWER_TIMEOUT_MS)) <= 0)
-            return FAIL(problem, "HAProxy has not answered a command within %d s", ANSWER_TIMEOUT_MS / 1000);
-        ssize_t count = recv(fd, piece, sizeof piece, 0);
-        if (count < 0)
-            return FAIL(problem, "can't read HAProxy's answer: %m");
-        if (!count)
-            return answer && answer->failed ? problem_no_memory(problem) : 0;
-        if (answer)
-            buffer_add_bytes(answer, piece, (size_t)count);
-    }
+    AUTO_BUFFER struct buffer dropped = { 0 };
+    va_list arguments;
+    va_start(arguments, format);
+    AUTO_FREE char *commands = text_vformat(format, arguments);
+    va_end(arguments);
+    struct haproxy_request request = { directory, RUNTIME_SOCKET, commands, .timeout_s = ANSWER_TIMEOUT_S };
+    int error = commands ? haproxy_ask(&request, answer ? answer : &dropped) : ENOMEM;
+    if (error == EAGAIN)
+        return FAIL(problem, "HAProxy has not answered a command within %d s", ANSWER_TIMEOUT_S);
+    const char *attempt = request.was_sent ? "read HAProxy's answer" : "send HAProxy a command";
+    return error ? FAIL(problem, "can't %s: %s", attempt, strerror(error)) : 0;
 }

@@ -8,6 +8,7 @@
 #define RUNTIME_SOCKET "runtime.sock"
 
 /* Sends a line of commands to the HAProxy of this directory, and waits until it has run them. `answer` may be NULL. */
-int runtime_run(const char *directory, const struct buffer *commands, struct buffer *answer, struct problem *problem);
+int runtime_run(const char *directory, struct buffer *answer, struct problem *problem, const char *format, ...)
+    PRINTF_LIKE(4, 5);
 
 #endif

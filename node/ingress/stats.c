@@ -5,26 +5,9 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/product/haproxy_cli.h"
 #include "common/service/support/failure.h"
 #include "node/ingress/runtime.h"
-
-/* The columns of `show stat` that are read. Their places never change ("Management Guide", 9.1). */
-enum column { PROXY = 0, SERVER = 1, QUEUED = 2, SESSIONS = 4, STATUS = 17, ADDRESS = 73, COLUMN_COUNT };
-
-/* False if the line has too few cells. A comma between quotes ends no cell. */
-static bool split_cells(char *line, char *cells[COLUMN_COUNT])
-{
-    for (size_t i = 0; i < COLUMN_COUNT; i++) {
-        cells[i] = line;
-        for (bool is_quoted = false; *line != ',' || is_quoted; line++) {
-            if (!*line)
-                return false;
-            is_quoted ^= *line == '"';
-        }
-        *line++ = '\0';
-    }
-    return true;
-}
 
 static unsigned number_in(const char *cell)
 {
@@ -44,13 +27,13 @@ static bool read_slot(char *const *cells, struct slot *slot)
 {
     unsigned number;
     for (enum role role = 0; role < ROLE_COUNT; role++) {
-        if (!read_name(cells[SERVER], role_name(role), &number))
+        if (!read_name(cells[STAT_SERVER], role_name(role), &number))
             continue;
-        *slot = (struct slot){ .server.role = role, .number = number, .open = number_in(cells[SESSIONS]) };
-        snprintf(slot->server.address, ADDRESS_BYTES, "%s", cells[ADDRESS]);
-        if (text_begins_with(cells[STATUS], "UP") || !strcmp(cells[STATUS], "no check"))
+        *slot = (struct slot){ .server.role = role, .number = number, .open = number_in(cells[STAT_SESSIONS]) };
+        snprintf(slot->server.address, ADDRESS_BYTES, "%s", cells[STAT_ADDRESS]);
+        if (text_begins_with(cells[STAT_STATUS], "UP") || !strcmp(cells[STAT_STATUS], "no check"))
             slot->state = SLOT_WORKING;
-        else if (text_begins_with(cells[STATUS], "DOWN"))
+        else if (text_begins_with(cells[STAT_STATUS], "DOWN"))
             slot->state = SLOT_FAILING;
         return true;
     }
@@ -60,25 +43,25 @@ static bool read_slot(char *const *cells, struct slot *slot)
 /* The line of a backend follows those of its servers. `next` is where the next slot goes. */
 static void read_line(char *const *cells, struct stats *stats, struct slot **next)
 {
-    if (text_begins_with(cells[PROXY], FRONTEND_PREFIX) && !strcmp(cells[SERVER], "FRONTEND") &&
+    if (text_begins_with(cells[STAT_PROXY], FRONTEND_PREFIX) && !strcmp(cells[STAT_SERVER], "FRONTEND") &&
         stats->port_count < ARRAY_COUNT(stats->ports)) {
-        stats->ports[stats->port_count++] = number_in(cells[PROXY] + strlen(FRONTEND_PREFIX));
-        stats->clients += number_in(cells[SESSIONS]);
+        stats->ports[stats->port_count++] = number_in(cells[STAT_PROXY] + strlen(FRONTEND_PREFIX));
+        stats->clients += number_in(cells[STAT_SESSIONS]);
     }
     if (stats->backend_count == ARRAY_COUNT(stats->backends))
         return;
     struct backend *backend = &stats->backends[stats->backend_count];
     for (enum mode mode = 0; mode < MODE_COUNT; mode++) {
-        if (!read_name(cells[PROXY], mode_name(mode), &backend->id))
+        if (!read_name(cells[STAT_PROXY], mode_name(mode), &backend->id))
             continue;
         if (read_slot(cells, *next)) {
             ++*next;
             backend->slot_count++;
-        } else if (!strcmp(cells[SERVER], FIXED_SLOTS_MARK)) {
+        } else if (!strcmp(cells[STAT_SERVER], FIXED_SLOTS_MARK)) {
             backend->has_fixed_slots = true;
-        } else if (!strcmp(cells[SERVER], "BACKEND")) {
+        } else if (!strcmp(cells[STAT_SERVER], "BACKEND")) {
             backend->mode = mode;
-            backend->held = number_in(cells[QUEUED]);
+            backend->held = number_in(cells[STAT_QUEUED]);
             backend->slots = *next - backend->slot_count;
             stats->backend_count++;
         }
@@ -90,7 +73,7 @@ static void set_streams_apart(const struct backend *backend, struct slot *slot, 
 {
     static const char column[] = " conn_cur=";
     char key[sizeof " key= " + SERVER_PATH_BYTES], path[SERVER_PATH_BYTES];
-    snprintf(key, sizeof key, " key=%s ", server_path(backend, slot->server.role, slot->number, path));
+    snprintf(key, sizeof key, " key=%s ", slot_path(backend, slot, path));
     const char *line = strstr(table, key), *cell = line ? strstr(line, column) : NULL;
     unsigned count = cell ? number_in(cell + strlen(column)) : 0;
     slot->streams = count < slot->open ? count : slot->open;
@@ -100,11 +83,10 @@ static void set_streams_apart(const struct backend *backend, struct slot *slot, 
 /* Streams that HAProxy does not report count as requests. */
 static void read_streams(const char *directory, struct stats *stats)
 {
-    AUTO_BUFFER struct buffer command = { 0 };
     AUTO_BUFFER struct buffer table = { 0 };
     struct problem ignored;
-    buffer_add(&command, "show table " STREAMS_TABLE " data.conn_cur gt 0");
-    if (!stats->clients || runtime_run(directory, &command, &table, &ignored) || !table.length)
+    if (!stats->clients ||
+        runtime_run(directory, &table, &ignored, "show table " STREAMS_TABLE " data.conn_cur gt 0") || !table.length)
         return;
     for (struct backend *backend = stats->backends; backend < stats->backends + stats->backend_count; backend++)
         for (size_t i = 0; i < backend->slot_count; i++)
@@ -114,20 +96,17 @@ static void read_streams(const char *directory, struct stats *stats)
 
 int stats_read(const char *directory, struct stats *stats, struct problem *problem)
 {
-    AUTO_BUFFER struct buffer command = { 0 };
     AUTO_BUFFER struct buffer table = { 0 };
-    buffer_add(&command, "show stat");
-    if (runtime_run(directory, &command, &table, problem))
+    if (runtime_run(directory, &table, problem, "show stat"))
         return problem->status;
     if (table.length < 2 || strcmp(table.data + table.length - 2, "\n\n"))
         return FAIL(problem, "HAProxy's statistics are cut off");
     struct stats fresh = { 0 };
-    struct slot *next = arena_take(&fresh.arena, table.length / COLUMN_COUNT + 1, sizeof *next);
+    struct slot *next = arena_take(&fresh.arena, table.length / STAT_COLUMNS + 1, sizeof *next);
     if (!next)
         return problem_no_memory(problem);
-    for (char *rest = table.data, *cells[COLUMN_COUNT]; rest;)
-        if (split_cells(strsep(&rest, "\n"), cells))
-            read_line(cells, &fresh, &next);
+    for (char *rest = table.data, *cells[STAT_COLUMNS]; haproxy_next_row(&rest, cells);)
+        read_line(cells, &fresh, &next);
     read_streams(directory, &fresh);
     stats_clear(stats);
     *stats = fresh;
@@ -148,9 +127,9 @@ const struct backend *stats_find(const struct stats *stats, unsigned id)
     return NULL;
 }
 
-const char *server_path(const struct backend *backend, enum role role, size_t number, char path[SERVER_PATH_BYTES])
+const char *slot_path(const struct backend *backend, const struct slot *slot, char path[SERVER_PATH_BYTES])
 {
     snprintf(path, SERVER_PATH_BYTES, BACKEND_NAME "/" SERVER_NAME, mode_name(backend->mode), backend->id,
-             role_name(role), number);
+             role_name(slot->server.role), slot->number);
     return path;
 }

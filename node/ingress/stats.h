@@ -51,6 +51,6 @@ const struct backend *stats_find(const struct stats *stats, unsigned id);
 
 /* How commands name a server. Returns `path`. */
 #define SERVER_PATH_BYTES 64
-const char *server_path(const struct backend *backend, enum role role, size_t number, char path[SERVER_PATH_BYTES]);
+const char *slot_path(const struct backend *backend, const struct slot *slot, char path[SERVER_PATH_BYTES]);
 
 #endif

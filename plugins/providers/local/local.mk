@@ -5,6 +5,8 @@ include plugins/providers/local/rootless/rootless.mk
 noinst_LTLIBRARIES += plugins/providers/local/liblocal.la
 plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/addresses.c \
+	common/product/haproxy_cli.c \
+	common/product/haproxy_cli.h \
 	plugins/providers/local/balancer/balancer.c \
 	plugins/providers/local/balancer/balancer.h \
 	plugins/providers/local/balancer/configuration.c \

@@ -1,10 +1,9 @@
 /* configuration.c - the files that the balancer's HAProxy reads, see configuration.h */
 #include "plugins/providers/local/balancer/configuration.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
 #include "common/base/json.h"
 #include "common/product/gateway.h"
 #include "plugins/providers/local/local.h"
@@ -45,112 +44,97 @@ static const char *word(const char *text, const char *allowed, struct problem *p
     return "";
 }
 
-static void write_sources(FILE *out, json_object *sources, struct problem *problem)
+static void write_sources(struct buffer *text, json_object *sources, struct problem *problem)
 {
     for (size_t i = 0; i < json_count(sources); i++)
-        fprintf(out, "    acl allowed src %s\n", word(json_string_at(sources, i), ADDRESS_CHARACTERS, problem));
+        buffer_printf(text, "    acl allowed src %s\n", word(json_string_at(sources, i), ADDRESS_CHARACTERS, problem));
     if (json_count(sources))
-        fputs("    tcp-request connection reject unless allowed\n", out);
+        buffer_add(text, "    tcp-request connection reject unless allowed\n");
 }
 
 /* The servers have no port, so that a connection keeps the one that is set here. */
-static void write_frontend(FILE *out, const char *address, json_object *port, struct problem *problem)
+static void write_frontend(struct buffer *text, const char *address, json_object *port, struct problem *problem)
 {
     int number = (int)json_get_int(port, "port", 0);
-    fprintf(out, "\nfrontend port-%d\n    bind %s:%d\n", number, address, number);
-    write_sources(out, json_get(port, "source_ranges"), problem);
-    fprintf(out, "    tcp-request connection set-dst-port int(%d)\n", (int)json_get_int(port, "node_port", 0));
+    buffer_printf(text, "\nfrontend port-%d\n    bind %s:%d\n", number, address, number);
+    write_sources(text, json_get(port, "source_ranges"), problem);
+    buffer_printf(text, "    tcp-request connection set-dst-port int(%d)\n", (int)json_get_int(port, "node_port", 0));
     if (json_get(port, "primary_check"))
-        fprintf(out, "    use_backend primary-%d if { nbsrv(primary-%d) eq 1 }\n", number, number);
-    fputs("    use_backend everybody if { nbsrv(" BALANCER_BACKEND ") eq 0 }\n"
-          "    default_backend " BALANCER_BACKEND "\n",
-          out);
+        buffer_printf(text, "    use_backend primary-%d if { nbsrv(primary-%d) eq 1 }\n", number, number);
+    buffer_add(text, "    use_backend everybody if { nbsrv(" BALANCER_BACKEND ") eq 0 }\n"
+                     "    default_backend " BALANCER_BACKEND "\n");
 }
 
 /* It saves each query a second proxy. While the primary is not known, the gateways hold new connections. */
-static void write_primary(FILE *out, const char *source, json_object *port, json_object *members,
+static void write_primary(struct buffer *text, const char *source, json_object *port, json_object *members,
                           struct problem *problem)
 {
     json_object *check = json_get(port, "primary_check");
     if (!check)
         return;
-    fprintf(out,
-            "\nbackend primary-%d\n"
-            "    option httpchk GET %s\n"
-            "    http-check connect default port %d linger\n"
-            "    timeout check 5s\n"
-            "    default-server " GATEWAY_CHECKS " " GATEWAY_PRIMARY_CHECKS "\n",
-            (int)json_get_int(port, "port", 0), word(json_get_string(check, "path"), PATH_CHARACTERS, problem),
-            (int)json_get_int(check, "port", 0));
+    buffer_printf(text,
+                  "\nbackend primary-%d\n"
+                  "    option httpchk GET %s\n"
+                  "    http-check connect default port %d linger\n"
+                  "    timeout check 5s\n"
+                  "    default-server " GATEWAY_CHECKS " " GATEWAY_PRIMARY_CHECKS "\n",
+                  (int)json_get_int(port, "port", 0), word(json_get_string(check, "path"), PATH_CHARACTERS, problem),
+                  (int)json_get_int(check, "port", 0));
     json_object_object_foreach(members, node, address)
-        fprintf(out, "    server %s %s:%d source %s\n", word(node, LOCAL_NODE_NAME_CHARACTERS, problem),
-                word(json_object_get_string(address), ADDRESS_CHARACTERS, problem), (int)json_get_int(port, "to", 0),
-                source);
+        buffer_printf(text, "    server %s %s:%d source %s\n", word(node, LOCAL_NODE_NAME_CHARACTERS, problem),
+                      word(json_object_get_string(address), ADDRESS_CHARACTERS, problem),
+                      (int)json_get_int(port, "to", 0), source);
 }
 
 /* check_port 0: the servers are not checked. */
-static void write_servers(FILE *out, const char *source, json_object *members, int check_port, struct problem *problem)
+static void write_servers(struct buffer *text, const char *source, json_object *members, int check_port,
+                          struct problem *problem)
 {
     json_object_object_foreach(members, node, address) {
-        fprintf(out, "    server %s %s source %s send-proxy-v2", word(node, LOCAL_NODE_NAME_CHARACTERS, problem),
-                word(json_object_get_string(address), ADDRESS_CHARACTERS, problem), source);
+        buffer_printf(text, "    server %s %s source %s send-proxy-v2", word(node, LOCAL_NODE_NAME_CHARACTERS, problem),
+                      word(json_object_get_string(address), ADDRESS_CHARACTERS, problem), source);
         if (check_port)
-            fprintf(out, " check port %d", check_port);
-        fputc('\n', out);
+            buffer_printf(text, " check port %d", check_port);
+        buffer_add(text, "\n");
     }
 }
 
-static char *finish(FILE *out, char **text, struct problem *problem)
+static char *finish(struct buffer *text, struct problem *problem)
 {
-    if ((ferror(out) | fclose(out)) && !problem->code)
+    if (text->failed && !problem->code)
         problem_no_memory(problem);
-    if (!problem->code)
-        return *text;
-    free(*text);
-    return NULL;
+    return problem->code ? NULL : buffer_take(text);
 }
 
 char *balancer_configuration(json_object *record, struct problem *problem)
 {
     json_object *inputs = json_get(record, "inputs"), *members = json_get(record, "members");
     json_object *ports = json_get_array(inputs, "ports");
-    char *text = NULL;
-    size_t length;
-    FILE *out = open_memstream(&text, &length);
-    if (!out) {
-        problem_no_memory(problem);
-        return NULL;
-    }
+    AUTO_BUFFER struct buffer text = { 0 };
     const char *address = word(json_get_string(inputs, "private_address"), ADDRESS_CHARACTERS, problem);
-    fputs(head, out);
+    buffer_add(&text, head);
     for (size_t i = 0; i < json_count(ports); i++)
-        write_frontend(out, address, json_at(ports, i), problem);
-    fprintf(out, "\nbackend " BALANCER_BACKEND "\n    balance roundrobin\n    option httpchk GET %s\n%s",
-            word(json_get_string(inputs, "check_path"), PATH_CHARACTERS, problem), checks);
-    write_servers(out, address, members, (int)json_get_int(inputs, "check_port", 0), problem);
-    fputs("\nbackend everybody\n    balance roundrobin\n", out);
-    write_servers(out, address, members, 0, problem);
+        write_frontend(&text, address, json_at(ports, i), problem);
+    buffer_printf(&text, "\nbackend " BALANCER_BACKEND "\n    balance roundrobin\n    option httpchk GET %s\n%s",
+                  word(json_get_string(inputs, "check_path"), PATH_CHARACTERS, problem), checks);
+    write_servers(&text, address, members, (int)json_get_int(inputs, "check_port", 0), problem);
+    buffer_add(&text, "\nbackend everybody\n    balance roundrobin\n");
+    write_servers(&text, address, members, 0, problem);
     for (size_t i = 0; i < json_count(ports); i++)
-        write_primary(out, address, json_at(ports, i), members, problem);
-    return finish(out, &text, problem);
+        write_primary(&text, address, json_at(ports, i), members, problem);
+    return finish(&text, problem);
 }
 
 /* Servers are found by their names. Beside the state, each line has the values of a server that has just been
  * configured with a check. */
 char *balancer_states(json_object *record, json_object *seen, struct problem *problem)
 {
-    char *text = NULL;
-    size_t length;
-    FILE *out = open_memstream(&text, &length);
-    if (!out) {
-        problem_no_memory(problem);
-        return NULL;
-    }
-    fputs("1\n", out);
+    AUTO_BUFFER struct buffer text = { 0 };
+    buffer_add(&text, "1\n");
     json_object_object_foreach(json_get(record, "members"), node, address) {
         int state = json_get_bool(json_get(seen, node), "passes", false) ? STATE_RUNNING : STATE_STOPPED;
-        fprintf(out, "0 " BALANCER_BACKEND " 0 %s %s %d 0 1 1 0 1 0 0 6 0 0 0 - 0 -\n", node,
-                json_object_get_string(address), state);
+        buffer_printf(&text, "0 " BALANCER_BACKEND " 0 %s %s %d 0 1 1 0 1 0 0 6 0 0 0 - 0 -\n", node,
+                      json_object_get_string(address), state);
     }
-    return finish(out, &text, problem);
+    return finish(&text, problem);
 }

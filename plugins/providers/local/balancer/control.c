@@ -2,20 +2,20 @@
 #include "plugins/providers/local/balancer/control.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
-#include <sys/un.h>
 
 #include "common/base/clock.h"
 #include "common/base/json.h"
+#include "common/product/haproxy_cli.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/base.h"
 
+#define MASTER_SOCKET "data/" BALANCER_MASTER_SOCKET
+#define STATS_SOCKET "data/" BALANCER_STATS_SOCKET
 #define ANSWER_TIMEOUT_S 10
 /* For a read, which a status waits for. */
 #define LOOK_TIMEOUT_S 2
@@ -24,60 +24,22 @@
 /* After so many starts in vain, no later one is waited for. */
 #define STARTS_MAX 2
 
-/* The path goes by /proc, because a socket address has room for 107 bytes only. */
-static int connect_to(const char *directory, const char *name, int timeout_s)
+/* All that has come, also before a failure; the caller's (free). NULL: the command was not sent. *is_late: the time has
+ * run out. */
+static char *ask(struct haproxy_request request, bool *is_late)
 {
-    AUTO_FD int opened = open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
-    int fd = opened < 0 ? -1 : socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (fd < 0)
-        return -1;
-    const struct timeval limit = { .tv_sec = timeout_s };
-    setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof limit);
-    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-    struct sockaddr_un address = { .sun_family = AF_UNIX };
-    snprintf(address.sun_path, sizeof address.sun_path, "/proc/self/fd/%d/data/%s", opened, name);
-    if (!TEMP_FAILURE_RETRY(connect(fd, (struct sockaddr *)&address, sizeof address)))
-        return fd;
-    close(fd);
-    return -1;
-}
-
-struct question {
-    const char *socket_name;
-    const char *command;
-    int timeout_s;
-    bool is_late; /* out: the time has run out */
-};
-
-/* All that comes until HAProxy closes the connection; the caller's (free). NULL: the command was not sent. */
-static char *ask(const char *directory, struct question *question)
-{
-    const char *command = question->command;
-    AUTO_FD int fd = connect_to(directory, question->socket_name, question->timeout_s);
-    question->is_late = fd < 0 && errno == EAGAIN;
-    if (fd < 0 || send(fd, command, strlen(command), MSG_NOSIGNAL) < 0)
-        return NULL;
-    shutdown(fd, SHUT_WR);
-    char *text = NULL, chunk[4096];
-    size_t length;
-    FILE *out = open_memstream(&text, &length);
-    if (!out)
-        return NULL;
-    ssize_t got;
-    while ((got = TEMP_FAILURE_RETRY(recv(fd, chunk, sizeof chunk, 0))) > 0)
-        fwrite(chunk, 1, (size_t)got, out);
-    question->is_late = got < 0 && errno == EAGAIN;
-    if (!(ferror(out) | fclose(out)))
-        return text;
-    free(text);
-    return NULL;
+    AUTO_BUFFER struct buffer answer = { 0 };
+    *is_late = haproxy_ask(&request, &answer) == EAGAIN;
+    return request.was_sent ? buffer_take(&answer) : NULL;
 }
 
 /* ---- The master process ---- */
 
 static char *tell_master(const char *directory, const char *command)
 {
-    return ask(directory, &(struct question){ BALANCER_MASTER_SOCKET, command, .timeout_s = ANSWER_TIMEOUT_S });
+    bool is_late;
+    return ask((struct haproxy_request){ directory, MASTER_SOCKET, command, ANSWER_TIMEOUT_S, .is_for_master = true },
+               &is_late);
 }
 
 static int32_t fail_with_log(const char *directory, int32_t code, const char *message, struct problem *problem)
@@ -102,7 +64,7 @@ static int64_t count_restarts(const char *directory)
  * last good one. */
 static bool ask_master(const char *directory, unsigned *failures)
 {
-    AUTO_FREE char *processes = tell_master(directory, "show proc\n");
+    AUTO_FREE char *processes = tell_master(directory, "show proc");
     const char *count = processes ? strstr(processes, "[failed:") : NULL;
     return count && sscanf(count, "[failed: %u]", failures) == 1;
 }
@@ -134,7 +96,7 @@ int32_t balancer_reload(const char *directory, struct problem *problem)
     unsigned failures;
     if (await_master(directory, &failures, problem))
         return problem->code;
-    AUTO_FREE char *answer = tell_master(directory, "reload\n");
+    AUTO_FREE char *answer = tell_master(directory, "reload");
     if (!answer)
         return fail_with_log(directory, MEMORIES_TRANSIENT, "the balancer's HAProxy has just ended", problem);
     if (await_master(directory, &failures, problem) || !failures)
@@ -144,18 +106,9 @@ int32_t balancer_reload(const char *directory, struct problem *problem)
 
 /* ---- The members ---- */
 
-/* Columns of "show stat". They keep their places from version to version, and none before them has a comma in it. */
-enum column {
-    COLUMN_SERVER = 1,
-    COLUMN_STATUS = 17,
-    COLUMN_TYPE = 32,
-    COLUMN_CHECK = 36,
-    COLUMN_CODE = 37,
-    COLUMN_COUNT
-};
 #define TYPE_SERVER "2"
 /* 6: the backend's own row, and those of its servers. */
-#define SHOW_MEMBERS "show stat " BALANCER_BACKEND " 6 -1\n"
+#define SHOW_MEMBERS "show stat " BALANCER_BACKEND " 6 -1"
 #define SHOW_TRIES 3
 
 /* Why the last check has failed. False: it has passed, or there was none. */
@@ -176,27 +129,24 @@ static bool describe_failure(const char *check, const char *code, char *text, si
 }
 
 /* A status is "UP" or "DOWN", with a count behind it while it is about to change. */
-static int add_member(json_object *members, char *line)
+static int add_member(json_object *members, char *const *cells)
 {
-    const char *columns[COLUMN_COUNT];
     char reason[96];
-    for (size_t i = 0; i < COLUMN_COUNT; i++)
-        columns[i] = strsep(&line, ",");
-    if (!line || strcmp(columns[COLUMN_TYPE], TYPE_SERVER) != 0)
-        return 0;
-    bool is_up = text_begins_with(columns[COLUMN_STATUS], "UP");
-    bool has_failed = describe_failure(columns[COLUMN_CHECK], columns[COLUMN_CODE], reason, sizeof reason);
-    json_object *member = json_set_new_object(members, columns[COLUMN_SERVER]);
+    bool is_up = text_begins_with(cells[STAT_STATUS], "UP");
+    bool has_failed = describe_failure(cells[STAT_CHECK], cells[STAT_CHECK_CODE], reason, sizeof reason);
+    json_object *member = json_set_new_object(members, cells[STAT_SERVER]);
     int failed = json_set_string(member, "health", is_up ? "healthy" : has_failed ? "unhealthy" : "initial");
     failed |= json_set_string(member, "reason", !is_up && has_failed ? reason : NULL);
     return failed | json_set_bool(member, "passes", is_up && !has_failed);
 }
 
 /* During a reload the former worker may take the question, and show no backend or end without an answer. */
-static char *ask_for_table(const char *directory, struct question *question)
+static char *ask_for_table(const char *directory, int timeout_s, bool *is_late)
 {
-    for (int tries = 0; tries < SHOW_TRIES && !question->is_late; tries++) {
-        AUTO_FREE char *table = ask(directory, question);
+    *is_late = false;
+    for (int tries = 0; tries < SHOW_TRIES && !*is_late; tries++) {
+        AUTO_FREE char *table =
+            ask((struct haproxy_request){ directory, STATS_SOCKET, SHOW_MEMBERS, .timeout_s = timeout_s }, is_late);
         if (!table || strstr(table, "\n" BALANCER_BACKEND ",BACKEND,"))
             return STEAL(table);
     }
@@ -205,16 +155,11 @@ static char *ask_for_table(const char *directory, struct question *question)
 
 json_object *balancer_see_members(const char *directory, bool *is_late)
 {
-    struct question question = { BALANCER_STATS_SOCKET, SHOW_MEMBERS,
-                                 .timeout_s = is_late ? LOOK_TIMEOUT_S : ANSWER_TIMEOUT_S };
-    AUTO_FREE char *table = ask_for_table(directory, &question);
-    if (is_late)
-        *is_late = question.is_late;
-    if (!table)
-        return NULL;
-    AUTO_JSON json_object *members = json_object_new_object();
-    for (char *rest = table, *line; (line = strsep(&rest, "\n"));)
-        if (text_begins_with(line, BALANCER_BACKEND ",") && add_member(members, line))
+    AUTO_FREE char *table = is_late ? ask_for_table(directory, LOOK_TIMEOUT_S, is_late)
+                                    : ask_for_table(directory, ANSWER_TIMEOUT_S, &(bool){ false });
+    AUTO_JSON json_object *members = table ? json_object_new_object() : NULL;
+    for (char *rest = table, *cells[STAT_COLUMNS]; haproxy_next_row(&rest, cells);)
+        if (!strcmp(cells[STAT_TYPE], TYPE_SERVER) && add_member(members, cells))
             return NULL;
     return STEAL(members);
 }
@@ -230,7 +175,8 @@ const char *balancer_find_hang(const char *directory)
         return "its supervisor does not answer";
     if (json_says(json_at(json_get_array(status, "services"), 0), "state", "halted"))
         return "a signal has halted its HAProxy";
-    struct question question = { BALANCER_STATS_SOCKET, "show version\n", .timeout_s = LOOK_TIMEOUT_S };
-    free(ask(directory, &question));
-    return question.is_late ? "its HAProxy does not answer" : NULL;
+    bool is_late;
+    free(ask((struct haproxy_request){ directory, STATS_SOCKET, "show version", .timeout_s = LOOK_TIMEOUT_S },
+             &is_late));
+    return is_late ? "its HAProxy does not answer" : NULL;
 }
