@@ -1,6 +1,6 @@
-/* balancing.c - a standalone behind a load balancer, see balancing.h */
-#include "plugins/topologies/standalone/balancing.h"
+/* balancing.c - a standalone behind a load balancer, see standalone.h */
 #include "common/product/gateway.h"
+#include "plugins/topologies/standalone/standalone.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -9,8 +9,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/server.h"
-#include "plugins/topologies/standalone/overlap.h"
-#include "plugins/topologies/standalone/standalone.h"
 #include "sdk/kit/sites.h"
 
 int64_t balancing_patience_s(json_object *spec)
@@ -26,11 +24,10 @@ static int32_t check_workload(struct spec *spec, json_object *bootstrap)
 {
     json_object *services = json_get_array(bootstrap, "services"), *ports = json_get_array(bootstrap, "ports");
     int checked = spec_inner_port(spec, GATEWAY_CHECK_PORT);
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_object_get_int(json_at(ports, i)) == checked)
-            return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.ports",
-                               "let the workload listen on another port",
-                               "port %d is the one at which the load balancer checks the node", checked);
+    if (json_has_int(ports, checked))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.ports",
+                           "let the workload listen on another port",
+                           "port %d is the one at which the load balancer checks the node", checked);
     for (size_t i = 0; i < json_count(services); i++)
         if (text_equals(json_get_string(json_at(services, i), "name"), GATEWAY_SERVICE))
             return plugin_fail(

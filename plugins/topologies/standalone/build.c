@@ -1,5 +1,5 @@
-/* build.c - plans workload.build, see build.h */
-#include "plugins/topologies/standalone/build.h"
+/* build.c - plans workload.build, see standalone.h */
+#include "plugins/topologies/standalone/standalone.h"
 
 #include <string.h>
 
@@ -7,13 +7,12 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/product/specifiers.h"
-#include "plugins/topologies/standalone/forms.h"
 
 #define KEY "config.workload.build"
 #define TIMEOUT_S 1800
 
 /* python3-venv has no command: a host may have python3 without it. */
-static const struct tool {
+static const struct {
     const char *language, *package, *command;
 } tools[] = {
     { "python", "python3-venv", NULL },
@@ -21,20 +20,16 @@ static const struct tool {
     { "node", "npm", "npm" },
 };
 
-/* The list is copied, since the bootstrap shares it with the configuration. */
-static int add_tool(json_object *bootstrap, const struct tool *tool)
+/* The list is copied, since a bootstrap shares it with the configuration. */
+int package_require(json_object *holder, const char *name, const char *command)
 {
-    AUTO_JSON json_object *others = json_ref(json_get_array(bootstrap, "packages"));
-    for (size_t i = 0; i < json_count(others); i++)
-        if (json_says(json_at(others, i), "name", tool->package))
-            return 0;
-    json_object *packages = json_set_new_array(bootstrap, "packages");
-    int failed = 0;
-    for (size_t i = 0; i < json_count(others); i++)
-        failed |= json_add(packages, json_ref(json_at(others, i)));
-    json_object *package = json_add_new_object(packages);
-    return failed || json_set_string(package, "name", tool->package) ||
-           (tool->command && json_add_string(json_set_new_array(package, "commands"), tool->command));
+    AUTO_JSON json_object *others = json_ref(json_get_array(holder, "packages"));
+    if (json_find(others, "name", name))
+        return 0;
+    json_object *packages = json_set_new_array(holder, "packages");
+    json_object *package = json_add_all(packages, others) ? NULL : json_add_new_object(packages);
+    return json_set_string(package, "name", name) ||
+           (command && json_add_string(json_set_new_array(package, "commands"), command));
 }
 
 /* The number of names in a path; -1 if it is absolute or has "..". */
@@ -97,7 +92,7 @@ int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootst
         return code;
     for (size_t i = 0; i < ARRAY_COUNT(tools); i++)
         if (text_equals(language, tools[i].language))
-            spec->failed |= add_tool(bootstrap, &tools[i]);
+            spec->failed |= package_require(bootstrap, tools[i].package, tools[i].command);
     json_object *build = json_set_new_object(json_get(bootstrap, "shipment"), "build");
     spec->failed |= json_set_int(build, "timeout_s", json_get_int(asked, "timeout_s", TIMEOUT_S));
     spec->failed |= json_set_bool(build, "in_backups", json_get_bool(asked, "in_backups", true));

@@ -1,5 +1,5 @@
-/* database.c - PostgreSQL as one more service, see database.h */
-#include "plugins/topologies/standalone/database.h"
+/* database.c - PostgreSQL as one more service, see standalone.h */
+#include "plugins/topologies/standalone/standalone.h"
 
 #include <string.h>
 
@@ -43,15 +43,8 @@ static void add_variables(struct spec *spec, json_object *workload)
  * Debian's own cluster. A host that has any version has the command, and gets nothing. */
 static void add_packages(struct spec *spec, json_object *workload)
 {
-    static const char *const names[] = { "postgresql", "postgresql-common" };
-    json_object *packages = json_ensure_array(workload, "packages");
-    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
-        if (json_find(packages, "name", names[i]))
-            continue;
-        json_object *package = json_add_new_object(packages);
-        spec->failed |= json_set_string(package, "name", names[i]) ||
-                        json_add_string(json_set_new_array(package, "commands"), "pg_ctlcluster");
-    }
+    spec->failed |= package_require(workload, "postgresql", "pg_ctlcluster") ||
+                    package_require(workload, "postgresql-common", "pg_ctlcluster");
 }
 
 static void add_program(struct spec *spec, json_object *workload)

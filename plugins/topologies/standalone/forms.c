@@ -1,5 +1,5 @@
-/* forms.c - the short forms of a workload, see forms.h */
-#include "plugins/topologies/standalone/forms.h"
+/* forms.c - the short forms of a workload, see standalone.h */
+#include "plugins/topologies/standalone/standalone.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/base/json.h"
-#include "plugins/topologies/standalone/shell_line.h"
 #include "sdk/kit/balancer.h"
 
 #define WEB "web"

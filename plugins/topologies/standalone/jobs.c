@@ -1,17 +1,14 @@
-/* jobs.c - the commands that a workload's node runs at set times, see jobs.h */
-#include "plugins/topologies/standalone/jobs.h"
+/* jobs.c - the commands that a workload's node runs at set times, see standalone.h */
+#include "plugins/topologies/standalone/standalone.h"
 
 #include <limits.h>
 #include <stdio.h>
 #include <sys/stat.h>
 
 #include "common/base/json.h"
-#include "plugins/topologies/standalone/cron.h"
-#include "plugins/topologies/standalone/forms.h"
 
 #define TIMEOUT_S 3600
 #define CATCH_UP_S 3600
-#define START_PERIOD_S 10
 
 static const char *key_of(struct spec *spec, const char *job, const char *member)
 {

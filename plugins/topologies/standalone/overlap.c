@@ -1,5 +1,5 @@
-/* overlap.c - decides whether a service's versions overlap, and gives it two ports; see overlap.h */
-#include "plugins/topologies/standalone/overlap.h"
+/* overlap.c - decides whether a service's versions overlap, and gives it two ports; see standalone.h */
+#include "plugins/topologies/standalone/standalone.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -8,8 +8,6 @@
 #include "common/base/fnv.h"
 #include "common/base/json.h"
 #include "common/product/specifiers.h"
-#include "plugins/topologies/standalone/balancing.h"
-#include "plugins/topologies/standalone/standalone.h"
 #include "sdk/kit/http.h"
 
 #define HTTP_STATUS_MAX 599

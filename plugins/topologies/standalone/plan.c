@@ -5,13 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/common/server.h"
 #include "plugins/common/used.h"
-#include "plugins/topologies/standalone/balancing.h"
-#include "plugins/topologies/standalone/build.h"
-#include "plugins/topologies/standalone/database.h"
-#include "plugins/topologies/standalone/forms.h"
-#include "plugins/topologies/standalone/jobs.h"
-#include "plugins/topologies/standalone/overlap.h"
-#include "plugins/topologies/standalone/shipment.h"
 #include "plugins/topologies/standalone/standalone.h"
 #include "sdk/kit/site_name.h"
 #include "sdk/kit/sites.h"
@@ -172,12 +165,7 @@ static void copy(struct wish *wish, json_object *from, json_object *to, const ch
 static void add_variables(struct wish *wish, json_object *from, json_object *service)
 {
     json_object *variables = json_get_object(from, "environment");
-    if (!variables)
-        return;
-    json_object *all = json_ensure_object(service, "environment");
-    wish->spec->failed |= !all;
-    json_object_object_foreach(variables, name, value)
-        wish->spec->failed |= json_set(all, name, json_ref(value));
+    wish->spec->failed |= variables && json_set_all(json_ensure_object(service, "environment"), variables);
 }
 
 /* The workload's environment, restart, user and way to stop are the defaults of its services. */

@@ -1,5 +1,5 @@
-/* shell_line.c - lets sh become the program that a line ends with, see shell_line.h */
-#include "plugins/topologies/standalone/shell_line.h"
+/* shell_line.c - lets sh become the program that a line ends with, see standalone.h */
+#include "plugins/topologies/standalone/standalone.h"
 
 #include <stdbool.h>
 #include <string.h>

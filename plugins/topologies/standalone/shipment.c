@@ -1,21 +1,17 @@
-/* shipment.c - a workload whose files come from the deploying machine, see shipment.h */
-#include "plugins/topologies/standalone/shipment.h"
+/* shipment.c - a workload whose files come from the deploying machine, see standalone.h */
+#include "plugins/topologies/standalone/standalone.h"
 
 #include <string.h>
 
 #include "common/base/json.h"
+#include "plugins/common/server.h"
 
 #define RELEASE_TIMEOUT_S 600
-#define START_PERIOD_S 10
 
 bool shipment_is_wanted(json_object *workload)
 {
-    json_object *files = json_get_array(workload, "files");
-    for (size_t i = 0; i < json_count(files); i++)
-        if (json_get(json_at(files, i), "source"))
-            return true;
-    return json_get(workload, "directory") || json_get(workload, "database") || json_get(workload, "release") ||
-           json_get(workload, "jobs");
+    return json_find_having(json_get_array(workload, "files"), "source") || json_get(workload, "directory") ||
+           json_get(workload, "database") || json_get(workload, "release") || json_get(workload, "jobs");
 }
 
 int32_t shipment_check(struct spec *spec, json_object *workload, const int *ports, size_t port_count)

@@ -7,24 +7,108 @@
 #ifndef PLUGINS_TOPOLOGIES_STANDALONE_H
 #define PLUGINS_TOPOLOGIES_STANDALONE_H
 
-#include <json-c/json.h>
-#include <stdbool.h>
-#include <stdint.h>
-
-#include <memories/plugin.h>
+#include "sdk/kit/balancer.h"
 
 #define NODE "node1"
 #define PORTS_MAX 64
+/* The default of start_period_s: how long a workload may keep ending before it counts as broken. */
+#define START_PERIOD_S 10
 /* After a configured start_period_s the health check may fail for so much longer: one slow answer is no failure. */
 #define HEALTH_GRACE_S 5
 
-/* plan.c */
 int32_t standalone_plan(struct memories_call *call, const char *request);
-
-/* status.c */
 int32_t standalone_converge(struct memories_call *call, const char *request);
 int32_t standalone_status(struct memories_call *call, const char *request);
 /* Whether an answer with this HTTP status passes the check of a spec. */
 bool health_passes(json_object *health, int status);
+
+/* ---- forms.c: the short forms of a workload, which become the long ones before it is planned ---- */
+
+/*
+ * Changes the workload in place. Afterwards `services` is a list, and its commands, `command` and `release` are lists
+ * of words. It adds members that no configuration has:
+ *
+ *   directory_of_start   "%p", to a program that starts there; a single `command` has it in the workload
+ *   takes_port           true, to a program that listens wherever PORT says
+ *   health.status_below  500, to a check whose path the user has not chosen
+ */
+int32_t forms_expand(struct spec *spec, json_object *workload);
+
+/* A command as a list of words; a text is run by sh. New reference; NULL, with spec->failed, without memory. */
+json_object *command_of(struct spec *spec, json_object *value);
+/* Refuses a text with a secret in it, whose value sh would read as code, and one that was meant as a list. */
+int32_t command_check(struct spec *spec, json_object *value, const char *where);
+
+/* ---- shell_line.c: lets sh become the program that a line ends with ---- */
+
+/* A shell that stays ends at once at the stop signal, and its program is killed before it has finished its work.
+ * Returns where "exec " can be put into the line; NULL if it is not certain that the line would mean the same. */
+const char *shell_line_exec_place(const char *line);
+
+/* ---- database.c: the key `database`: PostgreSQL as one more service (node/postgresql.py) ---- */
+
+/* Without the key, neither adds anything. */
+
+/* After forms_expand: adds to the workload's variables, packages, files and backup commands. */
+int32_t database_expand(struct spec *spec, json_object *workload);
+/* Adds the service to those of a bootstrap, which are its clients. */
+void database_add_service(struct spec *spec, json_object *workload, json_object *services);
+
+/* ---- shipment.c: a workload whose files come from the deploying machine (docs/shipping.md) ---- */
+
+bool shipment_is_wanted(json_object *workload);
+/* Refuses a workload that takes the port or the name of the receiver. */
+int32_t shipment_check(struct spec *spec, json_object *workload, const int *ports, size_t port_count);
+/* Refuses %p without a directory. The core would, too, but can't name the key of the user's file. */
+int32_t shipment_check_directory(struct spec *spec, json_object *workload);
+/* Adds "shipment" to a bootstrap that has its services already. */
+void shipment_add(struct spec *spec, json_object *workload, json_object *bootstrap);
+
+/* ---- build.c: workload.build: what the node makes of the shipped directory; node/updater/build.py runs it ---- */
+
+/* Adds a package to a workload or a bootstrap that lacks it. `command`, which it brings, may be NULL. */
+int package_require(json_object *holder, const char *name, const char *command);
+
+/* Adds the build, if the workload has one, to the bootstrap's shipment, and its tools to the packages. */
+int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootstrap);
+
+/* ---- jobs.c: the commands that a workload's node runs at set times (docs/application/jobs.md) ---- */
+
+/* Checks the jobs, and adds them to the bootstrap's shipment. workload: may be NULL. */
+int32_t jobs_plan(struct spec *spec, json_object *workload, json_object *bootstrap);
+
+/* ---- cron.c: reads the five fields of a time in a crontab(5) ---- */
+
+/*
+ * Adds to `schedule` what node/updater/cron.py needs, or refuses the text as the key `where`:
+ *
+ *   minutes, hours, days, months, weekdays   lists of numbers; Sunday is 0
+ *   either_day   one of `days` and `weekdays` has to fit, not both: neither field begins with a star
+ *   is_fixed     it names times of day, not intervals: neither minute nor hour begins with a star
+ */
+int32_t cron_read(struct memories_call *call, const char *text, const char *where, json_object *schedule);
+
+/* ---- overlap.c: a service whose new version starts beside the old one (docs/application/updates.md) ---- */
+
+#define OVERLAP_SLOTS 2
+
+/* Before the network is planned. If a service of the workload, in its long form, overlaps, this adds spec.overlap, and
+ * has a gateway take the service's port. `ports` are all of the workload; `health_port` may be 0. */
+int32_t overlap_choose(struct spec *spec, json_object *workload, const int *ports, size_t port_count, int health_port);
+
+/* Where the program listens in this slot, if it is known by `port` and overlaps; otherwise 0. */
+int overlap_port(json_object *spec, int port, size_t slot);
+
+/* When the spec has its gateway: tells the node's updater, and lets the health check reach both slots. */
+void overlap_add(struct spec *spec, json_object *bootstrap);
+
+/* ---- balancing.c: a standalone behind a load balancer (docs/load-balancer.md) ---- */
+
+/* When the spec has the node, with its ports, and `health`: adds the balancer and the node's gateway. */
+int32_t balancing_plan(struct spec *spec, json_object *bootstrap, bool is_server);
+
+/* How long a new version may take until it works, so that the way back ends before the held requests fail. 0: the
+ * spec has no balancer. */
+int64_t balancing_patience_s(json_object *spec);
 
 #endif

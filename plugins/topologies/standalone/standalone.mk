@@ -1,15 +1,15 @@
 standalone_json = plugins/topologies/standalone/standalone.json
 noinst_LTLIBRARIES += plugins/topologies/standalone/libstandalone.la
 plugins_topologies_standalone_libstandalone_la_SOURCES = \
-	plugins/topologies/standalone/balancing.c plugins/topologies/standalone/balancing.h \
-	plugins/topologies/standalone/build.c plugins/topologies/standalone/build.h \
-	plugins/topologies/standalone/database.c plugins/topologies/standalone/database.h \
-	plugins/topologies/standalone/forms.c plugins/topologies/standalone/forms.h \
-	plugins/topologies/standalone/shell_line.c plugins/topologies/standalone/shell_line.h \
-	plugins/topologies/standalone/overlap.c plugins/topologies/standalone/overlap.h \
-	plugins/topologies/standalone/plan.c plugins/topologies/standalone/shipment.c plugins/topologies/standalone/shipment.h \
-	plugins/topologies/standalone/cron.c plugins/topologies/standalone/cron.h \
-	plugins/topologies/standalone/jobs.c plugins/topologies/standalone/jobs.h \
+	plugins/topologies/standalone/balancing.c \
+	plugins/topologies/standalone/build.c \
+	plugins/topologies/standalone/database.c \
+	plugins/topologies/standalone/forms.c \
+	plugins/topologies/standalone/shell_line.c \
+	plugins/topologies/standalone/overlap.c \
+	plugins/topologies/standalone/plan.c plugins/topologies/standalone/shipment.c \
+	plugins/topologies/standalone/cron.c \
+	plugins/topologies/standalone/jobs.c \
 	plugins/topologies/standalone/standalone.c \
 	plugins/topologies/standalone/standalone.h \
 	plugins/topologies/standalone/status.c

@@ -15,16 +15,12 @@
 #include "common/base/text.h"
 #include "common/product/notes.h"
 #include "plugins/common/server.h"
-#include "plugins/topologies/standalone/balancing.h"
-#include "plugins/topologies/standalone/overlap.h"
 #include "plugins/topologies/standalone/standalone.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
 /* A workload without a health check must have run for so long. */
 #define STEADY_MS 1000
-/* The default of start_period_s: how long a workload may keep ending before it counts as broken. */
-#define START_PERIOD_S 10
 /* As the gateway judges. */
 #define STATUS_BELOW 400
 /* How long a program may answer the default check with errors. */
