@@ -191,14 +191,3 @@ int32_t firewall_read(void *instance, struct memories_call *call, const struct m
     }
     return code;
 }
-
-int32_t firewall_destroy(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                         size_t count)
-{
-    (void)operations;
-    provider_remember(instance, "deleted", FIREWALL_KEY, "yes");
-    int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < count; i++)
-        code = plugin_operation_result(call, i, MEMORIES_STATE_ABSENT, NULL, 0);
-    return code;
-}

@@ -23,6 +23,6 @@ int32_t firewall_compare(struct memories_call *call, struct provider *provider, 
                          json_object *changed);
 
 /* firewall_put serves create and update. Only an update logs in, and a read that finishes one or has no outputs. */
-batch_slot firewall_put, firewall_read, firewall_destroy;
+batch_slot firewall_put, firewall_read;
 
 #endif

@@ -1,5 +1,5 @@
-/* fitness.c - whether a host can have a node, see fitness.h */
-#include "fitness.h"
+/* fitness.c - whether a host can have a node, see preflight.h */
+#include "preflight.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -198,3 +198,11 @@ const struct linux_report *host_guest(const struct host *host, const char *layou
             return &host->guests[i];
     return NULL;
 }
+
+const struct linux_report *host_reserver(const struct host *host, const char *entry)
+{
+    for (size_t i = 0; entry && i < host->guest_count; i++)
+        if (strstr(host->guests[i].reserved, entry))
+            return &host->guests[i];
+    return NULL;
+}

@@ -53,5 +53,7 @@ int32_t hosts_destination(struct memories_call *call, struct provider *provider,
 
 /* The host's node with this layout, or NULL. */
 const struct linux_report *host_guest(const struct host *host, const char *layout);
+/* The host's node that has reserved this, such as ",port 80/tcp,"; or NULL. */
+const struct linux_report *host_reserver(const struct host *host, const char *entry);
 
 #endif

@@ -266,19 +266,29 @@ static void compare_rules(const struct batch *batch)
 
 /* ---- The slots ---- */
 
+/* The firewall and the router go with the nodes. The instance notes their deletion for the read that follows. */
+static int32_t forget(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
+                      size_t count)
+{
+    int32_t code = MEMORIES_OK;
+    for (size_t i = 0; !code && i < count; i++) {
+        provider_remember(instance, "deleted", operations[i]->key, "yes");
+        code = plugin_operation_result(call, i, MEMORIES_STATE_ABSENT, NULL, 0);
+    }
+    return code;
+}
+
 static int32_t work(void *instance, struct memories_call *call, enum verb verb,
                     const struct memories_operation *const *operations, size_t count)
 {
     static batch_slot *const of_firewall[] = { [CREATE] = firewall_put,
                                                [READ] = firewall_read,
                                                [UPDATE] = firewall_put,
-                                               [DESTROY] = firewall_destroy,
+                                               [DESTROY] = forget,
                                                [POWER] = firewall_put };
-    static batch_slot *const of_router[] = { [CREATE] = router_put,
-                                             [READ] = router_read,
-                                             [UPDATE] = router_put,
-                                             [DESTROY] = router_destroy,
-                                             [POWER] = router_power };
+    static batch_slot *const of_router[] = {
+        [CREATE] = router_put, [READ] = router_read, [UPDATE] = router_put, [DESTROY] = forget, [POWER] = router_power
+    };
     plugin_begin();
     if (count && text_equals(operations[0]->type, FIREWALL_TYPE))
         return of_firewall[verb](instance, call, operations, count);

@@ -1,5 +1,5 @@
-/* operators.c - who reaches the ports by which memories manages the nodes, see operators.h */
-#include "operators.h"
+/* operators.c - who reaches the ports by which memories manages the nodes, see preflight.h */
+#include "preflight.h"
 
 #include <stdio.h>
 

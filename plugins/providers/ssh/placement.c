@@ -1,5 +1,5 @@
-/* placement.c - which node is on which host, see placement.h */
-#include "placement.h"
+/* placement.c - which node is on which host, see preflight.h */
+#include "preflight.h"
 
 #include "claim.h"
 #include "ports.h"
@@ -210,12 +210,10 @@ static int record_abandoned(const struct placement *placement, const struct host
     int failed = json_add_string(json_ensure_array(json_get(result, "choices"), "abandoned"), host->address);
     if (host->is_left || !host->guests)
         return failed;
-    json_object *note = json_add_new_object(json_ensure_array(result, "notes"));
     const char *text =
         plugin_format(placement->call, "%s still has a node that was replaced; to delete it with its data: %s",
                       host->ssh, removal_line(placement));
-    return failed || json_set_string(note, "where", host->where) || json_set_string(note, "text", text) ||
-           json_set_bool(note, "warning", true);
+    return failed || preflight_note(result, host->where, text, true);
 }
 
 int32_t placement_record(struct memories_call *call, json_object *request, const char *layout,

@@ -52,10 +52,8 @@ static bool is_taken(const struct host *host, const char *layout, struct reserva
 {
     char entry[sizeof reservation.line + 2];
     snprintf(entry, sizeof entry, ",%s,", reservation.line);
-    for (size_t i = 0; i < host->guest_count; i++)
-        if (strstr(host->guests[i].reserved, entry))
-            return !text_equals(host->guests[i].layout, layout);
-    return host->listening && strstr(host->listening, entry);
+    const struct linux_report *guest = host_reserver(host, entry);
+    return guest ? !text_equals(guest->layout, layout) : host->listening && strstr(host->listening, entry);
 }
 
 static bool is_movable(json_object *listener)

@@ -4,7 +4,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "fitness.h"
 #include "sites.h"
 
 /* Each host tries so many others, at so many ports. */

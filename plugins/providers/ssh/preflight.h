@@ -1,4 +1,4 @@
-/* preflight.h - what is wrong with the hosts, by one login to each that only reads */
+/* preflight.h - what is wrong with the hosts, by one login to each that only reads, and what prepare chooses by that */
 #ifndef MEMORIES_SSH_PREFLIGHT_H
 #define MEMORIES_SSH_PREFLIGHT_H
 
@@ -41,5 +41,33 @@ int preflight_note(json_object *result, const char *where, const char *text, boo
 const struct linux_report *preflight_own_node(const struct preflight *preflight, const struct host *host);
 /* Whether the text begins with one of the deployment's units. */
 bool preflight_is_own_unit(const struct preflight *preflight, const char *unit);
+
+/* ---- fitness.c: whether a host can have a node: its login, its system, its clock, and the engines that it has ---- */
+
+/* Sets the findings and the architecture of the hosts, which were visited between these times. */
+int32_t fitness_judge(const struct preflight *preflight, int64_t began_s, int64_t ended_s);
+
+/* ---- placement.c: which node is on which host ---- */
+
+/* Sets `node` and `is_new` of the visited hosts for the request of prepare. If too few are fit, it takes silent ones
+ * too, so that what is wrong with them is told. */
+int32_t placement_choose(struct memories_call *call, json_object *request, const char *layout, struct hosts *hosts);
+
+/* Adds to the result's choices `nodes`, and `abandoned`: the addresses of hosts that may still have a replaced node. */
+int32_t placement_record(struct memories_call *call, json_object *request, const char *layout,
+                         const struct hosts *hosts, json_object *result);
+
+/* ---- reach.c: whether the deployment's ports are free on the chosen hosts, and packets get there ---- */
+
+/* Both add findings, once the nodes are placed and the choices have the port offset. The first goes by the facts; the
+ * second connects from this machine to the ports that are new. */
+int32_t reach_judge(const struct preflight *preflight, json_object *choices);
+int32_t reach_try(const struct preflight *preflight, json_object *choices);
+
+/* ---- operators.c: who reaches the ports by which memories manages the nodes ---- */
+
+/* Sets `operators` in the result's choices, with a note: those of the configuration, or else this machine as the chosen
+ * hosts see it. Only an update and a recovery shut out those who were let in before. */
+int32_t ssh_operators_choose(const struct preflight *preflight, json_object *result);
 
 #endif

@@ -1,10 +1,8 @@
 /* prepare.c - the slot prepare: looks at the hosts, and chooses among them */
 #include "claim.h"
 #include "firewall.h"
-#include "operators.h"
-#include "placement.h"
 #include "ports.h"
-#include "reach.h"
+#include "preflight.h"
 
 int32_t provider_prepare(void *instance, struct memories_call *call, const char *text)
 {

@@ -1,5 +1,5 @@
-/* reach.c - whether the deployment's ports are free and can be reached, see reach.h */
-#include "reach.h"
+/* reach.c - whether the deployment's ports are free and can be reached, see preflight.h */
+#include "preflight.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -31,20 +31,12 @@ static struct port port_of(const struct preflight *preflight, json_object *choic
     return port;
 }
 
-static const struct linux_report *reserver_of(const struct host *host, const char *entry)
-{
-    for (size_t i = 0; entry && i < host->guest_count; i++)
-        if (strstr(host->guests[i].reserved, entry))
-            return &host->guests[i];
-    return NULL;
-}
-
 /* ---- Ports that are taken ---- */
 
 static void judge_port(const struct preflight *preflight, struct host *host, const struct port *port)
 {
     struct memories_call *call = preflight->call;
-    const struct linux_report *guest = reserver_of(host, port->entry);
+    const struct linux_report *guest = host_reserver(host, port->entry);
     struct claim claim;
     if (guest && text_equals(guest->layout, ROUTER_LAYOUT)) {
         const char *neighbour = port->is_shared ? NULL : sites_neighbour(preflight, host);
@@ -100,7 +92,7 @@ static void judge_ways_to(const struct preflight *preflight, struct host *host)
         const struct host *peer = &preflight->hosts->list[i];
         const char *cursor = peer->node && peer != host ? peer->login->result->output : "", *port;
         while ((port = facts_next(call, &cursor, name))) {
-            if (reserver_of(host, plugin_format(call, ",port %s/tcp,", port)))
+            if (host_reserver(host, plugin_format(call, ",port %s/tcp,", port)))
                 continue;
             preflight_add(preflight, host, FINDING_UNFIT, remedy_for_closed(preflight, host, port),
                           "%s can't reach %s:%s", peer->ssh, host->address, port);
@@ -163,7 +155,7 @@ static size_t list_probes(const struct preflight *preflight, json_object *choice
             json_object *listener = json_at(listeners, i);
             const struct port port = port_of(preflight, choices, listener);
             bool is_needed = json_says(listener, "access", "operators");
-            if (!text_equals(port.protocol, "tcp") || reserver_of(host, port.entry) ||
+            if (!text_equals(port.protocol, "tcp") || host_reserver(host, port.entry) ||
                 !(is_needed || (json_says(listener, "access", "public") && public_count++ < PUBLIC_PORTS_MAX)))
                 continue;
             if (probes)

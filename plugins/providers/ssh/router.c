@@ -106,14 +106,3 @@ int32_t router_power(void *instance, struct memories_call *call, const struct me
         code = answer(call, instance, i, operations[i]->outputs, operations[i]->power_on, mend_commands);
     return code;
 }
-
-int32_t router_destroy(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                       size_t count)
-{
-    (void)operations;
-    provider_remember(instance, "deleted", ROUTER_KEY, "yes");
-    int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < count; i++)
-        code = plugin_operation_result(call, i, MEMORIES_STATE_ABSENT, NULL, 0);
-    return code;
-}

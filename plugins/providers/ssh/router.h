@@ -14,6 +14,6 @@
 int32_t router_lower(struct memories_call *call, json_object *resources);
 
 /* router_put serves create and update. */
-batch_slot router_put, router_read, router_power, router_destroy;
+batch_slot router_put, router_read, router_power;
 
 #endif

@@ -4,8 +4,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "plugins/providers/ssh/fitness.h"
-#include "plugins/providers/ssh/reach.h"
+#include "plugins/providers/ssh/preflight.h"
 #include "plugins/providers/ssh/sites.h"
 #include "tests/unit/support/fake_host.h"
 
