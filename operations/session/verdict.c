@@ -27,3 +27,8 @@ int verdict_blame(json_object *member, const char *why)
 {
     return json_set_bool(member, "healthy", false) ? MEMORIES_NO_MEMORY : explain(member, why);
 }
+
+int verdict_warn(json_object *status, const char *text)
+{
+    return text ? json_add_string(json_ensure_array(status, "warnings"), text) : MEMORIES_NO_MEMORY;
+}

@@ -11,4 +11,7 @@ int verdict_lower(json_object *status, const char *word, const char *why);
 /* The member is not healthy, and `why` is put before its message. */
 int verdict_blame(json_object *member, const char *why);
 
+/* Adds to the "warnings" of a status, which stays as it is. text: NULL if there was no memory for it. */
+int verdict_warn(json_object *status, const char *text);
+
 #endif

@@ -1,5 +1,5 @@
-/* alerts.c - what nodes report of the alerts in `monitoring`, see alerts.h */
-#include "operations/status/alerts.h"
+/* alerts.c - what nodes report of the alerts in `monitoring`, see report.h */
+#include "operations/status/report.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,11 +1,12 @@
-/* due_restarts.c - restarts that are due, in a status, see due_restarts.h */
-#include "operations/status/due_restarts.h"
+/* due_restarts.c - restarts that are due, in a status, see report.h */
+#include "operations/status/report.h"
 
 #include <string.h>
 
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "operations/session/verdict.h"
 
 /* {node: the first of its programs for which a restart is due, or null}. New reference. */
 static json_object *find_due(json_object *programs)
@@ -60,9 +61,5 @@ int due_restarts_warn(json_object *status, const char *id, json_object *programs
     if (asked == total && due < total)
         append_node_options(&text, nodes);
     AUTO_FREE char *warning = buffer_take(&text);
-    if (!warning)
-        return MEMORIES_NO_MEMORY;
-    if (due && !json_get_array(status, "warnings") && json_set(status, "warnings", json_object_new_array()))
-        return MEMORIES_NO_MEMORY;
-    return due ? json_add_string(json_get_array(status, "warnings"), warning) : 0;
+    return due ? verdict_warn(status, warning) : 0;
 }

@@ -1,9 +1,9 @@
 /* gateways.c - the state of the nodes' gateways, see gateways.h */
 #include "operations/status/gateways.h"
 
-#include <stdlib.h>
 #include <string.h>
 
+#include "common/base/arena.h"
 #include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "core/base/cleanup.h"
@@ -15,7 +15,7 @@
 #include "operations/session/balancer.h"
 #include "operations/session/verdict.h"
 #include "operations/status/members.h"
-#include "operations/status/site_status.h"
+#include "operations/status/report.h"
 
 #define ANSWER_MS 3000
 #define ANSWER_BYTES_MAX 262144
@@ -57,46 +57,21 @@ static json_object *list_entries(const struct session *session, json_object *nam
 
 /* ---- What the gateways say ---- */
 
-struct questions {
-    struct memories_http_request *items;
-    const struct memories_http_request **pointers;
-    size_t count;
-};
-
-static void questions_clear(struct questions *questions)
+/* With connect_to it goes through no proxy. NULL: no memory. */
+static const struct memories_http_request *make_question(struct arena *arena, const char *address, int port)
 {
-    for (size_t i = 0; i < questions->count; i++)
-        free((char *)questions->items[i].url);
-    free(questions->items);
-    free(questions->pointers);
-}
-
-/* One for each entry that has an address. With connect_to they go through no proxy. */
-static int questions_make(struct questions *questions, json_object *entries, int port)
-{
-    questions->items = calloc(json_count(entries) + 1, sizeof *questions->items);
-    questions->pointers = calloc(json_count(entries) + 1, sizeof *questions->pointers);
-    if (!questions->items || !questions->pointers)
-        return MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < json_count(entries); i++) {
-        const char *address = json_get_string(json_object_array_get_idx(entries, i), "address");
-        if (!address)
-            continue;
-        bool is_ipv6 = strchr(address, ':');
-        char *url =
-            text_format("http://%s%s%s:%d" GATEWAY_STATUS_PATH, is_ipv6 ? "[" : "", address, is_ipv6 ? "]" : "", port);
-        if (!url)
-            return MEMORIES_NO_MEMORY;
-        struct memories_http_request *request = &questions->items[questions->count];
-        *request = (struct memories_http_request){ .size = sizeof *request,
-                                                   .method = "GET",
-                                                   .url = url,
-                                                   .connect_to = address,
-                                                   .timeout_ms = ANSWER_MS,
-                                                   .max_response_bytes = ANSWER_BYTES_MAX };
-        questions->pointers[questions->count++] = request;
-    }
-    return 0;
+    AUTO_FREE char *endpoint = balancer_endpoint("http", address, port);
+    AUTO_FREE char *url = endpoint ? text_format("%s" GATEWAY_STATUS_PATH, endpoint) : NULL;
+    struct memories_http_request *request = url ? arena_take(arena, 1, sizeof *request) : NULL;
+    if (!request)
+        return NULL;
+    *request = (struct memories_http_request){ .size = sizeof *request,
+                                               .method = "GET",
+                                               .url = arena_copy(arena, url, strlen(url)),
+                                               .connect_to = address,
+                                               .timeout_ms = ANSWER_MS,
+                                               .max_response_bytes = ANSWER_BYTES_MAX };
+    return request->url ? request : NULL;
 }
 
 static int take_silence(json_object *entry, const struct memories_http_response *response)
@@ -125,13 +100,20 @@ static int take_answer(json_object *entry, const struct memories_http_response *
 json_object *gateways_ask(struct session *session, json_object *names, json_object *resources, memories_error **error)
 {
     AUTO_JSON json_object *entries = list_entries(session, names, resources);
-    __attribute__((cleanup(questions_clear))) struct questions questions = { 0 };
+    AUTO_ARENA struct arena arena = { 0 };
     __attribute__((cleanup(http_responses_free))) struct http_responses responses = { 0 };
-    if (!entries ||
-        questions_make(&questions, entries, (int)json_get_int(balancer_of(session->record), "check_port", 0)))
+    const struct memories_http_request **questions = arena_take(&arena, json_count(entries) + 1, sizeof *questions);
+    int port = (int)json_get_int(balancer_of(session->record), "check_port", 0);
+    size_t count = 0;
+    if (!entries || !questions)
         return error_null(error);
-    if (questions.count && http_send(session->environment.http, questions.pointers, questions.count, NULL,
-                                     session->environment.cancel, &responses, error))
+    for (size_t i = 0; i < json_count(entries); i++) {
+        const char *address = json_get_string(json_at(entries, i), "address");
+        if (address && !(questions[count++] = make_question(&arena, address, port)))
+            return error_null(error);
+    }
+    if (count &&
+        http_send(session->environment.http, questions, count, NULL, session->environment.cancel, &responses, error))
         return NULL;
     for (size_t i = 0, next = 0; i < json_count(entries); i++) {
         json_object *entry = json_object_array_get_idx(entries, i);

@@ -9,9 +9,9 @@
 #include "operations/context/care_lock.h"
 #include "operations/data/data_check.h"
 #include "operations/session/topology_request.h"
-#include "operations/status/alerts.h"
 #include "operations/status/members.h"
 #include "operations/status/programs.h"
+#include "operations/status/report.h"
 
 json_object *inspect_status(struct session *session, json_object *resources, memories_error **error)
 {

@@ -1,5 +1,5 @@
-/* jobs.c - the last results and next times of a workload's jobs, see jobs.h */
-#include "operations/status/jobs.h"
+/* jobs.c - the last results and next times of a workload's jobs, see report.h */
+#include "operations/status/report.h"
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
@@ -8,6 +8,7 @@
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/node/receiver.h"
+#include "operations/session/verdict.h"
 
 #define ANSWER_MS 5000
 
@@ -37,11 +38,6 @@ static int set_time(json_object *object, const char *key, int64_t time_ms)
     return json_set_string(object, key, text);
 }
 
-static int warn(json_object *status, const char *text)
-{
-    return !text || json_add_string(json_ensure_array(status, "warnings"), text);
-}
-
 static int add_last(json_object *status, json_object *job, json_object *told)
 {
     static const char *const members[] = { "result", "message", "exit_code", "duration_ms", NULL };
@@ -54,7 +50,7 @@ static int add_last(json_object *status, json_object *job, json_object *told)
     AUTO_FREE char *warning =
         text_format("job %s %.200s; for its output run: memories logs %s --service " RECEIVER_SERVICE,
                     json_get_string(job, "name"), message, json_get_string(status, "deployment_id"));
-    return warn(status, warning) || json_set_string(job, "warning", warning);
+    return verdict_warn(status, warning) || json_set_string(job, "warning", warning);
 }
 
 /* told: may be NULL. */
@@ -82,7 +78,7 @@ int jobs_report(struct session *session, json_object *resources, json_object *st
         return error_move(error, STEAL(problem));
     AUTO_FREE char *warning =
         problem ? text_format("the state of the jobs is unknown: %s", memories_error_message(problem)) : NULL;
-    int failed = problem && warn(status, warning);
+    int failed = problem && verdict_warn(status, warning);
     for (size_t i = 0; !failed && i < json_count(jobs); i++)
         failed = add_job(status, json_at(jobs, i), json_get(told, json_get_string(json_at(jobs, i), "name")));
     return failed ? error_no_memory(error) : 0;

@@ -11,8 +11,8 @@
 #include "operations/node/units.h"
 #include "operations/session/topology_request.h"
 #include "operations/session/verdict.h"
-#include "operations/status/due_restarts.h"
 #include "operations/status/members.h"
+#include "operations/status/report.h"
 
 /* The last lines of this many programs are shown, and this many lines of each. */
 #define SHOWN_MAX 3
@@ -132,16 +132,12 @@ static int add_last_lines(struct session *session, json_object *resources, json_
     if (units_are_used(session)) /* they have come with their lines */
         return 0;
     AUTO_JSON json_object *nodes = json_object_new_object();
-    AUTO_JSON json_object *asked = json_object_new_array();
     for (size_t i = 0; i < json_count(programs) && i < SHOWN_MAX; i++)
         if (json_set_bool(nodes, json_get_string(json_object_array_get_idx(programs, i), "node"), true))
             return MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
-        const char *node = json_get_string(resource, "node");
-        if (node && json_get(nodes, node) && json_add(asked, json_ref(resource)))
-            return MEMORIES_NO_MEMORY;
-    }
+    AUTO_JSON json_object *asked = json_only(resources, "node", nodes);
+    if (!asked)
+        return MEMORIES_NO_MEMORY;
     AUTO_JSON json_object *answers = json_count(asked) ? programs_ask(session, asked, LINES_SHOWN, NULL) : NULL;
     for (size_t i = 0; i < json_count(programs) && i < SHOWN_MAX; i++) {
         json_object *program = json_object_array_get_idx(programs, i);

@@ -1,5 +1,5 @@
-/* site_status.c - merges what the gateways say of their certificates, see site_status.h */
-#include "operations/status/site_status.h"
+/* site_status.c - merges what the gateways say of their certificates, see report.h */
+#include "operations/status/report.h"
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
@@ -123,8 +123,7 @@ static int add_site(json_object *status, json_object *site, const struct finding
     AUTO_FREE char *warning = describe(entry, state, finding);
     if (!warning || json_set_string(entry, "warning", warning))
         return MEMORIES_NO_MEMORY;
-    return state == SITE_EXPIRED ? verdict_lower(status, "degraded", warning)
-                                 : json_add_string(json_ensure_array(status, "warnings"), warning);
+    return state == SITE_EXPIRED ? verdict_lower(status, "degraded", warning) : verdict_warn(status, warning);
 }
 
 int site_status_report(json_object *sites, json_object *gateways, int64_t now_ms, json_object *status)

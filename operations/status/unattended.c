@@ -12,6 +12,7 @@
 #include "operations/context/care_lock.h"
 #include "operations/record/care.h"
 #include "operations/record/warnings.h"
+#include "operations/session/verdict.h"
 #include "operations/team/sharing.h"
 
 #define WARNING "no agent runs to act on %s; start one with: memories agent --install"
@@ -48,7 +49,7 @@ static int report_absence(const struct session *session, json_object *status)
     if (keys && !*keys)
         return 0;
     AUTO_FREE char *warning = keys ? text_format(WARNING, keys) : NULL;
-    return !warning || json_add_string(json_ensure_array(status, "warnings"), warning);
+    return verdict_warn(status, warning);
 }
 
 static int report_warnings(const struct session *session, json_object *other, json_object *status)

@@ -8,7 +8,7 @@
 #include "operations/api/inspect/metrics.h"
 #include "operations/context/context.h"
 #include "operations/record/care.h"
-#include "operations/status/alerts.h"
+#include "operations/status/report.h"
 
 /* A node's last point may be this old, since providers publish them late. */
 #define DELAY_MS (10 * 60 * INT64_C(1000))

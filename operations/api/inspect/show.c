@@ -21,9 +21,9 @@
 #include "operations/status/addresses.h"
 #include "operations/status/gateways.h"
 #include "operations/status/inspect.h"
-#include "operations/status/jobs.h"
 #include "operations/status/members.h"
 #include "operations/status/programs.h"
+#include "operations/status/report.h"
 #include "operations/status/unattended.h"
 #include "operations/uses/uses.h"
 

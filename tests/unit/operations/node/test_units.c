@@ -7,8 +7,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/node/units.h"
-#include "operations/status/due_restarts.h"
 #include "operations/status/programs.h"
+#include "operations/status/report.h"
 
 #define SEEDS 2000
 

@@ -5,7 +5,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/converge/entrances.h"
-#include "operations/status/site_status.h"
+#include "operations/status/report.h"
 
 #define NOW_MS 1000000
 #define NAMED "'names': ['b.test']"

@@ -1,0 +1,34 @@
+/* report.h - parts of a status that the core adds from what nodes tell, beside the health of its members */
+#ifndef OPERATIONS_STATUS_REPORT_H
+#define OPERATIONS_STATUS_REPORT_H
+
+#include "operations/session/session.h"
+
+/* ---- alerts.c: what nodes report of the alerts in `monitoring` ---- */
+
+/* Puts those that are raised into a status document: "alerts". raised: as the provider's slot `programs` has them
+ * (docs/documents.md), or NULL. 0 or MEMORIES_NO_MEMORY. */
+int alerts_put(json_object *status, json_object *raised);
+/* Puts "silent_nodes" into it, whose alerts are not known, if the spec has any. silent: as that slot has them. */
+int alerts_put_silent(json_object *status, json_object *spec, json_object *silent);
+
+/* ---- due_restarts.c: the nodes whose updates take effect only with a restart ---- */
+
+/* Nodes do not restart by themselves, because those of a cluster would do so at the same time. */
+
+/* Adds a warning if some of `programs` have "restart_due". They are those of a few nodes, node after node. 0 or
+ * MEMORIES_NO_MEMORY. */
+int due_restarts_warn(json_object *status, const char *id, json_object *programs);
+
+/* ---- jobs.c: the last results and next times of a workload's jobs, as its node tells them ---- */
+
+/* Adds "jobs", and their warnings, to the status of a deployment that has some. They say nothing of its health. */
+int jobs_report(struct session *session, json_object *resources, json_object *status, memories_error **error);
+
+/* ---- site_status.c: the sites' certificates, as all gateways have them (docs/domains.md) ---- */
+
+/* Adds "sites" and their warnings to a status, and takes "certificates" out of the entries of gateways_ask. Only an
+ * expired certificate lowers the status. No member is blamed, since no restart would help. 0 or MEMORIES_NO_MEMORY. */
+int site_status_report(json_object *sites, json_object *gateways, int64_t now_ms, json_object *status);
+
+#endif
