@@ -179,11 +179,12 @@ static int read_certificates(struct reading *reading, const struct json_member *
     return 0;
 }
 
-static int read_resolver(struct reading *reading, const struct json_member *member, struct endpoint *resolver)
+int acme_read_resolver(const struct json_member *member, struct arena *arena, struct endpoint *resolver,
+                       struct problem *problem)
 {
-    const char *text = json_member_text(member, reading->arena);
+    const char *text = json_member_text(member, arena);
     if (member->value.length && (!text || !endpoint_parse(text, resolver) || resolver->family == AF_UNSPEC))
-        return problem_invalid(reading->problem, member->name, "expected ADDRESS:PORT");
+        return problem_invalid(problem, member->name, "expected ADDRESS:PORT");
     return 0;
 }
 
@@ -207,7 +208,7 @@ static int read_members(struct reading *reading, struct acme_settings *settings)
         read_text(reading, &members[DIRECTORY], &url_form, &settings->directory) ||
         read_text(reading, &members[EMAIL], &email_form, &settings->email) ||
         (members[ROOT].value.length && read_file(reading, &members[ROOT], &pem_form, &settings->root)) ||
-        read_resolver(reading, &members[RESOLVER], &settings->resolver) ||
+        acme_read_resolver(&members[RESOLVER], reading->arena, &settings->resolver, reading->problem) ||
         read_file(reading, &members[ACCOUNT_KEY], &pem_form, &settings->account_key) ||
         read_file(reading, &members[THUMBPRINT], &thumbprint_form, &settings->thumbprint) ||
         read_file(reading, &members[PEER_KEY], &peer_key_form, &settings->peer_key) ||

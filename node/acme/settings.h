@@ -47,6 +47,10 @@ int acme_settings_read(const struct json_member *member, struct arena *arena, st
 int acme_read_names(const struct json_member *member, struct arena *arena, struct text_list *names,
                     struct problem *problem);
 
+/* ADDRESS:PORT of a server of DNS. `resolver` stays if the member is absent. */
+int acme_read_resolver(const struct json_member *member, struct arena *arena, struct endpoint *resolver,
+                       struct problem *problem);
+
 /* The chain and key that serve this name, as PEM, once acme_supply has added them; NULL if there are none.
  * A former pair may also cover names that another one serves. */
 const char *acme_find_pair(const struct acme_settings *settings, const char *name);

@@ -351,14 +351,6 @@ static int read_sites(struct json_span object, struct settings *settings, struct
     return read_routes(&members[ROUTES], read_site_route, GATEWAY_SITES_MAX, settings, problem);
 }
 
-static int read_resolver(const struct json_member *member, struct endpoint *resolver, struct problem *problem)
-{
-    struct json_reader reader = json_member_reader(member);
-    if (member->value.length && (!read_endpoint(&reader, resolver) || resolver->family == AF_UNSPEC))
-        return problem_invalid(problem, member->name, "expected ADDRESS:PORT");
-    return 0;
-}
-
 static bool lists_port(const struct json_member *ports, unsigned port)
 {
     struct json_reader reader = json_member_reader(ports);
@@ -401,7 +393,7 @@ static int read_document(const char *text, struct settings *settings, struct pro
     };
     if (json_members_take((struct json_span){ text, strlen(text) }, members, NULL, problem) ||
         read_number(&members[HOLD], HOLD_MAX_S, &settings->hold_s, problem) ||
-        read_resolver(&members[RESOLVER], &settings->resolver, problem) ||
+        acme_read_resolver(&members[RESOLVER], &settings->arena, &settings->resolver, problem) ||
         read_named_file(&members[AUTHORITY], settings, &settings->fallback_authority, problem) ||
         read_routes(&members[ROUTES], read_port_route, GATEWAY_ROUTES_MAX, settings, problem))
         return problem->status;
