@@ -35,7 +35,7 @@ static const char *access_address_of(const struct resolver *resolver, const char
 static void locate(const struct resolver *resolver)
 {
     error_where(resolver->error, "bootstrap of node %s%s%s", resolver->node, resolver->path->length ? ", " : "",
-                resolver->path->length ? resolver->path->data : "");
+                resolver->path->length ? resolver->path->data + strlen(".") : "");
 }
 
 static int unknown(const struct resolver *resolver, const char *specifier)
@@ -133,68 +133,27 @@ static char *resolve_string(const struct resolver *resolver, const char *string)
     return buffer_take(&text);
 }
 
-static json_object *resolve(const struct resolver *resolver, json_object *value);
-
-static json_object *resolve_below(json_object *value, const char *name, size_t index, const void *user_data)
+/* Non-zero: an error is set, or memory has run out. */
+static int resolve(json_object *string, void *resolver)
 {
-    const struct resolver *resolver = user_data;
-    size_t length = resolver->path->length;
-    if (name)
-        buffer_printf(resolver->path, "%s%s", length ? "." : "", name);
-    else
-        buffer_printf(resolver->path, "[%zu]", index);
-    json_object *resolved = resolve(resolver, value);
-    buffer_truncate(resolver->path, length);
-    return resolved;
-}
-
-/* A copy with the specifiers replaced. Parts without specifiers are shared with the original. */
-static json_object *resolve(const struct resolver *resolver, json_object *value)
-{
-    if (!json_object_is_type(value, json_type_string) || !strchr(json_object_get_string(value), '%'))
-        return json_map(value, resolve_below, resolver);
-    AUTO_FREE char *text = resolve_string(resolver, json_object_get_string(value));
-    return text ? json_object_new_string(text) : NULL;
-}
-
-static json_object *resolve_node(struct resolver *resolver, json_object *node)
-{
-    AUTO_JSON json_object *copy = json_object_new_object();
-    resolver->node = json_get_string(node, "name");
-    resolver->has_directory = json_get(shipment_of(node), "directory") || json_get(shipment_of(node), "program");
-    json_each_member(node, name, value) {
-        bool bootstrap = !strcmp(name, "bootstrap") && value;
-        json_object *resolved = bootstrap ? resolve(resolver, value) : json_ref(value);
-        if ((bootstrap && !resolved) || json_set(copy, name, resolved))
-            return NULL;
-    }
-    return STEAL(copy);
-}
-
-static json_object *resolve_spec(struct resolver *resolver, json_object *spec)
-{
-    AUTO_JSON json_object *copy = json_object_new_object();
-    AUTO_JSON json_object *nodes = json_object_new_array();
-    json_object *given = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(given); i++) {
-        json_object *node = resolve_node(resolver, json_object_array_get_idx(given, i));
-        if (!node || json_add(nodes, node)) {
-            error_no_memory(resolver->error); /* error_no_memory changes nothing if there is another error already */
-            return NULL;
-        }
-    }
-    json_each_member(spec, name, value) {
-        if (json_set(copy, name, strcmp(name, "nodes") ? json_ref(value) : json_ref(nodes)))
-            return error_null(resolver->error);
-    }
-    return STEAL(copy);
+    if (!strchr(json_object_get_string(string), '%'))
+        return 0;
+    AUTO_FREE char *text = resolve_string(resolver, json_object_get_string(string));
+    return !text || !json_object_set_string(string, text);
 }
 
 json_object *bootstrap_resolve(json_object *spec, json_object *choices, memories_error **error)
 {
-    struct buffer path = { 0 };
-    struct resolver resolver = { .choices = json_get_object(choices, "nodes"), .path = &path, .error = error };
-    json_object *resolved = resolve_spec(&resolver, spec);
-    buffer_clear(&path);
-    return resolved;
+    AUTO_BUFFER struct buffer path = { 0 };
+    AUTO_JSON json_object *copy = json_copy(spec);
+    json_object *nodes = json_get_array(copy, "nodes");
+    for (size_t i = 0; i < json_count(nodes); i++) {
+        json_object *node = json_at(nodes, i), *shipment = shipment_of(node);
+        bool has_directory = json_get(shipment, "directory") || json_get(shipment, "program");
+        struct resolver resolver = { json_get_object(choices, "nodes"), json_get_string(node, "name"), has_directory,
+                                     &path, error };
+        if (json_each_text(json_get(node, "bootstrap"), &path, resolve, &resolver))
+            return error_null(error); /* it changes nothing if there is another error already */
+    }
+    return copy ? STEAL(copy) : error_null(error);
 }
