@@ -1,10 +1,11 @@
 operations_sources += \
 	%D%/blueprint.c %D%/blueprint.h \
-	%D%/care_check.c %D%/care_check.h \
+	%D%/care_check.c \
 	%D%/certificates.c %D%/certificates.h \
+	%D%/checks.h \
 	%D%/given_secrets.c %D%/given_secrets.h \
 	%D%/joins.c %D%/joins.h \
 	%D%/secret_values.c %D%/secret_values.h \
-	%D%/text_check.c %D%/text_check.h \
+	%D%/text_check.c \
 	%D%/used.c %D%/used.h \
-	%D%/warnings.c %D%/warnings.h
+	%D%/warnings.c

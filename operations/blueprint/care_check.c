@@ -1,5 +1,5 @@
-/* care_check.c - what the schema can't check of the keys healing, backup and notify, see care_check.h */
-#include "operations/blueprint/care_check.h"
+/* care_check.c - what the schema can't check of the keys healing, backup and notify, see checks.h */
+#include "operations/blueprint/checks.h"
 
 #include <string.h>
 

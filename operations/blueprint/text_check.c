@@ -1,5 +1,5 @@
-/* text_check.c - secrets and per cent signs inside the texts of a configuration, see text_check.h */
-#include "operations/blueprint/text_check.h"
+/* text_check.c - secrets and per cent signs inside the texts of a configuration, see checks.h */
+#include "operations/blueprint/checks.h"
 
 #include <ctype.h>
 #include <string.h>

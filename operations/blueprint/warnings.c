@@ -1,5 +1,5 @@
-/* warnings.c - notes on what a deployment will not do as its configuration suggests, see warnings.h */
-#include "operations/blueprint/warnings.h"
+/* warnings.c - notes on what a deployment will not do as its configuration suggests, see checks.h */
+#include "operations/blueprint/checks.h"
 
 #include "common/base/text.h"
 #include "common/product/gateway.h"

@@ -18,7 +18,6 @@
 #include "operations/converge/replacement.h"
 #include "operations/converge/watch.h"
 #include "operations/preview/plan_details.h"
-#include "operations/preview/plan_text.h"
 #include "operations/realize/old_keys.h"
 #include "operations/realize/release.h"
 #include "operations/realize/renew.h"

@@ -1,5 +1,5 @@
-/* bootstrap_effects.c - what a node does with a changed bootstrap, see bootstrap_effects.h */
-#include "operations/preview/bootstrap_effects.h"
+/* bootstrap_effects.c - what a node does with a changed bootstrap, see differences.h */
+#include "operations/preview/differences.h"
 
 #include <memories/plugin.h>
 

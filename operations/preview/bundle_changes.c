@@ -1,5 +1,5 @@
-/* bundle_changes.c - the files that a new version adds, changes and removes, see bundle_changes.h */
-#include "operations/preview/bundle_changes.h"
+/* bundle_changes.c - the files that a new version adds, changes and removes, see differences.h */
+#include "operations/preview/differences.h"
 
 #include <string.h>
 

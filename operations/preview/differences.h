@@ -6,7 +6,7 @@
 #ifndef OPERATIONS_PREVIEW_DIFFERENCES_H
 #define OPERATIONS_PREVIEW_DIFFERENCES_H
 
-#include <json-c/json.h>
+#include "operations/context/context.h"
 
 struct version {
     json_object *real;
@@ -19,5 +19,21 @@ struct version {
 int differences_add(json_object *lines, const char *root, struct version before, struct version after);
 /* The same, but an object that only one of the documents has gets a line for each of its keys. */
 int differences_add_keys(json_object *lines, struct version before, struct version after);
+
+/* ---- bootstrap_effects.c: what a node does with a changed bootstrap, where the values alone don't tell it ---- */
+
+/* Adds {"input", "text", "effect": true} to the lines. provider: its description. The bootstraps may
+ * be NULL. 0 or MEMORIES_NO_MEMORY. */
+int bootstrap_effects_add(json_object *lines, json_object *provider, json_object *before, json_object *after);
+
+/* ---- bundle_changes.c: the files that a new version adds, changes and removes ---- */
+
+/* So many files are named for one key. */
+#define BUNDLE_CHANGES_NAMED_MAX 30
+
+/* Completes the lines whose new value is the bundle of a directory. They get "files": {"added",
+ * "changed", "removed": how many; "first": [{"change", "path"}]}, and these numbers in their "text". *has_files: there
+ * is such a line. 0 or MEMORIES_NO_MEMORY. */
+int bundle_changes_add(memories_context *context, json_object *lines, bool *has_files);
 
 #endif

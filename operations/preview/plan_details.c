@@ -10,8 +10,6 @@
 #include "operations/blueprint/secret_values.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/converge/replacement.h"
-#include "operations/preview/bootstrap_effects.h"
-#include "operations/preview/bundle_changes.h"
 #include "operations/preview/config_changes.h"
 #include "operations/preview/differences.h"
 #include "operations/preview/service_changes.h"

@@ -16,4 +16,11 @@ json_object *plan_details_inputs(json_object *resources);
 /* Sends events about what an update is going to do, by the resources on record. A failure is ignored. */
 void plan_details_say(struct session *session, const struct blueprint *blueprint);
 
+/* ---- plan_text.c ---- */
+
+/* The plan that leads from the recorded resources (array, with their present states; NULL: none) to the
+ * blueprint, as memories_plan returns it. New string. */
+char *session_plan_text(struct session *session, const struct blueprint *blueprint, json_object *recorded,
+                        memories_error **error);
+
 #endif

@@ -1,5 +1,4 @@
 /* plan_text.c - a plan as a document for the caller */
-#include "operations/preview/plan_text.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

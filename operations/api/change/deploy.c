@@ -19,7 +19,7 @@
 #include "operations/config/config.h"
 #include "operations/logs/kept_logs.h"
 #include "operations/packing/packing.h"
-#include "operations/preview/plan_text.h"
+#include "operations/preview/plan_details.h"
 #include "operations/realize/deletion.h"
 #include "operations/realize/realize.h"
 #include "operations/shared/shared.h"

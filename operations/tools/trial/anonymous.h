@@ -37,4 +37,9 @@ int anonymous_replace_as_stems(struct anonymous *anonymous);
 /* New string; NULL without memory. */
 char *anonymous_text(struct anonymous *anonymous, const char *text, enum anonymous_kind kind);
 
+/* anonymous_document.c: a copy of the same shape, in which a member's name tells what its texts are. kind: of texts
+ * whose member says nothing else: SENT for a request, RECEIVED for a reply, TERM for a public catalog, PROSE for the
+ * report itself. New reference; NULL without memory, and for NULL. */
+json_object *anonymous_document(struct anonymous *anonymous, json_object *document, enum anonymous_kind kind);
+
 #endif

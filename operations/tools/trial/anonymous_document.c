@@ -1,5 +1,5 @@
-/* anonymous_document.c - documents without what identifies an account, see anonymous_document.h */
-#include "operations/tools/trial/anonymous_document.h"
+/* anonymous_document.c - documents without what identifies an account, see anonymous.h */
+#include "operations/tools/trial/anonymous.h"
 
 #include <string.h>
 

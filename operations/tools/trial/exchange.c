@@ -7,7 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "operations/tools/trial/anonymous_document.h"
+#include "operations/tools/trial/anonymous.h"
 #include "operations/tools/trial/forms.h"
 #include "operations/tools/trial/payload.h"
 

@@ -13,7 +13,7 @@
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "operations/context/context.h"
-#include "operations/tools/trial/anonymous_document.h"
+#include "operations/tools/trial/anonymous.h"
 #include "operations/tools/trial/exchange.h"
 
 /* About what json-c takes for an object or array, and for any other value. */

@@ -1,0 +1,30 @@
+/* checks.h - what a blueprint refuses or notes of a configuration, beyond its schema */
+#ifndef OPERATIONS_BLUEPRINT_CHECKS_H
+#define OPERATIONS_BLUEPRINT_CHECKS_H
+
+#include "operations/blueprint/blueprint.h"
+
+/* ---- text_check.c: texts that would not reach a program as their author means them ---- */
+
+/* After the blueprint's secrets are settled: refuses a %{secret:NAME} that is misspelt or misplaced, and adds warnings
+ * to the notes. Messages name the key, and nothing of its text. */
+int text_check(const memories_config *config, struct blueprint *blueprint, memories_error **error);
+
+/* ---- care_check.c: the keys healing, backup and notify. Their secrets are shared with somebody else, or needed when
+ * this machine is gone. So a random value is of no use. ---- */
+
+/* After the blueprint's secrets are settled. Takes back random values, and leaves null in their place, which a backup
+ * may still fill. recorded: the secrets as they were before; may be NULL. */
+int care_check(const struct plugin *topology, const struct plugin *provider, const memories_config *config,
+               json_object *recorded, struct blueprint *blueprint, memories_error **error);
+
+/* Refuses a blueprint in which such a null is left. */
+int care_require_secrets(const struct blueprint *blueprint, memories_error **error);
+
+/* ---- warnings.c: what a deployment will not do as its configuration suggests ---- */
+
+/* They add to the blueprint's notes, after `plan` and after `prepare`. Non-zero: no memory. */
+int warnings_of_spec(const struct plugin *provider, struct blueprint *blueprint);
+int warnings_of_choices(struct blueprint *blueprint);
+
+#endif
