@@ -341,12 +341,6 @@ int secrets_renew_holder(struct secrets *secrets, const char *holder, const char
     return failed;
 }
 
-int secrets_prepare(struct secrets *secrets, const char *const *holders, const char *const *addresses, size_t count,
-                    memories_error **error)
-{
-    return secrets_renew(secrets, holders, addresses, count, RENEW_NOTHING, error);
-}
-
 /* ---- Rotation ---- */
 
 int secrets_rotate(struct secrets *secrets, bool authority, memories_error **error)

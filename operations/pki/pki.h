@@ -29,14 +29,6 @@ void secrets_free(struct secrets *secrets);
 void secrets_forget(struct secrets *secrets);
 const char *secrets_directory(const struct secrets *secrets);
 
-/* Makes what is missing: the CA, the client pair, and a pair for each holder: "node/NAME", "server/NAME" for a node
- * that is a client of nobody, or "group/NAME", which several nodes share. holders[i] has the comma-separated
- * addresses[i] (a group has none); a holder whose addresses changed, or whose certificate has less than a third of its
- * time left, gets a new one with its old key. What exists and fits stays. Without the CA's key (below) nothing can be
- * made: MEMORIES_UNSUPPORTED names what is missing. */
-int secrets_prepare(struct secrets *secrets, const char *const *holders, const char *const *addresses, size_t count,
-                    memories_error **error);
-
 /* Which pairs get a new key and certificate although the present ones fit. This needs the CA's key. */
 enum secrets_renewal {
     RENEW_NOTHING,
@@ -44,6 +36,12 @@ enum secrets_renewal {
     RENEW_NODES, /* the pairs that belong to one node */
     RENEW_ALL    /* all pairs but the authority's */
 };
+
+/* Makes what is missing: the CA, the client pair, and a pair for each holder: "node/NAME", "server/NAME" for a node
+ * that is a client of nobody, or "group/NAME", which several nodes share. holders[i] has the comma-separated
+ * addresses[i] (a group has none); a holder whose addresses changed, or whose certificate has less than a third of its
+ * time left, gets a new one with its old key. What exists and fits stays. Without the CA's key (below) nothing can be
+ * made: MEMORIES_UNSUPPORTED names what is missing. */
 int secrets_renew(struct secrets *secrets, const char *const *holders, const char *const *addresses, size_t count,
                   enum secrets_renewal renewal, memories_error **error);
 
@@ -86,7 +84,7 @@ bool secrets_revocations_are_read(json_object *spec);
 /* Makes the list of revoked certificates if it is missing, and empties it after its authority was replaced.
  * secrets_prepare_for does this for a spec that names the list. */
 int secrets_prepare_revocations(struct secrets *secrets, memories_error **error);
-/* Revokes the certificates of a node, if it has any of its own. The next secrets_prepare for its name makes a new key.
+/* Revokes the certificates of a node, if it has any of its own. The next secrets_renew for its name makes a new key.
  * This needs the CA's key. MEMORIES_QUOTA: the list is full. */
 int secrets_revoke(struct secrets *secrets, const char *node, memories_error **error);
 /* A number that grows with each change of the list; 0: there is no list; -1: it can't be read. */

@@ -212,7 +212,7 @@ START_TEST(secrets_stay_out_of_words)
 {
     environment.secrets = secrets_open(directory, "d", NULL);
     environment.get_secret = secrets_get;
-    ck_assert_int_eq(secrets_prepare(environment.secrets, NULL, NULL, 0, NULL), 0);
+    ck_assert_int_eq(secrets_renew(environment.secrets, NULL, NULL, 0, RENEW_NOTHING, NULL), 0);
     const char *key = call_host()->secret(&call, "secret:client/key", NULL);
     const char *certificate = call_host()->secret(&call, "secret:client/certificate", NULL);
     secret_list_add(&call.secrets, "true", 4);

@@ -45,7 +45,7 @@ static struct secrets *prepared(const char *name, const char *addresses)
     struct secrets *secrets = secrets_open(directory, "consensus-local-20260225-123456", &error);
     ck_assert_ptr_nonnull(secrets);
     AUTO_FREE char *holder = text_format("node/%s", name);
-    int failed = secrets_prepare(secrets, (const char *const *)&holder, &addresses, 1, &error);
+    int failed = secrets_renew(secrets, (const char *const *)&holder, &addresses, 1, RENEW_NOTHING, &error);
     ck_assert_msg(!failed, "%s", memories_error_message(error));
     return secrets;
 }
@@ -434,9 +434,9 @@ START_TEST(without_the_authority_s_key_nothing_is_made)
     ck_assert(secrets_lack_authority(recovered));
     ck_assert(!secrets_lack_authority(original));
     clock_set_offset_ms(800 * DAY_MS); /* due, and good for another 25 days */
-    ck_assert_int_eq(secrets_prepare(recovered, names, addresses, 1, &error), 0);
+    ck_assert_int_eq(secrets_renew(recovered, names, addresses, 1, RENEW_NOTHING, &error), 0);
     ck_assert_str_eq(secrets_get(recovered, references[1], NULL, NULL), secrets_get(original, references[1], NULL, NULL));
-    ck_assert_int_eq(secrets_prepare(recovered, names, addresses, 2, &error), MEMORIES_UNSUPPORTED);
+    ck_assert_int_eq(secrets_renew(recovered, names, addresses, 2, RENEW_NOTHING, &error), MEMORIES_UNSUPPORTED);
     ck_assert_str_eq(memories_error_message(error),
                      "nodes/node2 has no certificate that fits, and the key to sign one is not on this machine");
     memories_error_free(error);
@@ -467,7 +467,7 @@ START_TEST(node_names_cannot_leave_the_directory)
     struct secrets *secrets = secrets_open(directory, "x", NULL);
     const char *addresses = "10.0.0.1";
     memories_error *error = NULL;
-    ck_assert_int_eq(secrets_prepare(secrets, &wrong_names[_i], &addresses, 1, &error), MEMORIES_INVALID);
+    ck_assert_int_eq(secrets_renew(secrets, &wrong_names[_i], &addresses, 1, RENEW_NOTHING, &error), MEMORIES_INVALID);
     memories_error_free(error);
     secrets_free(secrets);
 }
@@ -516,14 +516,14 @@ START_TEST(everybody_gets_a_new_key_once)
     static const char *const keys[] = { "client.key", "nodes/node1.key", "groups/worker.key" };
     static const char *const holders[] = { "node/node1", "group/worker" }, *const addresses[] = { "10.0.0.1", "" };
     struct secrets *secrets = secrets_open(directory, "x", NULL);
-    ck_assert_int_eq(secrets_prepare(secrets, holders, addresses, 2, NULL), 0);
+    ck_assert_int_eq(secrets_renew(secrets, holders, addresses, 2, RENEW_NOTHING, NULL), 0);
     AUTO_FREE char *ca = text_of("ca.crt");
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
         AUTO_FREE char *key = text_of(keys[i]);
         ck_assert_int_eq(secrets_renew(secrets, holders, addresses, 2, RENEW_ALL, NULL), 0);
         AUTO_FREE char *renewed = text_of(keys[i]);
         ck_assert_str_ne(renewed, key);
-        ck_assert_int_eq(secrets_prepare(secrets, holders, addresses, 2, NULL), 0);
+        ck_assert_int_eq(secrets_renew(secrets, holders, addresses, 2, RENEW_NOTHING, NULL), 0);
         AUTO_FREE char *same = text_of(keys[i]);
         ck_assert_str_eq(same, renewed);
     }
@@ -702,9 +702,9 @@ START_TEST(many_nodes_are_made_once)
         addresses[i] = "10.0.0.1";
     }
     struct secrets *secrets = secrets_open(directory, "x", NULL);
-    ck_assert_int_eq(secrets_prepare(secrets, names, addresses, MANY, NULL), 0);
+    ck_assert_int_eq(secrets_renew(secrets, names, addresses, MANY, RENEW_NOTHING, NULL), 0);
     AUTO_FREE char *last = text_of("nodes/node200.crt");
-    ck_assert_int_eq(secrets_prepare(secrets, names, addresses, MANY, NULL), 0);
+    ck_assert_int_eq(secrets_renew(secrets, names, addresses, MANY, RENEW_NOTHING, NULL), 0);
     AUTO_FREE char *again = text_of("nodes/node200.crt");
     ck_assert_str_eq(last, again);
     secrets_free(secrets);

@@ -106,7 +106,7 @@ START_TEST(calls_without_secrets)
     ck_assert_ptr_nonnull(mkdtemp(directory));
     memories_error *error = NULL;
     struct secrets *secrets = secrets_open(directory, "d", &error);
-    ck_assert_int_eq(secrets_prepare(secrets, NULL, NULL, 0, &error), 0);
+    ck_assert_int_eq(secrets_renew(secrets, NULL, NULL, 0, RENEW_NOTHING, &error), 0);
     size_t bytes;
     const char *key = secrets_get(secrets, "secret:client/key", &bytes, &error);
     ck_assert_ptr_nonnull(key);

@@ -314,7 +314,7 @@ static void setup(void)
     static const char *const holders[NODES] = { "node/node1", "node/node2", "node/node3" };
     const char *const addresses[] = { cluster.addresses[0], cluster.addresses[1], cluster.addresses[2] };
     cluster.secrets = secrets_open(secrets, DEPLOYMENT, &error);
-    must(!cluster.secrets || secrets_prepare(cluster.secrets, holders, addresses, NODES, &error), error);
+    must(!cluster.secrets || secrets_renew(cluster.secrets, holders, addresses, NODES, RENEW_NOTHING, &error), error);
     cluster.http = http_client_new(&error);
     must(!cluster.http, error);
     cluster.environment = (struct call_environment){
@@ -523,7 +523,7 @@ START_TEST(a_foreign_certificate_is_refused)
     memories_error *error = NULL;
     AUTO_FREE char *directory = text_format("%s/foreign", cluster.directory);
     struct secrets *foreign = secrets_open(directory, "other", &error);
-    must(!foreign || secrets_prepare(foreign, NULL, NULL, 0, &error), error);
+    must(!foreign || secrets_renew(foreign, NULL, NULL, 0, RENEW_NOTHING, &error), error);
     const struct http_identity identities[] = {
         { secrets_get(cluster.secrets, "secret:ca/certificate", NULL, NULL),
           secrets_get(foreign, "secret:client/certificate", NULL, NULL),
