@@ -109,8 +109,7 @@ void operations_note_unsent(struct cloud *cloud, const struct memories_operation
 
 const char *node_of_key(const char *key)
 {
-    bool is_node = key && !strncmp(key, NODE_PREFIX, strlen(NODE_PREFIX));
-    return is_node ? key + strlen(NODE_PREFIX) : NULL;
+    return text_after(key, NODE_PREFIX);
 }
 
 const char *object_text(const struct object *object, const char *member)
@@ -121,10 +120,7 @@ const char *object_text(const struct object *object, const char *member)
 
 json_object *object_copy_outputs(const struct object *object)
 {
-    AUTO_JSON json_object *copy = NULL;
-    if (!object->outputs)
-        return json_object_new_object();
-    return json_object_deep_copy(object->outputs, &copy, NULL) ? NULL : STEAL(copy);
+    return object->outputs ? json_copy(object->outputs) : json_object_new_object();
 }
 
 /* ---- Answers ---- */
@@ -162,15 +158,29 @@ void object_answer(const struct objects *objects, struct object *object, uint32_
     plugin_operation_result(objects->call, object->index, state, outputs, poll_after_ms);
 }
 
+void object_answer_new(const struct objects *objects, struct object *object, uint32_t state, json_object *outputs,
+                       uint32_t poll_after_ms)
+{
+    if (outputs)
+        object_answer(objects, object, state, outputs, poll_after_ms);
+    else
+        object_fail_for_memory(objects, object);
+}
+
+void object_conclude(const struct objects *objects, struct object *object, const struct memories_error_detail *error,
+                     uint32_t state)
+{
+    if (error->code)
+        object_fail(objects, object, error);
+    else
+        object_answer(objects, object, state, NULL, 0);
+}
+
 void object_answer_forgotten(const struct objects *objects, struct object *object, uint32_t state)
 {
-    json_object *outputs = NULL;
-    if (json_object_deep_copy(object->outputs, &outputs, NULL) || json_set_bool(outputs, "holds_secrets", false)) {
-        json_object_put(outputs);
-        object_fail_for_memory(objects, object);
-        return;
-    }
-    object_answer(objects, object, state, outputs, 0);
+    AUTO_JSON json_object *outputs = json_copy(object->outputs);
+    object_answer_new(objects, object, state, json_set_bool(outputs, "holds_secrets", false) ? NULL : STEAL(outputs),
+                      0);
 }
 
 void object_fail(const struct objects *objects, struct object *object, const struct memories_error_detail *error)

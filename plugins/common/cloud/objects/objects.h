@@ -108,6 +108,12 @@ json_object *object_copy_outputs(const struct object *object);
 /* Outputs are taken over, and get home and time of creation when they are new. */
 void object_answer(const struct objects *objects, struct object *object, uint32_t state, json_object *outputs,
                    uint32_t poll_after_ms);
+/* The same for outputs that were just built; NULL: there was no memory for them, and the operation fails. */
+void object_answer_new(const struct objects *objects, struct object *object, uint32_t state, json_object *outputs,
+                       uint32_t poll_after_ms);
+/* Fails with the error, if it has a code; else answers with the state, and the outputs on record. */
+void object_conclude(const struct objects *objects, struct object *object, const struct memories_error_detail *error,
+                     uint32_t state);
 /* For a node whose user data have no secrets any more: what is on record, but for that. */
 void object_answer_forgotten(const struct objects *objects, struct object *object, uint32_t state);
 void object_fail(const struct objects *objects, struct object *object, const struct memories_error_detail *error);

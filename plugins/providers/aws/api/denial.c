@@ -1,8 +1,6 @@
 /* denial.c - tells a missing permission from an object that is not there, see denial.h */
 #include "plugins/providers/aws/api/denial.h"
 
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "sdk/kit/plugin.h"
@@ -21,30 +19,22 @@ static const struct lookup {
     { "VpcId", "DescribeVpcs", "vpc-id", "vpcSet" },
 };
 
-static int32_t send_one(struct objects *objects, const struct aws_request *request, struct aws_reply *reply)
-{
-    return aws_send(&aws_of(objects)->client, objects->call, objects->region, request, 1, reply);
-}
-
 /* If the list fails, the object counts as present. */
 static int32_t look_up(struct objects *objects, const struct lookup *lookup, const char *id, bool *is_missing)
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
-    json_object *filter = json_add_new_object(json_set_new_array(parameters, "Filter"));
-    if (json_set_string(filter, "Name", lookup->filter) || json_add_string(json_set_new_array(filter, "Value"), id))
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
+    if (aws_add_filter(parameters, lookup->filter, id))
         return plugin_no_memory(objects->call);
-    struct aws_reply reply = { 0 };
-    int32_t code = send_one(objects, &(struct aws_request){ &aws_ec2, lookup->action, parameters }, &reply);
+    int32_t code = objects_request(objects, &aws_ec2, lookup->action, parameters, &reply);
     *is_missing = !code && !reply.error.code && !json_count(json_get_array(reply.document, lookup->items));
-    aws_replies_clear(&reply, 1);
     return code;
 }
 
 /* The policy has no condition for requests that create a tagged object. */
 static bool may_depend_on_tags(const struct aws_request *request, const struct aws_reply *reply)
 {
-    return reply->code && !strcmp(reply->code, "UnauthorizedOperation") &&
-           !json_get(request->parameters, "TagSpecification");
+    return text_equals(reply->code, "UnauthorizedOperation") && !json_get(request->parameters, "TagSpecification");
 }
 
 int32_t denial_examine(struct objects *objects, const struct aws_request *request, struct aws_reply *reply)
@@ -65,6 +55,5 @@ int32_t denial_examine(struct objects *objects, const struct aws_request *reques
     }
     if (is_missing || !names_object)
         return MEMORIES_OK;
-    aws_replies_clear(reply, 1);
-    return send_one(objects, request, reply);
+    return objects_request(objects, request->service, request->action, request->parameters, reply);
 }

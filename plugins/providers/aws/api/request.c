@@ -288,6 +288,12 @@ int32_t aws_exchange(struct memories_call *call, const struct aws_setting *setti
     return code;
 }
 
+int aws_add_filter(json_object *parameters, const char *name, const char *value)
+{
+    json_object *filter = json_add_new_object(json_ensure_array(parameters, "Filter"));
+    return json_set_string(filter, "Name", name) | json_add_string(json_set_new_array(filter, "Value"), value);
+}
+
 void aws_replies_clear(struct aws_reply *replies, size_t count)
 {
     for (size_t i = 0; replies && i < count; i++) {

@@ -45,6 +45,16 @@ int32_t aws_exchange(struct memories_call *call, const struct aws_setting *setti
                      size_t count, struct aws_reply *replies);
 void aws_replies_clear(struct aws_reply *replies, size_t count);
 
+/* AUTO_AWS_REPLY struct aws_reply reply = { 0 }; */
+static inline void aws_reply_clear(struct aws_reply *reply)
+{
+    aws_replies_clear(reply, 1);
+}
+#define AUTO_AWS_REPLY __attribute__((cleanup(aws_reply_clear)))
+
+/* Adds a filter with one value to the parameters of one of EC2's lists. 0, or MEMORIES_NO_MEMORY. */
+int aws_add_filter(json_object *parameters, const char *name, const char *value);
+
 /* Whether the request may have done what it asks for: it has, or nobody knows. */
 bool aws_reply_may_have_effect(const struct aws_reply *reply);
 

@@ -71,7 +71,7 @@ static bool look(const struct snapshot *snapshot, const struct kind *kind, const
     };
     const struct object object = { .operation = &operation, .kind = kind };
     *observed = (struct observed){ .state = MEMORIES_STATE_ABSENT };
-    kind->look(snapshot, &object, observed);
+    kind_look(snapshot, &object, observed);
     return observed->state != MEMORIES_STATE_ABSENT && observed->outputs;
 }
 

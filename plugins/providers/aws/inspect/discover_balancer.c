@@ -24,7 +24,7 @@ static void add_found(struct discovery *discovery, const struct snapshot *snapsh
 {
     const struct object object = { .kind = kind, .inputs = inputs };
     struct observed observed = { .state = MEMORIES_STATE_ABSENT };
-    kind->look(snapshot, &object, &observed);
+    kind_look(snapshot, &object, &observed);
     if (observed.state == MEMORIES_STATE_ABSENT)
         return;
     const struct found_resource found = {

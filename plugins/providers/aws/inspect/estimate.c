@@ -11,11 +11,9 @@ static int add_look(struct aws *aws, json_object *calls)
 {
     int failed = 0;
     pthread_mutex_lock(&aws->cloud.lock);
-    if (aws->looked) {
-        json_object_object_foreach(aws->looked, action, count) {
-            if (strcmp(action, "GetCallerIdentity") != 0)
-                failed |= calls_add(calls, "read", action, (size_t)json_object_get_int64(count));
-        }
+    json_each_member(aws->looked, action, count) {
+        if (strcmp(action, "GetCallerIdentity") != 0)
+            failed |= calls_add(calls, "read", action, (size_t)json_object_get_int64(count));
     }
     pthread_mutex_unlock(&aws->cloud.lock);
     return failed;
@@ -24,11 +22,11 @@ static int add_look(struct aws *aws, json_object *calls)
 int kind_count_calls(const struct kind *kind, json_object *operation, json_object *calls)
 {
     if (operation_is(operation, "update"))
-        return calls_add(calls, "update", "CreateTags", kind->tag_type != NULL);
+        return calls_add(calls, "update", kind->update ? kind->update : "CreateTags", kind->update || kind->tag_type);
     if (operation_is(operation, "delete"))
         return kind->destroy ? calls_add(calls, "delete", kind->destroy, 1) : 0;
     int failed = calls_add(calls, "create", kind->create, 1);
-    if (kind->made_state == MEMORIES_STATE_PENDING)
+    if (kind->takes_time)
         failed |= calls_add(calls, "wait", snapshot_question(kind->list, NULL).action, 1);
     return failed;
 }
@@ -49,10 +47,8 @@ static int add_kind(struct memories_call *call, const struct kind *kind, json_ob
 static bool allocates_address(json_object *operations, const char *node)
 {
     for (size_t i = 0; i < json_count(operations); i++) {
-        const char *key = json_get_string(json_at(operations, i), "key");
-        bool is_address = key && !strncmp(key, ADDRESS_PREFIX, strlen(ADDRESS_PREFIX));
-        if (is_address && operation_is(json_at(operations, i), "create") &&
-            (!node || !strcmp(key + strlen(ADDRESS_PREFIX), node)))
+        const char *owner = text_after(json_get_string(json_at(operations, i), "key"), ADDRESS_PREFIX);
+        if (owner && operation_is(json_at(operations, i), "create") && (!node || !strcmp(owner, node)))
             return true;
     }
     return false;

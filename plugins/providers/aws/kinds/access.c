@@ -19,24 +19,8 @@
 static int group_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
     const char *description = plugin_format(objects->call, "memories: %s", objects->cloud->deployment);
-    return kind_copy(parameters, "GroupName", object, "name") | kind_copy(parameters, "VpcId", object, "vpc") |
-           (description ? json_set_string(parameters, "GroupDescription", description) : MEMORIES_NO_MEMORY);
-}
-
-static int group_fill_destroy(const struct object *object, json_object *parameters)
-{
-    return json_set_string(parameters, "GroupId", object_text(object, "id"));
-}
-
-static json_object *group_made(const struct object *object, json_object *reply)
-{
     (void)object;
-    return kind_made(reply, NULL, "groupId");
-}
-
-static void group_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
-{
-    kind_look(snapshot, object, "groupId", observed);
+    return json_set_string(parameters, "GroupDescription", description);
 }
 
 static const struct holder group_holders[] = {
@@ -53,12 +37,11 @@ const struct kind kind_security_group = {
     .service = &aws_ec2,
     .create = "CreateSecurityGroup",
     .destroy = "DeleteSecurityGroup",
+    .created_with = { { "GroupName", "name" }, { "VpcId", "vpc" } },
     .fill = group_fill,
-    .fill_destroy = group_fill_destroy,
+    .deleted_by = { { "GroupId", "id" } },
+    .id_member = "groupId",
     .holders = group_holders,
-    .made = group_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = group_look,
 };
 
 /* ---- Its rules (lower/firewall.h) ---- */
@@ -91,9 +74,8 @@ static int rules_fill_destroy(const struct object *object, json_object *paramete
     return fill_permissions(parameters, object_text(object, "group"), json_get_array(object->outputs, "rules"));
 }
 
-static json_object *rules_made(const struct object *object, json_object *reply)
+static json_object *rules_made(const struct object *object)
 {
-    (void)reply;
     AUTO_JSON json_object *outputs = json_object_new_object();
     int failed = json_set_string(outputs, "group", object_text(object, "group"));
     failed |= json_set(outputs, "rules", json_ref(json_get_array(object->inputs, "rules")));
@@ -147,18 +129,17 @@ static int32_t change_rules(struct objects *objects, struct object *object, cons
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
     const struct aws_request request = { &aws_ec2, action, parameters };
-    struct aws_reply reply;
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     if (!rules || !parameters || fill_permissions(parameters, object_text(object, "group"), rules))
         return plugin_no_memory(objects->call);
     if (!json_count(rules))
         return MEMORIES_OK;
-    int32_t code = aws_send(&aws_of(objects)->client, objects->call, objects->region, &request, 1, &reply);
+    int32_t code = objects_send(objects, &request, 1, &reply);
     if (!code)
         code = denial_examine(objects, &request, &reply);
     bool nothing_to_do = !code && done(reply.code);
     if (!code && !nothing_to_do)
         *error = reply.error;
-    aws_replies_clear(&reply, 1);
     for (size_t i = 0; nothing_to_do && json_count(rules) > 1 && !code && !error->code && i < json_count(rules); i++) {
         AUTO_JSON json_object *one = json_object_new_array();
         code = json_add(one, json_ref(json_at(rules, i))) ? plugin_no_memory(objects->call)
@@ -183,7 +164,7 @@ static int32_t set_rules(struct objects *objects, json_object *present)
     else if (!code && error.code)
         object_fail(objects, object, &error);
     else if (!code)
-        object_answer(objects, object, MEMORIES_STATE_READY, rules_made(object, NULL), 0);
+        object_answer(objects, object, MEMORIES_STATE_READY, rules_made(object), 0);
     return code;
 }
 
@@ -234,8 +215,6 @@ const struct kind kind_security_group_rules = {
     .create = "AuthorizeSecurityGroupIngress", /* as it is counted beforehand */
     .destroy = "RevokeSecurityGroupIngress",
     .fill_destroy = rules_fill_destroy,
-    .made = rules_made,
-    .made_state = MEMORIES_STATE_READY,
     .look = rules_look,
     .compare = rules_compare,
     .count_calls = rules_count_calls,
@@ -247,36 +226,14 @@ const struct kind kind_security_group_rules = {
 
 static int role_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
-    const char *partition = json_get_string(objects->home, "partition");
-    bool china = partition && !strcmp(partition, "aws-cn");
+    bool china = json_says(objects->home, "partition", "aws-cn");
     const char *policy =
         plugin_format(objects->call,
                       "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\","
                       "\"Principal\":{\"Service\":\"ec2.amazonaws.com%s\"},\"Action\":\"sts:AssumeRole\"}]}",
                       china ? ".cn" : "");
-    int failed = kind_copy(parameters, "RoleName", object, "name") | kind_copy(parameters, "Path", object, "path");
-    failed |= policy ? json_set_string(parameters, "AssumeRolePolicyDocument", policy) : MEMORIES_NO_MEMORY;
-    return failed | object_add_tags(objects, object, json_set_new_array(parameters, "Tags"), "Key", "Value");
-}
-
-static int role_fill_destroy(const struct object *object, json_object *parameters)
-{
-    return json_set_string(parameters, "RoleName", object_text(object, "name"));
-}
-
-static json_object *role_made(const struct object *object, json_object *reply)
-{
-    static const char *const members[] = { "name" };
-    (void)reply;
-    return kind_tie(object, members, ARRAY_COUNT(members));
-}
-
-static void role_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
-{
-    if (!json_count(snapshot->lists[LIST_ROLE].items))
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : role_made(object, NULL);
+    (void)object;
+    return json_set_string(parameters, "AssumeRolePolicyDocument", policy);
 }
 
 /* The names contain the deployment's id, so an existing object with such a name is ours. */
@@ -287,38 +244,17 @@ const struct kind kind_role = {
     .service = &aws_iam,
     .create = "CreateRole",
     .destroy = "DeleteRole",
+    .takes_tags = true,
+    .created_with = { { "RoleName", "name" }, { "Path", "path" } },
     .fill = role_fill,
-    .fill_destroy = role_fill_destroy,
-    .made = role_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = role_look,
+    .deleted_by = { { "RoleName", "name" } },
+    .kept = { "name" },
+    .find = kind_find_only,
 };
 
-static int policy_fill(const struct objects *objects, const struct object *object, json_object *parameters)
+static json_object *policy_find(const struct snapshot *snapshot, const struct object *object)
 {
-    (void)objects;
-    return kind_copy(parameters, "RoleName", object, "role") | kind_copy(parameters, "PolicyArn", object, "policy");
-}
-
-static int policy_fill_destroy(const struct object *object, json_object *parameters)
-{
-    return json_set_string(parameters, "RoleName", object_text(object, "role")) |
-           json_set_string(parameters, "PolicyArn", object_text(object, "policy"));
-}
-
-static json_object *policy_made(const struct object *object, json_object *reply)
-{
-    static const char *const members[] = { "role", "policy" };
-    (void)reply;
-    return kind_tie(object, members, ARRAY_COUNT(members));
-}
-
-static void policy_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
-{
-    if (!snapshot_find(snapshot, LIST_ROLE_POLICIES, "PolicyArn", object_text(object, "policy")))
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : policy_made(object, NULL);
+    return snapshot_find(snapshot, LIST_ROLE_POLICIES, "PolicyArn", object_text(object, "policy"));
 }
 
 const struct kind kind_role_policy = {
@@ -328,41 +264,13 @@ const struct kind kind_role_policy = {
     .service = &aws_iam,
     .create = "AttachRolePolicy",
     .destroy = "DetachRolePolicy",
-    .fill = policy_fill,
-    .fill_destroy = policy_fill_destroy,
-    .made = policy_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = policy_look,
+    .created_with = { { "RoleName", "role" }, { "PolicyArn", "policy" } },
+    .deleted_by = { { "RoleName", "role" }, { "PolicyArn", "policy" } },
+    .kept = { "role", "policy" },
+    .find = policy_find,
 };
 
 /* ---- Instance profile, by which a role gets onto an instance ---- */
-
-static int profile_fill(const struct objects *objects, const struct object *object, json_object *parameters)
-{
-    return kind_copy(parameters, "InstanceProfileName", object, "profile") |
-           kind_copy(parameters, "Path", object, "path") |
-           object_add_tags(objects, object, json_set_new_array(parameters, "Tags"), "Key", "Value");
-}
-
-static int profile_fill_destroy(const struct object *object, json_object *parameters)
-{
-    return json_set_string(parameters, "InstanceProfileName", object_text(object, "profile"));
-}
-
-static json_object *profile_made(const struct object *object, json_object *reply)
-{
-    static const char *const members[] = { "profile" };
-    (void)reply;
-    return kind_tie(object, members, ARRAY_COUNT(members));
-}
-
-static void profile_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
-{
-    if (!json_count(snapshot->lists[LIST_PROFILE].items))
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : profile_made(object, NULL);
-}
 
 const struct kind kind_instance_profile = {
     .type = "aws.iam_instance_profile",
@@ -371,72 +279,17 @@ const struct kind kind_instance_profile = {
     .service = &aws_iam,
     .create = "CreateInstanceProfile",
     .destroy = "DeleteInstanceProfile",
-    .fill = profile_fill,
-    .fill_destroy = profile_fill_destroy,
-    .made = profile_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = profile_look,
+    .takes_tags = true,
+    .created_with = { { "InstanceProfileName", "profile" }, { "Path", "path" } },
+    .deleted_by = { { "InstanceProfileName", "profile" } },
+    .kept = { "profile" },
+    .find = kind_find_only,
 };
 
-static int profile_role_fill(const struct objects *objects, const struct object *object, json_object *parameters)
+static json_object *profile_role_find(const struct snapshot *snapshot, const struct object *object)
 {
-    (void)objects;
-    return kind_copy(parameters, "InstanceProfileName", object, "profile") |
-           kind_copy(parameters, "RoleName", object, "role");
-}
-
-static int profile_role_fill_destroy(const struct object *object, json_object *parameters)
-{
-    return json_set_string(parameters, "InstanceProfileName", object_text(object, "profile")) |
-           json_set_string(parameters, "RoleName", object_text(object, "role"));
-}
-
-static json_object *profile_role_made(const struct object *object, json_object *reply)
-{
-    static const char *const members[] = { "profile", "role" };
-    (void)reply;
-    return kind_tie(object, members, ARRAY_COUNT(members));
-}
-
-static bool profile_has_role(json_object *profile, const char *role)
-{
-    json_object *roles = json_get_array(json_get_object(profile, "InstanceProfile"), "Roles");
-    for (size_t i = 0; role && i < json_count(roles); i++) {
-        const char *name = json_get_string(json_at(roles, i), "RoleName");
-        if (name && !strcmp(name, role))
-            return true;
-    }
-    return false;
-}
-
-static void profile_role_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
-{
-    if (!profile_has_role(json_at(snapshot->lists[LIST_PROFILE].items, 0), object_text(object, "role")))
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : profile_role_made(object, NULL);
-}
-
-/* A profile holds one role, and says that its limit is exceeded when it has that one already. */
-static int32_t profile_role_create(struct objects *objects)
-{
-    struct object *object = &objects->items[0];
-    AUTO_JSON json_object *parameters = json_object_new_object();
-    const struct aws_request request = { &aws_iam, "AddRoleToInstanceProfile", parameters };
-    struct aws_reply reply;
-    if (!parameters || profile_role_fill(objects, object, parameters))
-        return plugin_no_memory(objects->call);
-    int32_t code = aws_send(&aws_of(objects)->client, objects->call, objects->region, &request, 1, &reply);
-    bool is_there = reply.code && !strcmp(reply.code, "LimitExceeded");
-    object_note_effect(objects, object, code == MEMORIES_CANCELLED || aws_reply_may_have_effect(&reply));
-    if (!code && failure_is_not_found(reply.code))
-        object_fail_unsettled(objects, object, &reply.error);
-    else if (!code && reply.error.code && !is_there)
-        object_fail(objects, object, &reply.error);
-    else if (!code)
-        object_answer(objects, object, MEMORIES_STATE_READY, profile_role_made(object, NULL), 0);
-    aws_replies_clear(&reply, 1);
-    return code;
+    json_object *profile = json_get_object(kind_find_only(snapshot, object), "InstanceProfile");
+    return json_find(json_get(profile, "Roles"), "RoleName", object_text(object, "role"));
 }
 
 const struct kind kind_instance_profile_role = {
@@ -446,10 +299,9 @@ const struct kind kind_instance_profile_role = {
     .service = &aws_iam,
     .create = "AddRoleToInstanceProfile",
     .destroy = "RemoveRoleFromInstanceProfile",
-    .fill = profile_role_fill,
-    .fill_destroy = profile_role_fill_destroy,
-    .made = profile_role_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = profile_role_look,
-    .create_all = profile_role_create,
+    .duplicate_code = "LimitExceeded", /* a profile holds one role */
+    .created_with = { { "InstanceProfileName", "profile" }, { "RoleName", "role" } },
+    .deleted_by = { { "InstanceProfileName", "profile" }, { "RoleName", "role" } },
+    .kept = { "profile", "role" },
+    .find = profile_role_find,
 };

@@ -34,21 +34,15 @@ const char *balancer_name(struct memories_call *call, const char *deployment)
 
 bool balancer_has_subnet_key(const char *key)
 {
-    return key && !strncmp(key, BALANCER_SUBNET_PREFIX, strlen(BALANCER_SUBNET_PREFIX));
+    return text_begins_with(key, BALANCER_SUBNET_PREFIX);
 }
 
 /* By its ARN if that is on record, else by its name. */
-static json_object *find(const struct snapshot *snapshot, const struct object *object, const char *arn_member,
-                         const char *name_member)
+static json_object *find_by(const struct snapshot *snapshot, const struct object *object, const char *name_member)
 {
     const char *arn = json_get_string(object->outputs, "id");
-    return snapshot_find(snapshot, object->kind->list, arn ? arn_member : name_member,
+    return snapshot_find(snapshot, object->kind->list, arn ? object->kind->id_member : name_member,
                          arn ? arn : json_get_string(object->inputs, "name"));
-}
-
-static int add_tags(const struct objects *objects, const struct object *object, json_object *parameters)
-{
-    return object_add_tags(objects, object, json_set_new_array(parameters, "Tags"), "Key", "Value");
 }
 
 /* ---- The balancer ---- */
@@ -60,31 +54,20 @@ static const char *scheme_of(const struct object *object)
 
 static int balancer_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
+    (void)objects;
     return kind_copy(parameters, "Name", object, "name") | json_set_string(parameters, "Type", "network") |
            json_set_string(parameters, "Scheme", scheme_of(object)) |
-           kind_copy(parameters, "Subnets", object, "subnets") | add_tags(objects, object, parameters);
+           kind_copy(parameters, "Subnets", object, "subnets");
 }
 
-static int balancer_fill_destroy(const struct object *object, json_object *parameters)
+static int balancer_tell(json_object *seen, json_object *outputs)
 {
-    return json_set_string(parameters, "LoadBalancerArn", json_get_string(object->outputs, "id"));
-}
-
-static json_object *balancer_outputs(json_object *balancer)
-{
-    AUTO_JSON json_object *outputs = kind_made(balancer, NULL, "LoadBalancerArn");
-    return json_set_string(outputs, "address", json_get_string(balancer, "DNSName")) ? NULL : STEAL(outputs);
-}
-
-static json_object *balancer_made(const struct object *object, json_object *reply)
-{
-    (void)object;
-    return balancer_outputs(json_at(json_get_array(reply, "LoadBalancers"), 0));
+    return json_set_string(outputs, "address", json_get_string(seen, "DNSName"));
 }
 
 static void balancer_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
 {
-    json_object *balancer = find(snapshot, object, "LoadBalancerArn", "LoadBalancerName");
+    json_object *balancer = find_by(snapshot, object, "LoadBalancerName");
     if (!balancer)
         return;
     const char *state = json_get_string(json_get_object(balancer, "State"), "Code");
@@ -93,7 +76,7 @@ static void balancer_look(const struct snapshot *snapshot, const struct object *
                       : text_equals(state, "failed")     ? MEMORIES_STATE_BROKEN
                                                          : MEMORIES_STATE_READY;
     observed->poll_ms = PROVISIONING_POLL_MS;
-    observed->outputs = object->outputs ? NULL : balancer_outputs(balancer);
+    observed->outputs = object->outputs ? NULL : kind_outputs(object, balancer);
     if (observed->state == MEMORIES_STATE_BROKEN)
         plugin_log(snapshot->call, MEMORIES_LOG_WARNING, "AWS could not set up the load balancer: %s",
                    reason ? reason : "it gives no reason");
@@ -101,7 +84,7 @@ static void balancer_look(const struct snapshot *snapshot, const struct object *
 
 static int balancer_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
 {
-    json_object *balancer = find(snapshot, object, "LoadBalancerArn", "LoadBalancerName");
+    json_object *balancer = find_by(snapshot, object, "LoadBalancerName");
     json_object *zones = json_get_array(balancer, "AvailabilityZones");
     json_object *subnets = json_get_array(object->inputs, "subnets");
     if (!balancer || !subnets)
@@ -119,13 +102,8 @@ static int balancer_compare(const struct snapshot *snapshot, const struct object
 static int subnets_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
     (void)objects;
-    return balancer_fill_destroy(object, parameters) | kind_copy(parameters, "Subnets", object, "subnets");
-}
-
-/* Only its zones can change. */
-static int32_t balancer_update(struct objects *objects)
-{
-    return objects_change(objects, &aws_elb, "SetSubnets", subnets_fill);
+    return json_set_string(parameters, "LoadBalancerArn", object_text(object, "id")) |
+           kind_copy(parameters, "Subnets", object, "subnets");
 }
 
 static int balancer_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
@@ -133,9 +111,7 @@ static int balancer_count_calls(struct memories_call *call, json_object *operati
     int failed = 0;
     (void)call;
     for (size_t i = 0; i < json_count(operations); i++)
-        failed |= operation_is(json_at(operations, i), "update")
-                      ? calls_add(calls, "update", "SetSubnets", 1)
-                      : kind_count_calls(&kind_load_balancer, json_at(operations, i), calls);
+        failed |= kind_count_calls(&kind_load_balancer, json_at(operations, i), calls);
     return failed | calls_add(calls, "wait", "DescribeLoadBalancers", operations_count(operations, "delete"));
 }
 
@@ -145,15 +121,19 @@ const struct kind kind_load_balancer = {
     .list = LIST_BALANCERS,
     .service = &aws_elb,
     .create = "CreateLoadBalancer",
+    .update = "SetSubnets", /* only its zones can change */
     .destroy = "DeleteLoadBalancer",
+    .takes_tags = true,
+    .takes_time = true,
     .fill = balancer_fill,
-    .fill_destroy = balancer_fill_destroy,
-    .made = balancer_made,
-    .made_state = MEMORIES_STATE_PENDING,
+    .fill_update = subnets_fill,
+    .deleted_by = { { "LoadBalancerArn", "id" } },
+    .id_member = "LoadBalancerArn",
+    .tell = balancer_tell,
+    .reply_member = "LoadBalancers",
     .look = balancer_look,
     .compare = balancer_compare,
     .count_calls = balancer_count_calls,
-    .update_all = balancer_update,
 };
 
 /* ---- Target groups ---- */
@@ -161,6 +141,7 @@ const struct kind kind_load_balancer = {
 /* Its targets are addresses, because an instance can't be registered while it is stopped. */
 static int group_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
+    (void)objects;
     return kind_copy(parameters, "Name", object, "name") | kind_copy(parameters, "VpcId", object, "vpc") |
            json_set_string(parameters, "TargetType", "ip") | json_set_string(parameters, "Protocol", "TCP") |
            kind_copy(parameters, "Port", object, "port") | json_set_string(parameters, "HealthCheckProtocol", "HTTP") |
@@ -169,33 +150,17 @@ static int group_fill(const struct objects *objects, const struct object *object
            json_set_int(parameters, "HealthCheckIntervalSeconds", CHECK_INTERVAL_S) |
            json_set_int(parameters, "HealthCheckTimeoutSeconds", CHECK_TIMEOUT_S) |
            json_set_int(parameters, "HealthyThresholdCount", CHECKS_IN_A_ROW) |
-           json_set_int(parameters, "UnhealthyThresholdCount", CHECKS_IN_A_ROW) | add_tags(objects, object, parameters);
+           json_set_int(parameters, "UnhealthyThresholdCount", CHECKS_IN_A_ROW);
 }
 
-static int group_fill_destroy(const struct object *object, json_object *parameters)
+static json_object *group_find(const struct snapshot *snapshot, const struct object *object)
 {
-    return json_set_string(parameters, "TargetGroupArn", json_get_string(object->outputs, "id"));
-}
-
-static json_object *group_made(const struct object *object, json_object *reply)
-{
-    (void)object;
-    return kind_made(json_at(json_get_array(reply, "TargetGroups"), 0), NULL, "TargetGroupArn");
-}
-
-static void group_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
-{
-    json_object *group = find(snapshot, object, "TargetGroupArn", "TargetGroupName");
-    if (!group)
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : kind_made(group, NULL, "TargetGroupArn");
+    return find_by(snapshot, object, "TargetGroupName");
 }
 
 static int group_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
 {
-    json_object *group = find(snapshot, object, "TargetGroupArn", "TargetGroupName");
-    return kind_compare_number(object, "port", json_get(group, "Port"), names);
+    return kind_compare_number(object, "port", json_get(group_find(snapshot, object), "Port"), names);
 }
 
 const struct kind kind_target_group = {
@@ -205,11 +170,12 @@ const struct kind kind_target_group = {
     .service = &aws_elb,
     .create = "CreateTargetGroup",
     .destroy = "DeleteTargetGroup",
+    .takes_tags = true,
     .fill = group_fill,
-    .fill_destroy = group_fill_destroy,
-    .made = group_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = group_look,
+    .deleted_by = { { "TargetGroupArn", "id" } },
+    .id_member = "TargetGroupArn",
+    .reply_member = "TargetGroups",
+    .find = group_find,
     .compare = group_compare,
 };
 
@@ -241,21 +207,11 @@ static int attributes_fill(const struct objects *objects, const struct object *o
     return failed;
 }
 
-static json_object *attributes_made(const struct object *object, json_object *reply)
-{
-    static const char *const members[] = { "group" };
-    (void)reply;
-    return kind_tie(object, members, ARRAY_COUNT(members));
-}
-
 /* A group gets its listener after its attributes. So one that is in use has them, and no further call is needed. */
-static void attributes_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
+static json_object *attributes_find(const struct snapshot *snapshot, const struct object *object)
 {
     json_object *group = snapshot_find(snapshot, LIST_TARGET_GROUPS, "TargetGroupArn", object_text(object, "group"));
-    if (!group || (!object->outputs && !json_count(json_get_array(group, "LoadBalancerArns"))))
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : attributes_made(object, NULL);
+    return object->outputs || json_count(json_get_array(group, "LoadBalancerArns")) ? group : NULL;
 }
 
 const struct kind kind_target_group_attributes = {
@@ -264,48 +220,32 @@ const struct kind kind_target_group_attributes = {
     .service = &aws_elb,
     .create = "ModifyTargetGroupAttributes",
     .fill = attributes_fill,
-    .made = attributes_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = attributes_look,
+    .kept = { "group" },
+    .find = attributes_find,
 };
 
 /* ---- Listeners ---- */
 
 static int listener_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
+    (void)objects;
     json_object *action = json_add_new_object(json_set_new_array(parameters, "DefaultActions"));
     return json_set_string(action, "Type", "forward") | kind_copy(action, "TargetGroupArn", object, "group") |
            kind_copy(parameters, "LoadBalancerArn", object, "balancer") |
-           json_set_string(parameters, "Protocol", "TCP") | kind_copy(parameters, "Port", object, "port") |
-           add_tags(objects, object, parameters);
+           json_set_string(parameters, "Protocol", "TCP") | kind_copy(parameters, "Port", object, "port");
 }
 
-static int listener_fill_destroy(const struct object *object, json_object *parameters)
+static int listener_tell(json_object *seen, json_object *outputs)
 {
-    return json_set_string(parameters, "ListenerArn", json_get_string(object->outputs, "id"));
+    return json_set_string(outputs, "balancer", json_get_string(seen, "LoadBalancerArn"));
 }
 
-static json_object *listener_outputs(json_object *listener)
-{
-    AUTO_JSON json_object *outputs = kind_made(listener, NULL, "ListenerArn");
-    return json_set_string(outputs, "balancer", json_get_string(listener, "LoadBalancerArn")) ? NULL : STEAL(outputs);
-}
-
-static json_object *listener_made(const struct object *object, json_object *reply)
-{
-    (void)object;
-    return listener_outputs(json_at(json_get_array(reply, "Listeners"), 0));
-}
-
-static void listener_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
+static json_object *listener_find(const struct snapshot *snapshot, const struct object *object)
 {
     const char *arn = json_get_string(object->outputs, "id");
     const char *port = json_object_get_string(json_get(object->inputs, "port"));
     json_object *listener = snapshot_find(snapshot, LIST_LISTENERS, arn ? "ListenerArn" : "Port", arn ? arn : port);
-    if (!listener || !text_equals(json_get_string(listener, "LoadBalancerArn"), object_text(object, "balancer")))
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : listener_outputs(listener);
+    return json_says(listener, "LoadBalancerArn", object_text(object, "balancer")) ? listener : NULL;
 }
 
 const struct kind kind_listener = {
@@ -316,9 +256,11 @@ const struct kind kind_listener = {
     .service = &aws_elb,
     .create = "CreateListener",
     .destroy = "DeleteListener",
+    .takes_tags = true,
     .fill = listener_fill,
-    .fill_destroy = listener_fill_destroy,
-    .made = listener_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = listener_look,
+    .deleted_by = { { "ListenerArn", "id" } },
+    .id_member = "ListenerArn",
+    .tell = listener_tell,
+    .reply_member = "Listeners",
+    .find = listener_find,
 };

@@ -21,45 +21,52 @@ int kind_compare_number(const struct object *object, const char *input, json_obj
     return differs ? json_add_string(names, input) : 0;
 }
 
-json_object *kind_seen(const struct snapshot *snapshot, const struct object *object, const char *id_member)
+json_object *kind_find(const struct snapshot *snapshot, const struct object *object)
 {
+    const struct kind *kind = object->kind;
     const char *id = json_get_string(object->outputs, "id");
-    json_object *items = snapshot->lists[object->kind->list].items;
+    json_object *items = snapshot->lists[kind->list].items;
+    if (kind->find)
+        return kind->find(snapshot, object);
     if (id)
-        return snapshot_find(snapshot, object->kind->list, id_member, id);
+        return json_find(items, kind->id_member, id);
     for (size_t i = 0; i < json_count(items); i++)
         if (object_is_marked(object, json_get_array(json_at(items, i), "tagSet")))
             return json_at(items, i);
     return NULL;
 }
 
-static json_object *outputs_with_id(const char *id)
+json_object *kind_find_only(const struct snapshot *snapshot, const struct object *object)
 {
+    return json_at(snapshot->lists[object->kind->list].items, 0);
+}
+
+json_object *kind_outputs(const struct object *object, json_object *seen)
+{
+    const struct kind *kind = object->kind;
     AUTO_JSON json_object *outputs = json_object_new_object();
-    return !id || json_set_string(outputs, "id", id) ? NULL : STEAL(outputs);
+    int failed = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(kind->kept) && kind->kept[i]; i++)
+        failed |= json_set_string(outputs, kind->kept[i], object_text(object, kind->kept[i]));
+    if (kind->id_member) {
+        const char *id = json_get_string(seen, kind->id_member);
+        failed |= !id || json_set_string(outputs, "id", id);
+    }
+    return failed || (kind->tell && kind->tell(seen, outputs)) ? NULL : STEAL(outputs);
 }
 
-json_object *kind_made(json_object *reply, const char *container, const char *id_member)
+void kind_observe(const struct object *object, json_object *seen, struct observed *observed)
 {
-    return outputs_with_id(json_get_string(container ? json_get_object(reply, container) : reply, id_member));
-}
-
-void kind_look(const struct snapshot *snapshot, const struct object *object, const char *id_member,
-               struct observed *observed)
-{
-    json_object *found = kind_seen(snapshot, object, id_member);
-    if (!found)
+    if (!seen)
         return;
     observed->state = MEMORIES_STATE_READY;
-    if (!object->outputs)
-        observed->outputs = outputs_with_id(json_get_string(found, id_member));
+    observed->outputs = object->outputs ? NULL : kind_outputs(object, seen);
 }
 
-json_object *kind_tie(const struct object *object, const char *const *members, size_t count)
+void kind_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
 {
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    for (size_t i = 0; i < count; i++)
-        if (json_set_string(outputs, members[i], object_text(object, members[i])))
-            return NULL;
-    return STEAL(outputs);
+    if (object->kind->look)
+        object->kind->look(snapshot, object, observed);
+    else
+        kind_observe(object, kind_find(snapshot, object), observed);
 }

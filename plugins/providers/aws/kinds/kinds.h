@@ -52,14 +52,16 @@ static inline const struct kind *kind_of(const char *type)
     return kinds_find(kinds, KINDS_COUNT, type);
 }
 
-/* Finds an object in the snapshot by its id or its marks. NULL: it is not there. */
-json_object *kind_seen(const struct snapshot *snapshot, const struct object *object, const char *id_member);
-/* {"id": …} out of the reply's `container` (NULL: the reply itself), and such a look. */
-json_object *kind_made(json_object *reply, const char *container, const char *id_member);
-void kind_look(const struct snapshot *snapshot, const struct object *object, const char *id_member,
-               struct observed *observed);
-/* The outputs of a connection, such as an attachment, are what it connects: members of its inputs (or outputs). */
-json_object *kind_tie(const struct object *object, const char *const *members, size_t count);
+/* What the snapshot has of an object, borrowed; NULL: nothing. */
+json_object *kind_find(const struct snapshot *snapshot, const struct object *object);
+/* A `find` for kinds whose list is asked for by the object's name, and has nothing else. */
+json_object *kind_find_only(const struct snapshot *snapshot, const struct object *object);
+/* The outputs of an object that AWS shows like this. New; NULL: no memory, or its id is missing. */
+json_object *kind_outputs(const struct object *object, json_object *seen);
+/* The observed state of an object, which begins as ABSENT. */
+void kind_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed);
+/* For a kind's own `look`: it is READY unless `seen` is NULL, and gets its outputs if it has none. */
+void kind_observe(const struct object *object, json_object *seen, struct observed *observed);
 /* Adds the input's name when its value is known, and is not the one that is there. */
 int kind_compare_text(const struct object *object, const char *input, const char *present, json_object *names);
 int kind_compare_number(const struct object *object, const char *input, json_object *present, json_object *names);

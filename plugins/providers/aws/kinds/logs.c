@@ -45,12 +45,8 @@ static json_object *log_group_outputs(const struct object *object, bool shared)
 /* `parameters` is taken over; NULL: no memory. An error is in the reply. */
 static int32_t ask(struct objects *objects, const char *action, json_object *parameters, struct aws_reply *reply)
 {
-    const struct aws_request request = { &aws_logs, action, parameters };
-    *reply = (struct aws_reply){ 0 };
-    int32_t code = parameters ? aws_send(&aws_of(objects)->client, objects->call, objects->region, &request, 1, reply)
-                              : plugin_no_memory(objects->call);
-    json_object_put(parameters);
-    return code;
+    AUTO_JSON json_object *taken = parameters;
+    return objects_request(objects, &aws_logs, action, taken, reply);
 }
 
 static json_object *with_name(const struct object *object)
@@ -117,10 +113,8 @@ static int32_t join(struct objects *objects, const struct object *object, struct
     }
     if (code || reply->error.code || owners->is_used)
         return code;
-    if (owners->creator) {
-        aws_replies_clear(reply, 1);
+    if (owners->creator)
         return ask(objects, "TagResource", with_user(objects, object, false), reply);
-    }
     plugin_log(objects->call, MEMORIES_LOG_WARNING,
                "the log group %s is there already: it is used as it is, and will not be deleted",
                object_text(object, "log_group"));
@@ -141,16 +135,13 @@ static int32_t log_group_create(struct objects *objects)
 {
     struct object *object = &objects->items[0]; /* a deployment has one */
     struct owners owners = { .creator = objects->cloud->deployment };
-    struct aws_reply reply;
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     int32_t code = ask(objects, "CreateLogGroup", with_user(objects, object, true), &reply);
     object_note_effect(objects, object, code == MEMORIES_CANCELLED || aws_reply_may_have_effect(&reply));
-    if (!code && failure_is_duplicate(reply.code)) {
-        aws_replies_clear(&reply, 1);
+    if (!code && failure_is_duplicate(reply.code))
         code = join(objects, object, &owners, &reply);
-    }
     bool is_creator = owners.creator && !strcmp(owners.creator, objects->cloud->deployment);
     if (!code && !reply.error.code && is_creator) {
-        aws_replies_clear(&reply, 1);
         code = set_retention(objects, object, &reply);
         if (reply.error.code && !failure_may_pass(reply.error.code))
             reply.error.code = MEMORIES_FAILED; /* the creation as such was not refused */
@@ -162,20 +153,16 @@ static int32_t log_group_create(struct objects *objects)
         object_fail(objects, object, &reply.error);
     else if (!code)
         object_answer(objects, object, MEMORIES_STATE_READY, log_group_outputs(object, !owners.creator), 0);
-    aws_replies_clear(&reply, 1);
     return code;
 }
 
 static int32_t log_group_update(struct objects *objects)
 {
     struct object *object = &objects->items[0];
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     int32_t code = is_foreign(object) ? MEMORIES_OK : set_retention(objects, object, &reply);
-    if (!code && reply.error.code)
-        object_fail(objects, object, &reply.error);
-    else if (!code)
-        object_answer(objects, object, MEMORIES_STATE_READY, NULL, 0);
-    aws_replies_clear(&reply, 1);
+    if (!code)
+        object_conclude(objects, object, &reply.error, MEMORIES_STATE_READY);
     return code;
 }
 
@@ -183,37 +170,29 @@ static int32_t log_group_update(struct objects *objects)
 
 static bool has_users(json_object *tags)
 {
-    bool found = false;
-    if (tags) {
-        json_object_object_foreach(tags, key, value) {
-            (void)value;
-            found = found || !strncmp(key, TAG_USER, strlen(TAG_USER));
-        }
+    json_each_member(tags, key, value) {
+        if (text_begins_with(key, TAG_USER))
+            return true;
     }
-    return found;
+    return false;
 }
 
 static int32_t log_group_destroy(struct objects *objects)
 {
     struct object *object = &objects->items[0];
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     if (object->answered)
         return MEMORIES_OK;
     int32_t code =
         is_foreign(object) ? MEMORIES_OK : ask(objects, "UntagResource", without_user(objects, object), &reply);
-    if (!code && !reply.error.code && !is_foreign(object)) {
-        aws_replies_clear(&reply, 1);
+    if (!code && !reply.error.code && !is_foreign(object))
         code = ask(objects, "ListTagsForResource", with_arn(objects, object), &reply);
-    }
-    if (!code && !reply.error.code && !is_foreign(object) && !has_users(json_get_object(reply.document, "tags"))) {
-        aws_replies_clear(&reply, 1);
+    if (!code && !reply.error.code && !is_foreign(object) && !has_users(json_get_object(reply.document, "tags")))
         code = ask(objects, "DeleteLogGroup", with_name(object), &reply);
-    }
     if (!code && reply.error.code && !failure_is_not_found(reply.code))
         object_fail(objects, object, &reply.error);
     else if (!code)
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
-    aws_replies_clear(&reply, 1);
     return code;
 }
 

@@ -208,12 +208,9 @@ static int32_t take_step(struct objects *objects, const struct step *step)
     struct aws_reply *replies = plugin_allocate(objects->call, (most + 1) * sizeof *replies);
     if (failed || !requests || !replies)
         return plugin_no_memory(objects->call);
-    json_object_object_foreach(by_group, group, parameters) {
-        (void)group;
+    json_each_member(by_group, group, parameters)
         requests[count++] = (struct aws_request){ &aws_elb, step->action, parameters };
-    }
-    int32_t code = count ? aws_send(&aws_of(objects)->client, objects->call, objects->region, requests, count, replies)
-                         : MEMORIES_OK;
+    int32_t code = count ? objects_send(objects, requests, count, replies) : MEMORIES_OK;
     for (size_t i = 0; i < objects->count; i++) {
         struct object *object = &objects->items[i];
         if (!code && !object->answered)
@@ -223,15 +220,6 @@ static int32_t take_step(struct objects *objects, const struct step *step)
     }
     aws_replies_clear(replies, count);
     return code;
-}
-
-static void answer_registered(const struct objects *objects, struct object *object)
-{
-    json_object *outputs = outputs_of(object->inputs, HEALTH_INITIAL, NULL);
-    if (outputs)
-        object_answer(objects, object, MEMORIES_STATE_READY, outputs, 0);
-    else
-        object_fail_for_memory(objects, object);
 }
 
 /* Creates and updates. Both requests can be repeated. */
@@ -246,7 +234,8 @@ static int32_t members_register(struct objects *objects)
         code = take_step(objects, &registration);
     for (size_t i = 0; !code && i < objects->count; i++)
         if (!objects->items[i].answered)
-            answer_registered(objects, &objects->items[i]);
+            object_answer_new(objects, &objects->items[i], MEMORIES_STATE_READY,
+                              outputs_of(objects->items[i].inputs, HEALTH_INITIAL, NULL), 0);
     return code;
 }
 

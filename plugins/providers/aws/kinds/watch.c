@@ -11,32 +11,6 @@
 
 /* ---- Topic and who listens to it: "topic" is its ARN, which follows from its name ---- */
 
-static int topic_fill(const struct objects *objects, const struct object *object, json_object *parameters)
-{
-    return kind_copy(parameters, "Name", object, "name") |
-           object_add_tags(objects, object, json_set_new_array(parameters, "Tags"), "Key", "Value");
-}
-
-static int topic_fill_destroy(const struct object *object, json_object *parameters)
-{
-    return json_set_string(parameters, "TopicArn", object_text(object, "topic"));
-}
-
-static json_object *topic_made(const struct object *object, json_object *reply)
-{
-    static const char *const members[] = { "topic" };
-    (void)reply;
-    return kind_tie(object, members, ARRAY_COUNT(members));
-}
-
-static void topic_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
-{
-    if (!json_count(snapshot->lists[LIST_TOPIC].items))
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : topic_made(object, NULL);
-}
-
 const struct kind kind_topic = {
     .type = "aws.topic",
     .list = LIST_TOPIC,
@@ -44,11 +18,11 @@ const struct kind kind_topic = {
     .service = &aws_sns,
     .create = "CreateTopic",
     .destroy = "DeleteTopic",
-    .fill = topic_fill,
-    .fill_destroy = topic_fill_destroy,
-    .made = topic_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = topic_look,
+    .takes_tags = true,
+    .created_with = { { "Name", "name" } },
+    .deleted_by = { { "TopicArn", "topic" } },
+    .kept = { "topic" },
+    .find = kind_find_only,
 };
 
 static int subscription_fill(const struct objects *objects, const struct object *object, json_object *parameters)
@@ -58,21 +32,12 @@ static int subscription_fill(const struct objects *objects, const struct object 
            kind_copy(parameters, "Endpoint", object, "address");
 }
 
-static json_object *subscription_made(const struct object *object, json_object *reply)
-{
-    static const char *const members[] = { "topic", "address" };
-    (void)reply;
-    return kind_tie(object, members, ARRAY_COUNT(members));
-}
-
 /* A subscription is ready once it was requested, whether or not the recipient has confirmed it. AWS deletes an
  * unconfirmed one after some days, and the others with their topic. */
-static void subscription_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
+static json_object *subscription_find(const struct snapshot *snapshot, const struct object *object)
 {
-    if (!object->outputs && !snapshot_find(snapshot, LIST_SUBSCRIPTIONS, "Endpoint", object_text(object, "address")))
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : subscription_made(object, NULL);
+    json_object *listed = snapshot_find(snapshot, LIST_SUBSCRIPTIONS, "Endpoint", object_text(object, "address"));
+    return listed ? listed : object->outputs;
 }
 
 const struct kind kind_subscription = {
@@ -82,9 +47,8 @@ const struct kind kind_subscription = {
     .service = &aws_sns,
     .create = "Subscribe",
     .fill = subscription_fill,
-    .made = subscription_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = subscription_look,
+    .kept = { "topic", "address" },
+    .find = subscription_find,
 };
 
 /* ---- Alarms ---- */
@@ -131,7 +95,7 @@ static int alarm_fill(const struct objects *objects, const struct object *object
                  kind_copy(parameters, "Threshold", object, "threshold") |
                  json_set_string(parameters, "ComparisonOperator", "GreaterThanThreshold") |
                  json_set_string(parameters, "TreatMissingData", "missing") |
-                 object_add_tags(objects, object, json_set_new_array(parameters, "Tags"), "Key", "Value");
+                 object_add_tags(objects, object, json_set_new_array(parameters, "Tags"));
     if (topic)
         failed |= json_add_string(json_set_new_array(parameters, "AlarmActions"), topic);
     if (!strcmp(watched, "disk"))
@@ -144,25 +108,9 @@ static int alarm_fill(const struct objects *objects, const struct object *object
                        instance);
 }
 
-static json_object *alarm_made(const struct object *object, json_object *reply)
+static json_object *alarm_find(const struct snapshot *snapshot, const struct object *object)
 {
-    static const char *const members[] = { "name" };
-    (void)reply;
-    return kind_tie(object, members, ARRAY_COUNT(members));
-}
-
-static void alarm_look(const struct snapshot *snapshot, const struct object *object, struct observed *observed)
-{
-    if (!snapshot_find(snapshot, LIST_ALARMS, "AlarmName", object_text(object, "name")))
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    observed->outputs = object->outputs ? NULL : alarm_made(object, NULL);
-}
-
-/* PutMetricAlarm replaces the definition of an existing alarm. */
-static int32_t alarm_update(struct objects *objects)
-{
-    return objects_change(objects, &aws_cloudwatch, "PutMetricAlarm", alarm_fill);
+    return snapshot_find(snapshot, LIST_ALARMS, "AlarmName", object_text(object, "name"));
 }
 
 /* All in one request, a hundred at a time; those that are gone already are no matter. */
@@ -172,27 +120,20 @@ static int32_t delete_alarms(struct objects *objects, size_t first, size_t count
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
     json_object *names = json_set_new_array(parameters, "AlarmNames");
-    const struct aws_request request = { &aws_cloudwatch, "DeleteAlarms", parameters };
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     int failed = 0;
     for (size_t i = first; i < first + count; i++)
         if (!objects->items[i].answered)
             failed |= json_add_string(names, object_text(&objects->items[i], "name"));
     if (failed || !names)
         return plugin_no_memory(objects->call);
-    int32_t code = json_count(names)
-                       ? aws_send(&aws_of(objects)->client, objects->call, objects->region, &request, 1, &reply)
-                       : MEMORIES_OK;
-    bool refused = reply.error.code && !failure_is_not_found(reply.code);
-    for (size_t i = first; !code && i < first + count; i++) {
-        if (objects->items[i].answered)
-            continue;
-        if (refused)
-            object_fail(objects, &objects->items[i], &reply.error);
-        else
-            object_answer(objects, &objects->items[i], MEMORIES_STATE_ABSENT, NULL, 0);
-    }
-    aws_replies_clear(&reply, 1);
+    int32_t code =
+        json_count(names) ? objects_request(objects, &aws_cloudwatch, "DeleteAlarms", parameters, &reply) : MEMORIES_OK;
+    if (failure_is_not_found(reply.code))
+        reply.error.code = MEMORIES_OK;
+    for (size_t i = first; !code && i < first + count; i++)
+        if (!objects->items[i].answered)
+            object_conclude(objects, &objects->items[i], &reply.error, MEMORIES_STATE_ABSENT);
     return code;
 }
 
@@ -208,7 +149,7 @@ static int32_t alarm_destroy(struct objects *objects)
 
 static int alarm_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
 {
-    json_object *alarm = snapshot_find(snapshot, LIST_ALARMS, "AlarmName", object_text(object, "name"));
+    json_object *alarm = alarm_find(snapshot, object);
     return kind_compare_number(object, "threshold", json_get(alarm, "Threshold"), names) |
            kind_compare_number(object, "periods", json_get(alarm, "EvaluationPeriods"), names);
 }
@@ -227,13 +168,13 @@ const struct kind kind_alarm = {
     .list = LIST_ALARMS,
     .service = &aws_cloudwatch,
     .create = "PutMetricAlarm",
+    .update = "PutMetricAlarm", /* which replaces the definition of an existing one */
     .calls_per_s = 3,
     .fill = alarm_fill,
-    .made = alarm_made,
-    .made_state = MEMORIES_STATE_READY,
-    .look = alarm_look,
+    .fill_update = alarm_fill,
+    .kept = { "name" },
+    .find = alarm_find,
     .compare = alarm_compare,
     .count_calls = alarm_count_calls,
-    .update_all = alarm_update,
     .destroy_all = alarm_destroy,
 };

@@ -31,21 +31,19 @@ static int32_t mark(struct objects *objects, struct object *const *done, size_t 
     AUTO_JSON json_object *parameters = json_object_new_object();
     json_object *ids = json_set_new_array(parameters, "ResourceId");
     json_object *tag = json_add_new_object(json_set_new_array(parameters, "Tag"));
-    const struct aws_request request = { &aws_ec2, "CreateTags", parameters };
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     int failed = json_set_string(tag, "Key", USER_DATA_MARK) | json_set_string(tag, "Value", USER_DATA_FORGOTTEN);
     for (size_t i = 0; i < count; i++)
         failed |= json_add_string(ids, json_get_string(done[i]->outputs, "instance_id"));
     if (failed)
         return plugin_no_memory(objects->call);
-    int32_t code = aws_send(&aws_of(objects)->client, objects->call, objects->region, &request, 1, &reply);
+    int32_t code = objects_request(objects, &aws_ec2, "CreateTags", parameters, &reply);
     for (size_t i = 0; !code && i < count; i++) {
         if (reply.error.code)
             object_fail(objects, done[i], &reply.error);
         else
             object_answer_forgotten(objects, done[i], MEMORIES_STATE_STOPPED);
     }
-    aws_replies_clear(&reply, 1);
     return code;
 }
 
@@ -59,7 +57,7 @@ int32_t objects_forget(struct objects *objects)
     for (size_t i = 0; !code && i < objects->count; i++)
         code = compose(objects, &objects->items[i], &requests[i]);
     if (!code)
-        code = aws_send(&aws_of(objects)->client, objects->call, objects->region, requests, objects->count, replies);
+        code = objects_send(objects, requests, objects->count, replies);
     for (size_t i = 0; !code && i < objects->count; i++) {
         if (replies[i].error.code)
             object_fail(objects, &objects->items[i], &replies[i].error);

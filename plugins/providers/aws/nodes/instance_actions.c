@@ -27,11 +27,7 @@ int32_t instances_ask(struct objects *objects, const char *action, struct object
                       struct aws_reply *reply)
 {
     AUTO_JSON json_object *parameters = ids_of(chosen, count);
-    const struct aws_request request = { &aws_ec2, action, parameters };
-    *reply = (struct aws_reply){ 0 };
-    if (!parameters)
-        return plugin_no_memory(objects->call);
-    return aws_send(&aws_of(objects)->client, objects->call, objects->region, &request, 1, reply);
+    return objects_request(objects, &aws_ec2, action, parameters, reply);
 }
 
 /* ---- Instances that AWS does not know ---- */
@@ -122,9 +118,7 @@ static int32_t ask_in_parts(struct objects *objects, const struct instance_actio
             (struct aws_request){ &aws_ec2, action->name, ids_of(chosen + firsts[i], firsts[i + 1] - firsts[i]) };
         failed |= !requests[i].parameters;
     }
-    int32_t code = failed
-                       ? plugin_no_memory(objects->call)
-                       : aws_send(&aws_of(objects)->client, objects->call, objects->region, requests, parts, replies);
+    int32_t code = failed ? plugin_no_memory(objects->call) : objects_send(objects, requests, parts, replies);
     for (size_t i = 0; i < parts; i++) {
         if (!code)
             code = take_or_cut(objects, action, chosen + firsts[i], firsts[i + 1] - firsts[i], &replies[i]);
@@ -153,7 +147,7 @@ int32_t instances_act(struct objects *objects, const struct instance_action *act
 {
     struct object **chosen = plugin_allocate(objects->call, (objects->count + 1) * sizeof(struct object *));
     size_t count = 0;
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     if (!chosen)
         return plugin_no_memory(objects->call);
     for (size_t i = 0; i < objects->count; i++)
@@ -164,6 +158,5 @@ int32_t instances_act(struct objects *objects, const struct instance_action *act
     qsort(chosen, count, sizeof *chosen, compare_zones);
     if (!code && count)
         code = take_or_cut(objects, action, chosen, count, &reply);
-    aws_replies_clear(&reply, 1);
     return code;
 }

@@ -10,16 +10,10 @@
 #include "plugins/providers/aws/api/denial.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/nodes/instance.h"
-#include "plugins/providers/aws/prepare/questions.h"
 #include "sdk/kit/plugin.h"
 
 /* The pause before the instance is asked whether it has the address. */
 #define ASSOCIATION_POLL_MS 250
-
-static int32_t send_one(struct objects *objects, const struct aws_request *request, struct aws_reply *reply)
-{
-    return aws_send(&aws_of(objects)->client, objects->call, objects->region, request, 1, reply);
-}
 
 /* ---- Getting it ---- */
 
@@ -48,9 +42,9 @@ int32_t instance_associate(struct objects *objects, struct object *object, struc
     if (!parameters)
         return plugin_no_memory(objects->call);
     const struct aws_request request = { &aws_ec2, "AssociateAddress", parameters };
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     plugin_host->progress(objects->call, object->index, "gets its static address");
-    int32_t code = send_one(objects, &request, &reply);
+    int32_t code = objects_send(objects, &request, 1, &reply);
     if (!code)
         code = denial_examine(objects, &request, &reply);
     if (!code && may_be_too_early(reply.code))
@@ -59,26 +53,19 @@ int32_t instance_associate(struct objects *objects, struct object *object, struc
         object_fail(objects, object, &reply.error);
     observed->state = MEMORIES_STATE_PENDING;
     observed->poll_ms = ASSOCIATION_POLL_MS;
-    aws_replies_clear(&reply, 1);
     return code;
 }
 
 /* ---- Losing it ---- */
 
-static int add_filter(json_object *parameters, const char *name, const char *value)
-{
-    json_object *values = json_object_new_array();
-    return json_add_string(values, value) | questions_filter(parameters, name, values);
-}
-
 /* An address that somebody else has given to the instance lacks the tag, and stays. */
 static int32_t list_own_address(struct objects *objects, const struct object *object, struct aws_reply *reply)
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
-    if (add_filter(parameters, "instance-id", json_get_string(object->outputs, "instance_id")) |
-        add_filter(parameters, "tag:" TAG_DEPLOYMENT, objects->cloud->deployment))
+    if (aws_add_filter(parameters, "instance-id", json_get_string(object->outputs, "instance_id")) |
+        aws_add_filter(parameters, "tag:" TAG_DEPLOYMENT, objects->cloud->deployment))
         return plugin_no_memory(objects->call);
-    return send_one(objects, &(struct aws_request){ &aws_ec2, "DescribeAddresses", parameters }, reply);
+    return objects_request(objects, &aws_ec2, "DescribeAddresses", parameters, reply);
 }
 
 int32_t instance_disassociate(struct objects *objects, const struct object *object, const struct observed *observed,
@@ -95,8 +82,7 @@ int32_t instance_disassociate(struct objects *objects, const struct object *obje
     AUTO_JSON json_object *parameters = json_object_new_object();
     if (json_set_string(parameters, "AssociationId", association))
         return plugin_no_memory(objects->call);
-    aws_replies_clear(reply, 1);
-    code = send_one(objects, &(struct aws_request){ &aws_ec2, "DisassociateAddress", parameters }, reply);
+    code = objects_request(objects, &aws_ec2, "DisassociateAddress", parameters, reply);
     if (failure_is_not_found(reply->code))
         reply->error.code = MEMORIES_OK;
     return code;

@@ -55,13 +55,6 @@ bool instance_is_as_wanted(struct objects *objects, const struct object *object,
 
 /* ---- Requests ---- */
 
-static int32_t ask(struct objects *objects, const char *action, json_object *parameters, struct aws_reply *reply)
-{
-    const struct aws_request request = { &aws_ec2, action, parameters };
-    aws_replies_clear(reply, 1);
-    return aws_send(&aws_of(objects)->client, objects->call, objects->region, &request, 1, reply);
-}
-
 static int32_t set_attribute(struct objects *objects, const struct object *object, const char *name, const char *value,
                              struct aws_reply *reply)
 {
@@ -69,7 +62,7 @@ static int32_t set_attribute(struct objects *objects, const struct object *objec
     if (json_set_string(parameters, "InstanceId", id_of(object)) |
         json_set_string(json_set_new_object(parameters, name), "Value", value))
         return plugin_no_memory(objects->call);
-    return ask(objects, "ModifyInstanceAttribute", parameters, reply);
+    return objects_request(objects, &aws_ec2, "ModifyInstanceAttribute", parameters, reply);
 }
 
 /* Says too that the user data may hold secrets, so that the next `stop` takes them out. */
@@ -83,7 +76,7 @@ static int32_t set_fingerprint(struct objects *objects, const struct object *obj
         json_set_string(runs, "Key", TAG_RUNS) | json_set_string(runs, "Value", fingerprint) |
         json_set_string(secrets, "Key", USER_DATA_MARK) | json_set_string(secrets, "Value", USER_DATA_HELD))
         return plugin_no_memory(objects->call);
-    return ask(objects, "CreateTags", parameters, reply);
+    return objects_request(objects, &aws_ec2, "CreateTags", parameters, reply);
 }
 
 /* ---- Steps ---- */
@@ -100,7 +93,7 @@ static int32_t note_told(struct objects *objects, const struct object *object, c
 /* Tags the instance with what it is known to run. It runs that without the tag as well, so a refusal is only told. */
 static int32_t confirm(struct objects *objects, const struct object *object, const char *fingerprint)
 {
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     int32_t code = note_told(objects, object, fingerprint);
     if (!code)
         code = set_fingerprint(objects, object, fingerprint, &reply);
@@ -108,7 +101,6 @@ static int32_t confirm(struct objects *objects, const struct object *object, con
         plugin_log(objects->call, MEMORIES_LOG_WARNING,
                    "%s: the tag " TAG_RUNS " can't be set, so the next update of this node restarts it: %s",
                    object->operation->key, reply.error.message);
-    aws_replies_clear(&reply, 1);
     return code;
 }
 
@@ -142,7 +134,6 @@ int32_t instance_change(struct objects *objects, const struct object *object, co
         has_type(object, observed) ? MEMORIES_OK : set_attribute(objects, object, "InstanceType", type, reply);
     if (code || reply->error.code)
         return code;
-    aws_replies_clear(reply, 1);
     code = instance_disassociate(objects, object, observed, reply);
     if (code || reply->error.code || has_user_data(objects, object, observed, fingerprint))
         return code;

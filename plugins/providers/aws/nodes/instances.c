@@ -23,14 +23,8 @@ static void take_destroyed(struct objects *objects, struct object *object)
 static bool has_ended(json_object *reply, const struct object *object)
 {
     const char *id = json_get_string(object->outputs, "instance_id");
-    json_object *instances = json_get_array(reply, "instancesSet");
-    for (size_t i = 0; id && i < json_count(instances); i++) {
-        const char *found = json_get_string(json_at(instances, i), "instanceId");
-        const char *state = json_get_string(json_get_object(json_at(instances, i), "currentState"), "name");
-        if (found && state && !strcmp(found, id))
-            return !strcmp(state, "terminated");
-    }
-    return false;
+    json_object *instance = json_find(json_get(reply, "instancesSet"), "instanceId", id);
+    return json_says(json_get_object(instance, "currentState"), "name", "terminated");
 }
 
 static void take_change(struct objects *objects, struct object *object, const struct aws_reply *reply)
@@ -127,7 +121,7 @@ static void note_late_refusal(const struct objects *objects, const struct object
 /* The next step of an update, or of a creation that is to end switched off, from what the instance is now. */
 static int32_t instance_advance(struct objects *objects, struct object *object, struct observed *observed)
 {
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     struct object *chosen[] = { object };
     int32_t code = MEMORIES_OK;
     judge_start(objects, object, observed);
@@ -150,7 +144,6 @@ static int32_t instance_advance(struct objects *objects, struct object *object, 
     else if (!as_wanted)
         code = instance_change(objects, object, observed, wanted, &reply);
     if (!code && !reply.error.code && stopped && on) {
-        aws_replies_clear(&reply, 1);
         code = instances_ask(objects, "StartInstances", chosen, 1, &reply);
         if (!code && !reply.error.code)
             note_start(objects, object);
@@ -161,7 +154,6 @@ static int32_t instance_advance(struct objects *objects, struct object *object, 
         observed->state = MEMORIES_STATE_PENDING;
         observed->poll_ms = 1;
     }
-    aws_replies_clear(&reply, 1);
     return code;
 }
 
@@ -200,7 +192,7 @@ static int32_t switch_monitoring(struct objects *objects, bool on)
 {
     struct object **chosen = plugin_host->allocate(objects->call, (objects->count + 1) * sizeof(struct object *));
     const char *action = on ? "MonitorInstances" : "UnmonitorInstances";
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     size_t count = 0;
     if (!chosen)
         return plugin_no_memory(objects->call);
@@ -210,7 +202,6 @@ static int32_t switch_monitoring(struct objects *objects, bool on)
     int32_t code = count ? instances_ask_present(objects, action, chosen, &count, take_lost, &reply) : MEMORIES_OK;
     if (!code)
         take_monitoring(objects, on, chosen, count, &reply.error);
-    aws_replies_clear(&reply, 1);
     return code;
 }
 

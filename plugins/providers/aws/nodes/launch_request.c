@@ -101,7 +101,7 @@ static int add_marks(const struct objects *objects, const struct launch *launch)
         if (!i)
             failed |= add_tag(tags, USER_DATA_MARK, USER_DATA_HELD);
         if (launch->count == 1)
-            failed |= object_add_tags(objects, launch->example, tags, "Key", "Value");
+            failed |= object_add_tags(objects, launch->example, tags);
         else
             failed |= add_tag(tags, "Name", objects->cloud->deployment) |
                       add_tag(tags, TAG_DEPLOYMENT, objects->cloud->deployment) |

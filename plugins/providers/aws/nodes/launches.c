@@ -210,7 +210,7 @@ static int32_t send_launches(struct objects *objects, struct launch *launches, s
     if (!code && any_new)
         launches_remember(call, aws_of(objects), launches, count);
     if (!code && count)
-        code = aws_send(&aws_of(objects)->client, call, objects->region, requests, count, replies);
+        code = objects_send(objects, requests, count, replies);
     for (size_t i = 0; replies && i < count; i++) {
         for (size_t k = 0; k < launches[i].count; k++)
             if (launches[i].members[k])

@@ -1,8 +1,6 @@
 /* holders.c - what still uses an object that AWS refuses to delete, see holders.h */
 #include "plugins/providers/aws/objects/holders.h"
 
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/aws/objects/snapshot.h"
@@ -15,14 +13,7 @@
 /* A VPC's own group and route table go with it. */
 static bool goes_along(json_object *item)
 {
-    const char *name = json_get_string(item, "groupName");
-    json_object *associations = json_get_array(item, "associationSet");
-    bool along = name && !strcmp(name, "default");
-    for (size_t i = 0; i < json_count(associations); i++) {
-        const char *is_main = json_get_string(json_at(associations, i), "main");
-        along = along || (is_main && !strcmp(is_main, "true"));
-    }
-    return along;
+    return json_says(item, "groupName", "default") || json_find(json_get(item, "associationSet"), "main", "true");
 }
 
 /* Adds what is known of an object that still uses another: what it is attached to, its owner, and its name. Interfaces
@@ -59,10 +50,7 @@ static void tell_holders(struct buffer *text, const struct holder *holder, json_
 static json_object *question_about(const struct holder *holder, const struct object *object)
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
-    json_object *one = json_add_new_object(json_set_new_array(parameters, "Filter"));
-    int failed = json_set_string(one, "Name", holder->filter) |
-                 json_add_string(json_set_new_array(one, "Value"), object_text(object, holder->member));
-    return failed ? NULL : STEAL(parameters);
+    return aws_add_filter(parameters, holder->filter, object_text(object, holder->member)) ? NULL : STEAL(parameters);
 }
 
 const char *object_holders(struct objects *objects, const struct object *object)
@@ -75,8 +63,7 @@ const char *object_holders(struct objects *objects, const struct object *object)
     for (; holders && count < HOLDERS_MAX && holders[count].action; count++)
         requests[count] =
             (struct aws_request){ &aws_ec2, holders[count].action, question_about(&holders[count], object) };
-    bool answered =
-        count && !aws_send(&aws_of(objects)->client, objects->call, objects->region, requests, count, replies);
+    bool answered = count && !objects_send(objects, requests, count, replies);
     for (size_t i = 0; i < count; i++) {
         if (answered)
             tell_holders(&text, &holders[i], json_get_array(replies[i].document, holders[i].list));

@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/aws/api/failure.h"
+#include "plugins/providers/aws/kinds/kinds.h"
 #include "sdk/kit/plugin.h"
 
 static const char *recorded_id(const struct object *object)
@@ -162,7 +163,7 @@ int32_t objects_read(struct objects *objects)
         struct observed observed = { .state = MEMORIES_STATE_ABSENT };
         if (object->answered || list_failed(objects, snapshot, object))
             continue;
-        object->kind->look(snapshot, object, &observed);
+        kind_look(snapshot, object, &observed);
         if (object->kind->advance && object->outputs)
             code = object->kind->advance(objects, object, &observed);
         if (!code && !object->answered)
@@ -192,7 +193,7 @@ int32_t objects_look_for(struct objects *objects,
         struct observed observed = { .state = MEMORIES_STATE_ABSENT };
         if (!is_sought(objects, object) || list_failed(objects, snapshot, object))
             continue;
-        object->kind->look(snapshot, object, &observed);
+        kind_look(snapshot, object, &observed);
         take(objects, object, &observed);
     }
     snapshot_clear(snapshot);

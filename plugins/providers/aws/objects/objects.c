@@ -1,8 +1,6 @@
 /* objects.c - how objects of AWS are made, looked at, changed and removed, see objects.h */
 #include "plugins/providers/aws/objects/objects.h"
 
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/aws/api/denial.h"
@@ -49,8 +47,7 @@ int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memori
 
 /* ---- Marks ---- */
 
-int object_add_tags(const struct objects *objects, const struct object *object, json_object *tags, const char *key_name,
-                    const char *value_name)
+int object_add_tags(const struct objects *objects, const struct object *object, json_object *tags)
 {
     const char *name = json_get_string(object->inputs, "name");
     const struct {
@@ -64,27 +61,32 @@ int object_add_tags(const struct objects *objects, const struct object *object, 
         if (!marks[i].value)
             continue;
         json_object *tag = json_add_new_object(tags);
-        failed |= json_set_string(tag, key_name, marks[i].key) | json_set_string(tag, value_name, marks[i].value);
+        failed |= json_set_string(tag, "Key", marks[i].key) | json_set_string(tag, "Value", marks[i].value);
     }
     return failed;
-}
-
-int object_add_tag_specification(const struct objects *objects, const struct object *object, json_object *parameters,
-                                 const char *resource_type)
-{
-    json_object *list = json_get_array(parameters, "TagSpecification");
-    json_object *specification = json_add_new_object(list ? list : json_set_new_array(parameters, "TagSpecification"));
-    int failed = json_set_string(specification, "ResourceType", resource_type);
-    return failed | object_add_tags(objects, object, json_set_new_array(specification, "Tag"), "Key", "Value");
 }
 
 bool object_is_marked(const struct object *object, json_object *tags)
 {
     const char *key = tag_of(tags, TAG_KEY), *token = tag_of(tags, TAG_TOKEN), *wanted = object->operation->token;
-    return key && !strcmp(key, object->operation->key) && (!wanted || !*wanted || (token && !strcmp(token, wanted)));
+    return text_equals(key, object->operation->key) && (!wanted || !*wanted || text_equals(token, wanted));
 }
 
 /* ---- Asking ---- */
+
+int32_t objects_send(struct objects *objects, const struct aws_request *requests, size_t count,
+                     struct aws_reply *replies)
+{
+    return aws_send(&aws_of(objects)->client, objects->call, objects->region, requests, count, replies);
+}
+
+int32_t objects_request(struct objects *objects, const struct aws_service *service, const char *action,
+                        json_object *parameters, struct aws_reply *reply)
+{
+    aws_reply_clear(reply);
+    return parameters ? objects_send(objects, &(struct aws_request){ service, action, parameters }, 1, reply)
+                      : plugin_no_memory(objects->call);
+}
 
 /* Throttled calls line up, so that they come back no faster than AWS takes them. */
 static void pace(struct objects *objects, const struct kind *kind, struct memories_error_detail *error)
@@ -116,7 +118,7 @@ int32_t objects_ask(struct objects *objects, const struct errand *errand, void *
             code = plugin_no_memory(call);
     }
     if (!code && count)
-        code = aws_send(&aws_of(objects)->client, call, objects->region, requests, count, replies);
+        code = objects_send(objects, requests, count, replies);
     for (size_t i = 0; i < count; i++) {
         if (!code)
             code = denial_examine(objects, &requests[i], &replies[i]);
@@ -135,9 +137,18 @@ static json_object *creation_of(const struct objects *objects, const struct obje
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
     const struct kind *kind = object->kind;
-    int failed = parameters ? kind->fill(objects, object, parameters) : MEMORIES_NO_MEMORY;
-    if (kind->tag_type)
-        failed |= object_add_tag_specification(objects, object, parameters, kind->tag_type);
+    int failed = !parameters;
+    for (size_t i = 0; i < ARRAY_COUNT(kind->created_with) && kind->created_with[i].name; i++)
+        failed |= kind_copy(parameters, kind->created_with[i].name, object, kind->created_with[i].member);
+    if (kind->fill)
+        failed |= kind->fill(objects, object, parameters);
+    if (kind->takes_tags)
+        failed |= object_add_tags(objects, object, json_set_new_array(parameters, "Tags"));
+    if (kind->tag_type) {
+        json_object *specification = json_add_new_object(json_set_new_array(parameters, "TagSpecification"));
+        failed |= json_set_string(specification, "ResourceType", kind->tag_type);
+        failed |= object_add_tags(objects, object, json_set_new_array(specification, "Tag"));
+    }
     if (kind->has_token)
         failed |= json_set_string(parameters, "ClientToken", object->operation->token);
     return failed ? NULL : STEAL(parameters);
@@ -165,10 +176,12 @@ static void adopt(struct objects *objects, struct object *object, struct observe
 static void take_creation(struct objects *objects, struct object *object, const struct aws_reply *reply)
 {
     const struct kind *kind = object->kind;
-    bool exists = failure_is_duplicate(reply->code) && !kind->tag_type && !kind->has_token && !kind->is_sole;
+    bool is_duplicate =
+        kind->duplicate_code ? text_equals(reply->code, kind->duplicate_code) : failure_is_duplicate(reply->code);
+    bool exists = is_duplicate && !kind->tag_type && !kind->has_token && !kind->is_sole;
     if (reply->error.code && !exists) {
         /* The one that is in doubt, which does not show itself yet. */
-        bool is_first = kind->is_sole && failure_is_duplicate(reply->code) && object_is_in_doubt(objects, object);
+        bool is_first = kind->is_sole && is_duplicate && object_is_in_doubt(objects, object);
         if (is_first || failure_is_not_found(reply->code))
             object_fail_unsettled(objects, object, &reply->error);
         else
@@ -177,11 +190,9 @@ static void take_creation(struct objects *objects, struct object *object, const 
     }
     if (public_access_is_blocked(json_get_object(reply->document, "vpc")))
         plugin_log(objects->call, MEMORIES_LOG_WARNING, "%s: " PUBLIC_ACCESS_BLOCKED, object->operation->key);
-    json_object *outputs = kind->made(object, reply->document);
-    if (outputs)
-        object_answer(objects, object, kind->made_state, outputs, 1);
-    else
-        object_fail_for_memory(objects, object);
+    json_object *made = kind->reply_member ? json_get(reply->document, kind->reply_member) : reply->document;
+    object_answer_new(objects, object, kind->takes_time ? MEMORIES_STATE_PENDING : MEMORIES_STATE_READY,
+                      kind_outputs(object, json_count(made) ? json_at(made, 0) : made), 1);
 }
 
 static bool compose_creation(struct objects *objects, struct object *object, void *user_data,
@@ -226,7 +237,7 @@ static void take_removal(struct objects *objects, struct object *object, const s
         return;
     if (!reply->error.code || is_unseen) {
         object_note_seen(objects, object);
-        bool takes_time = !reply->error.code && object->kind->made_state == MEMORIES_STATE_PENDING;
+        bool takes_time = !reply->error.code && object->kind->takes_time;
         object_answer(objects, object, takes_time ? MEMORIES_STATE_PENDING : MEMORIES_STATE_ABSENT, NULL, 1);
         return;
     }
@@ -235,17 +246,14 @@ static void take_removal(struct objects *objects, struct object *object, const s
         object_fail_unsettled(objects, object, &error);
         return;
     }
-    if (failure_is_in_use(reply->code)) {
-        const char *holders = object_holders(objects, object);
-        error.code = MEMORIES_TRANSIENT;
-        error.retry_after_ms = IN_USE_POLL_MS;
-        if (holders && *holders)
-            error.message = plugin_format(objects->call, "it is still in use by %s", holders);
-        error.hint = "remove what uses it, if that is not part of the deployment; then run the command again";
-        if (!holders || !*holders || !error.message)
-            error.message = "it is still in use";
+    if (!failure_is_in_use(reply->code)) {
+        object_fail(objects, object, &error);
+        return;
     }
-    object_fail(objects, object, &error);
+    const char *holders = object_holders(objects, object);
+    error.message =
+        holders && *holders ? plugin_format(objects->call, "it is still in use by %s", holders) : "it is still in use";
+    object_fail_in_use(objects, object, &error, IN_USE_POLL_MS);
 }
 
 static bool is_unanswered(const struct objects *objects, const struct object *object)
@@ -269,13 +277,17 @@ static bool compose_removal(struct objects *objects, struct object *object, void
                             struct aws_request *request)
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
+    const struct kind *kind = object->kind;
     (void)user_data;
-    if (!object->kind->destroy) {
+    if (!kind->destroy) {
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
         return false;
     }
-    bool filled = parameters && !object->kind->fill_destroy(object, parameters);
-    *request = (struct aws_request){ object->kind->service, object->kind->destroy, filled ? STEAL(parameters) : NULL };
+    int failed = kind->fill_destroy ? kind->fill_destroy(object, parameters) : 0;
+    for (size_t i = 0; i < ARRAY_COUNT(kind->deleted_by) && kind->deleted_by[i].name; i++)
+        failed |=
+            json_set_string(parameters, kind->deleted_by[i].name, object_text(object, kind->deleted_by[i].member));
+    *request = (struct aws_request){ kind->service, kind->destroy, failed ? NULL : STEAL(parameters) };
     return true;
 }
 
@@ -303,18 +315,24 @@ int32_t objects_destroy(struct objects *objects)
 
 /* ---- The rest ---- */
 
-struct change {
-    const struct aws_service *service;
-    const char *action;
-    int (*fill)(const struct objects *objects, const struct object *object, json_object *parameters);
-};
+static int fill_tags(const struct objects *objects, const struct object *object, json_object *parameters)
+{
+    return json_add_string(json_set_new_array(parameters, "ResourceId"), object_text(object, "id")) |
+           object_add_tags(objects, object, json_set_new_array(parameters, "Tag"));
+}
 
 static bool compose_change(struct objects *objects, struct object *object, void *user_data, struct aws_request *request)
 {
-    const struct change *change = user_data;
     AUTO_JSON json_object *parameters = json_object_new_object();
-    bool filled = parameters && !change->fill(objects, object, parameters);
-    *request = (struct aws_request){ change->service, change->action, filled ? STEAL(parameters) : NULL };
+    const struct kind *kind = object->kind;
+    (void)user_data;
+    if (!kind->update && !kind->tag_type) {
+        object_answer(objects, object, MEMORIES_STATE_READY, NULL, 0);
+        return false;
+    }
+    int failed = kind->update ? kind->fill_update(objects, object, parameters) : fill_tags(objects, object, parameters);
+    *request = (struct aws_request){ kind->service, kind->update ? kind->update : "CreateTags",
+                                     failed ? NULL : STEAL(parameters) };
     return true;
 }
 
@@ -322,38 +340,16 @@ static int32_t change_done(struct objects *objects, struct object *object, void 
                            const struct aws_reply *reply)
 {
     (void)user_data;
-    if (!code && reply->error.code)
-        object_fail(objects, object, &reply->error);
-    else if (!code)
-        object_answer(objects, object, MEMORIES_STATE_READY, NULL, 0);
+    if (!code)
+        object_conclude(objects, object, &reply->error, MEMORIES_STATE_READY);
     return MEMORIES_OK;
 }
 
-int32_t objects_change(struct objects *objects, const struct aws_service *service, const char *action,
-                       int (*fill)(const struct objects *objects, const struct object *object, json_object *parameters))
-{
-    static const struct errand errand = { compose_change, change_done };
-    struct change change = { service, action, fill };
-    return objects_ask(objects, &errand, &change);
-}
-
-static int fill_tags(const struct objects *objects, const struct object *object, json_object *parameters)
-{
-    return json_add_string(json_set_new_array(parameters, "ResourceId"), object_text(object, "id")) |
-           object_add_tags(objects, object, json_set_new_array(parameters, "Tag"), "Key", "Value");
-}
-
-/* All other changes replace the object: only its name can change in place, which is a tag. */
 int32_t objects_update(struct objects *objects)
 {
+    static const struct errand change = { compose_change, change_done };
     const struct kind *kind = objects->items[0].kind;
-    if (kind->update_all)
-        return kind->update_all(objects);
-    if (kind->tag_type)
-        return objects_change(objects, &aws_ec2, "CreateTags", fill_tags);
-    for (size_t i = 0; i < objects->count; i++)
-        object_answer(objects, &objects->items[i], MEMORIES_STATE_READY, NULL, 0);
-    return MEMORIES_OK;
+    return kind->update_all ? kind->update_all(objects) : objects_ask(objects, &change, NULL);
 }
 
 int32_t objects_power(struct objects *objects)

@@ -25,6 +25,12 @@ struct identity {
     const char *node; /* its name; NULL: it is not a node */
 };
 
+/* A parameter of a request, and the input or output that has its value. */
+struct parameter {
+    const char *name, *member;
+};
+
+/* Most kinds need no functions: AWS shows them by an id or by their marks, and they are ready when they are shown. */
 struct kind {
     const char *type;     /* first: the common code knows a kind by it */
     const char *tag_type; /* in EC2's tag specifications; NULL: it has no tags of its own */
@@ -40,17 +46,30 @@ struct kind {
     const char *(*owner_listed_by)(const struct objects *objects, const struct object *object);
     const struct aws_service *service;
     const char *create;    /* actions; */
+    const char *update;    /* NULL: only its name can change in place, which is a tag */
     const char *destroy;   /* NULL: it is deleted with another object */
     uint32_t calls_per_s;  /* AWS's limit for creating and updating, where that is low; 0: calls are not paced */
     bool is_denied_in_use; /* AWS answers a deletion as if the credentials were wrong while something uses the object */
-    /* The parameters of the creating request, without marks and token, and of the removing one. */
+    bool takes_tags;       /* the creating request has the parameter Tags, as with other services than EC2 */
+    bool takes_time;       /* it is pending after its creation, and after its deletion */
+    const char *duplicate_code; /* by which AWS says that it is there already; NULL: one of the usual ones */
+    /* The parameters of the creating request, without marks and token: those inputs that it has, then what `fill` adds.
+     */
+    struct parameter created_with[4];
     int (*fill)(const struct objects *objects, const struct object *object, json_object *parameters);
+    int (*fill_update)(const struct objects *objects, const struct object *object, json_object *parameters);
+    /* Those of the deleting request, in the same way. */
+    struct parameter deleted_by[2];
     int (*fill_destroy)(const struct object *object, json_object *parameters);
     const struct holder *holders; /* what may still use it when AWS refuses to delete it; NULL: it is not asked */
-    /* The outputs, out of the reply to the creating request (NULL: it has been there already). NULL: no memory. */
-    json_object *(*made)(const struct object *object, json_object *reply);
-    uint32_t made_state; /* READY, or PENDING: it takes its time */
-    /* What the snapshot has of it. */
+    /* Its outputs are the inputs in `kept`, then "id", which AWS calls `id_member`, then what `tell` adds. */
+    const char *kept[3];
+    const char *id_member;
+    int (*tell)(json_object *seen, json_object *outputs);
+    const char *reply_member; /* of the reply to its creation, that has it or an array of it; NULL: the reply is it */
+    /* Finds it in the snapshot. NULL: by its id, or without one by its marks. */
+    json_object *(*find)(const struct snapshot *snapshot, const struct object *object);
+    /* Its observed state; NULL: it is ready when it is found. */
     void (*look)(const struct snapshot *snapshot, const struct object *object, struct observed *observed);
     /* Reads whose a listed object is that has other tags than the common ones. False: it is gone. NULL: it has the
      * common ones. */
@@ -85,11 +104,15 @@ int32_t objects_forget(struct objects *objects);
 
 /* ---- For kinds with ways of their own ---- */
 
-/* Puts what is to be marked: TagSpecification.N of EC2, or {"Key", "Value"} pairs into `tags`. */
-int object_add_tag_specification(const struct objects *objects, const struct object *object, json_object *parameters,
-                                 const char *resource_type);
-int object_add_tags(const struct objects *objects, const struct object *object, json_object *tags, const char *key_name,
-                    const char *value_name);
+/* Sends requests in the batch's region, as aws_send. */
+int32_t objects_send(struct objects *objects, const struct aws_request *requests, size_t count,
+                     struct aws_reply *replies);
+/* The same for one, whose reply takes the place of an earlier one or of { 0 }. parameters NULL: no memory. */
+int32_t objects_request(struct objects *objects, const struct aws_service *service, const char *action,
+                        json_object *parameters, struct aws_reply *reply);
+
+/* Adds the marks to an array, as {"Key", "Value"} pairs. */
+int object_add_tags(const struct objects *objects, const struct object *object, json_object *tags);
 /* Whether these are the marks of this object; one without a token is any that has its key. */
 bool object_is_marked(const struct object *object, json_object *tags);
 
@@ -107,11 +130,6 @@ int32_t objects_ask(struct objects *objects, const struct errand *errand, void *
 int32_t objects_look_for(struct objects *objects,
                          bool (*is_sought)(const struct objects *objects, const struct object *object),
                          void (*take)(struct objects *objects, struct object *object, struct observed *observed));
-
-/* Sends a request for each of them, and answers READY where it succeeds. */
-int32_t objects_change(struct objects *objects, const struct aws_service *service, const char *action,
-                       int (*fill)(const struct objects *objects, const struct object *object,
-                                   json_object *parameters));
 
 /* Answers what a look has shown; an object that is gone may tell why. */
 void object_answer_look(const struct objects *objects, struct object *object, struct observed *observed);

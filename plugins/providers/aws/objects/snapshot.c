@@ -1,8 +1,6 @@
 /* snapshot.c - everything of a deployment that is at AWS, as AWS lists it, see snapshot.h */
 #include "plugins/providers/aws/objects/snapshot.h"
 
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/aws/api/failure.h"
@@ -45,13 +43,6 @@ static const struct {
 #define ALARMS_PAGE_MAX 100
 #define TARGET_GROUPS_PAGE_MAX 400
 
-static int add_filter(json_object *parameters, const char *list, const char *name, const char *value)
-{
-    json_object *filters = json_get_array(parameters, list);
-    json_object *filter = json_add_new_object(filters ? filters : json_set_new_array(parameters, list));
-    return json_set_string(filter, "Name", name) | json_add_string(json_set_new_array(filter, "Value"), value);
-}
-
 /* Filters by the deployment's tags, which all its objects have except the main route table. */
 static int fill_ec2(enum snapshot_list list, const struct snapshot_scope *scope, json_object *parameters)
 {
@@ -59,10 +50,10 @@ static int fill_ec2(enum snapshot_list list, const struct snapshot_scope *scope,
     if (list != LIST_ADDRESSES)
         failed |= json_set_int(parameters, "MaxResults", list == LIST_TABLES ? TABLES_PAGE_MAX : PAGE_MAX);
     if (list == LIST_TABLES && scope->names[list])
-        return failed | add_filter(parameters, "Filter", "vpc-id", scope->names[list]);
+        return failed | aws_add_filter(parameters, "vpc-id", scope->names[list]);
     if (!scope->deployment)
-        return failed | add_filter(parameters, "Filter", "tag-key", TAG_DEPLOYMENT);
-    return failed | add_filter(parameters, "Filter", "tag:" TAG_DEPLOYMENT, scope->deployment);
+        return failed | aws_add_filter(parameters, "tag-key", TAG_DEPLOYMENT);
+    return failed | aws_add_filter(parameters, "tag:" TAG_DEPLOYMENT, scope->deployment);
 }
 
 /* The names of a deployment's alarms begin with its id (lower/watch.c). */
@@ -93,11 +84,8 @@ static int flatten_instances(struct aws_list *list)
     AUTO_JSON json_object *reservations = list->items;
     int failed = 0;
     list->items = json_object_new_array();
-    for (size_t i = 0; i < json_count(reservations); i++) {
-        json_object *instances = json_get_array(json_at(reservations, i), "instancesSet");
-        for (size_t k = 0; k < json_count(instances); k++)
-            failed |= json_add(list->items, json_ref(json_at(instances, k)));
-    }
+    for (size_t i = 0; i < json_count(reservations); i++)
+        failed |= json_add_all(list->items, json_get_array(json_at(reservations, i), "instancesSet"));
     return failed;
 }
 
@@ -220,24 +208,11 @@ void snapshot_clear(struct snapshot *snapshot)
 json_object *snapshot_find(const struct snapshot *snapshot, enum snapshot_list list, const char *member,
                            const char *value)
 {
-    json_object *items = snapshot->lists[list].items;
-    for (size_t i = 0; value && i < json_count(items); i++) {
-        const char *found = json_get_string(json_at(items, i), member);
-        if (found && !strcmp(found, value))
-            return json_at(items, i);
-    }
-    return NULL;
+    return json_find(snapshot->lists[list].items, member, value);
 }
 
 const char *tag_of(json_object *tags, const char *name)
 {
-    for (size_t i = 0; i < json_count(tags); i++) {
-        json_object *tag = json_at(tags, i);
-        const char *key = json_get_string(tag, "key");
-        bool ec2 = key;
-        key = ec2 ? key : json_get_string(tag, "Key");
-        if (key && !strcmp(key, name))
-            return json_get_string(tag, ec2 ? "value" : "Value");
-    }
-    return NULL;
+    json_object *tag = json_find(tags, "key", name);
+    return tag ? json_get_string(tag, "value") : json_get_string(json_find(tags, "Key", name), "Value");
 }

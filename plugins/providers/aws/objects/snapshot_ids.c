@@ -38,23 +38,11 @@ struct search {
     json_object *groups; /* of ids; a request each */
 };
 
-/* {id: true} of what the list has. */
-static json_object *known_ids(const struct snapshot *snapshot, enum snapshot_list list)
-{
-    AUTO_JSON json_object *known = json_object_new_object();
-    json_object *items = snapshot->lists[list].items;
-    for (size_t i = 0; i < json_count(items); i++) {
-        const char *id = json_get_string(json_at(items, i), ids[list].member);
-        if (id && json_set_bool(known, id, true))
-            return NULL;
-    }
-    return STEAL(known);
-}
-
 /* The wanted ids that the list lacks, in groups of one zone and at most VALUES_MAX ids. NULL: no memory. */
 static json_object *group_missing(const struct snapshot *snapshot, enum snapshot_list list, json_object *wanted)
 {
-    AUTO_JSON json_object *groups = json_object_new_array(), *known = known_ids(snapshot, list);
+    AUTO_JSON json_object *groups = json_object_new_array(),
+                          *known = json_index(snapshot->lists[list].items, ids[list].member);
     AUTO_JSON json_object *open = json_object_new_object(); /* {zone: the group that has room yet} */
     int failed = !groups || !known || !open;
     if (failed)
@@ -132,9 +120,7 @@ static int take_answer(const struct search *search, json_object *group, struct a
         list->error = answer->error;
         list->code = answer->code;
     }
-    for (size_t i = 0; i < json_count(answer->items); i++)
-        failed |= json_add(list->items, json_ref(json_at(answer->items, i)));
-    return failed;
+    return failed | json_add_all(list->items, answer->items);
 }
 
 static int32_t ask(struct search *search, struct aws *aws, const char *region)
