@@ -25,12 +25,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     AUTO_FREE char *text = strndup((const char *)data, size);
     AUTO_JSON json_object *document = json_tokener_parse(text);
     struct memories_call call;
-    const char *reason;
+    unsigned reason;
     fuzz_host_begin(&call, NULL);
     struct memories_error_detail error =
         gcp_failure_of_reply(&call, &place, document, statuses[size % ARRAY_COUNT(statuses)], &reason);
     check(&error);
-    error = gcp_failure_of_operation(&call, &place, document, &reason);
+    error = gcp_operation_error(&call, document);
     if (error.code)
         check(&error);
     fuzz_host_end(&call);

@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/bucket/bucket.h"
+#include "plugins/common/cloud/objects/successors.h"
 
 int32_t cloud_instance_open(const struct cloud_ops *ops, struct memories_call *call, const char *request,
                             void **instance)
@@ -49,19 +50,43 @@ static int32_t run(struct cloud *cloud, struct memories_call *call, const struct
         return MEMORIES_OK;
     if (!cloud->deployment)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the provider was opened without a deployment");
-    int32_t code = cloud->ops->open(&objects, cloud, call, operations, count);
+    int32_t code = objects_parse(&objects, cloud, call, operations, count, cloud->ops->kind_of);
+    if (!code)
+        code = cloud->ops->open(&objects);
     if (!code)
         code = step(&objects);
     objects_clear(&objects);
     return code;
 }
 
+static int32_t create(struct objects *objects)
+{
+    for (size_t i = 0; i < objects->count; i++) /* those of earlier objects, which were not created after all */
+        json_object_put(STEAL(objects->items[i].outputs));
+    return objects->cloud->ops->create(objects);
+}
+
+static int32_t destroy(struct objects *objects)
+{
+    int32_t code = objects_spare_successors(objects);
+    return code ? code : objects->cloud->ops->destroy(objects);
+}
+
+static int32_t power(struct objects *objects)
+{
+    const struct memories_operation *first = objects->items[0].operation;
+    if (!node_of_key(first->key))
+        return plugin_fail(objects->call, MEMORIES_UNSUPPORTED, first->key, NULL, "a %s can't be switched on or off",
+                           first->type);
+    int32_t code = objects_spare_successors(objects);
+    return code ? code : objects->cloud->ops->power(objects);
+}
+
 int32_t batch_create(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
                      size_t count)
 {
-    struct cloud *cloud = instance;
-    operations_note_unsent(cloud, operations, count);
-    return run(cloud, call, operations, count, cloud->ops->create);
+    operations_note_unsent(instance, operations, count);
+    return run(instance, call, operations, count, create);
 }
 
 int32_t batch_read(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
@@ -79,13 +104,13 @@ int32_t batch_update(void *instance, struct memories_call *call, const struct me
 int32_t batch_destroy(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
                       size_t count)
 {
-    return run(instance, call, operations, count, ((struct cloud *)instance)->ops->destroy);
+    return run(instance, call, operations, count, destroy);
 }
 
 int32_t batch_power(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
                     size_t count)
 {
-    return run(instance, call, operations, count, ((struct cloud *)instance)->ops->power);
+    return run(instance, call, operations, count, power);
 }
 
 int32_t batch_forget(void *instance, struct memories_call *call, const struct memories_operation *const *operations,

@@ -15,14 +15,15 @@ struct cloud_ops {
      * shown without credentials. `clear` follows also after a failure. 0, or MEMORIES_NO_MEMORY. */
     int (*init)(struct cloud *cloud, json_object *request);
     void (*clear)(struct cloud *cloud);
-    /* What it does with a batch. `open` parses it (objects_parse); objects_clear follows in any case. */
-    int32_t (*open)(struct objects *objects, struct cloud *cloud, struct memories_call *call,
-                    const struct memories_operation *const *operations, size_t count);
+    const struct kind *(*kind_of)(const char *type); /* NULL for a type that it does not have */
+    const struct machine_lookup *machines;           /* objects/successors.h; NULL: requests address them by id */
+    /* What it does with a batch. `open` comes before each of the others, and finds a home where none is told. */
+    int32_t (*open)(struct objects *objects);
     int32_t (*create)(struct objects *objects);
     int32_t (*read)(struct objects *objects);
     int32_t (*update)(struct objects *objects);
     int32_t (*destroy)(struct objects *objects);
-    int32_t (*power)(struct objects *objects);
+    int32_t (*power)(struct objects *objects);  /* of nodes only */
     int32_t (*forget)(struct objects *objects); /* of nodes only */
     const struct bucket_ops *bucket;            /* its object storage (bucket/bucket.h); may be NULL */
 };

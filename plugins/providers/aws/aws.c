@@ -12,6 +12,7 @@
 #include "plugins/common/cloud/enter.h"
 #include "plugins/common/cloud/slots.h"
 #include "plugins/providers/aws/api/xml.h"
+#include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/nodes/launch.h"
 #include "sdk/kit/plugin.h"
 
@@ -87,6 +88,7 @@ static const struct cloud_ops cloud_ops = {
     .instance_bytes = sizeof(struct aws),
     .init = init_instance,
     .clear = clear_instance,
+    .kind_of = kind_of,
     .open = objects_open,
     .create = objects_create,
     .read = read_all,

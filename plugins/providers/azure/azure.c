@@ -9,7 +9,7 @@
 #include "plugins/providers/azure/bucket/blob.h"
 #include "plugins/providers/azure/inspect/doctor.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
-#include "plugins/providers/azure/objects/objects.h"
+#include "plugins/providers/azure/kinds/kinds.h"
 #include "sdk/kit/plugin.h"
 
 /* For how long Azure may hide a new object, when the core does not say. Azure's copies of its records agree within
@@ -51,6 +51,8 @@ static const struct cloud_ops cloud_ops = {
     .instance_bytes = sizeof(struct azure),
     .init = init_instance,
     .clear = clear_instance,
+    .kind_of = kind_of,
+    .machines = &machine_lookup,
     .open = objects_open,
     .create = objects_create,
     .read = objects_read,

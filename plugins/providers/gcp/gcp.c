@@ -12,7 +12,7 @@
 #include "plugins/common/cloud/slots.h"
 #include "plugins/providers/gcp/inspect/doctor.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
-#include "plugins/providers/gcp/objects/objects.h"
+#include "plugins/providers/gcp/kinds/kinds.h"
 #include "sdk/kit/plugin.h"
 
 /* For how long Google may hide what it has made, when the core does not say. An object is shown as soon as its
@@ -66,6 +66,8 @@ static const struct cloud_ops cloud_ops = {
     .instance_bytes = sizeof(struct gcp),
     .init = init_instance,
     .clear = clear_instance,
+    .kind_of = kind_of,
+    .machines = &machine_lookup,
     .open = objects_open,
     .create = objects_create,
     .read = objects_read,

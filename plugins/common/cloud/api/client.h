@@ -19,8 +19,8 @@ struct rest_list {
     /* Out, owned: the places that did not answer, such as ["zones/us-central1-b"]. Their objects are missing from
      * `items`, but may exist. NULL: there are none. */
     json_object *unreachable;
-    size_t pages;       /* out: how many there were, which is how many calls it took */
-    const char *reason; /* out, as in struct rest_reply */
+    size_t pages;    /* out: how many there were, which is how many calls it took */
+    unsigned reason; /* out, as in struct rest_reply */
     struct memories_error_detail error;
 };
 

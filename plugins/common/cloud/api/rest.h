@@ -10,6 +10,7 @@
 #include <json-c/json.h>
 #include <stdbool.h>
 
+#include "plugins/common/cloud/api/reason.h"
 #include "sdk/kit/plugin.h"
 
 struct rest_request {
@@ -27,7 +28,7 @@ struct rest_reply {
     int32_t status;                     /* HTTP's; 0: no answer */
     const char *poll;                   /* where to ask for the end of a change that goes on; NULL: it has ended */
     uint32_t poll_after_ms;             /* the cloud's wish, or 0 */
-    const char *reason;                 /* "ResourceNotFound", for the questions of the provider's failure.h; or NULL */
+    unsigned reason;                    /* the kind of its error (reason.h) */
     bool was_sent;                      /* the request, as far as anybody can tell */
     struct memories_error_detail error; /* code 0: none. `effect` is set when it may have changed something */
 };
@@ -81,6 +82,11 @@ int32_t rest_repeat_refused(struct memories_call *call, const struct rest_api *a
                             const struct rest_request *requests, size_t count, struct rest_reply *replies);
 bool rest_is_refused(const struct rest_reply *reply);
 void rest_replies_clear(struct rest_reply *replies, size_t count);
+static inline void rest_reply_clear(struct rest_reply *reply)
+{
+    rest_replies_clear(reply, 1);
+}
+#define AUTO_REPLY __attribute__((cleanup(rest_reply_clear)))
 
 /* An error of a request that this side has. how: "was not sent". */
 struct memories_error_detail rest_error(struct memories_call *call, const struct rest_request *request, int32_t code,

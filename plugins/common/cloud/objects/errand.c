@@ -1,73 +1,100 @@
 /* errand.c - one request for each object of a batch, see errand.h */
 #include "plugins/common/cloud/objects/errand.h"
 
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/client.h"
+#include "common/base/text.h"
 
-struct round {
-    struct rest_request *requests;
-    struct rest_reply *replies;
-    struct object **askers; /* of each request */
-    size_t count;
-    const struct rest_reply **reply_of; /* for each object of the batch; NULL: it needs none */
-};
-
-/* 0, or MEMORIES_NO_MEMORY. */
-static int compose_all(struct objects *objects, const struct errand *errand, void *user_data, const char *output,
-                       struct round *round)
-{
-    AUTO_JSON json_object *shared = output ? json_object_new_object() : NULL; /* {the output's value: its request} */
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
-        const char *value = output ? json_get_string(object->outputs, output) : NULL;
-        if (object->answered || (output && !value))
-            continue;
-        if (value && json_get(shared, value)) {
-            round->reply_of[i] = &round->replies[json_get_int(shared, value, 0)];
-            continue;
-        }
-        if (!errand->compose(objects, object, user_data, &round->requests[round->count]))
-            continue;
-        size_t at = round->count++;
-        round->askers[at] = object;
-        round->reply_of[i] = &round->replies[at];
-        if (!round->requests[at].path || (value && json_set_int(shared, value, (int64_t)at)))
-            return MEMORIES_NO_MEMORY;
-    }
-    return 0;
-}
-
-int32_t objects_run_shared_errand(struct objects *objects, const struct errand *errand, void *user_data,
-                                  const char *output)
+int32_t objects_exchange(struct objects *objects, const struct rest_request *requests, size_t count,
+                         struct rest_reply *replies)
 {
     struct rest_client *client = objects->cloud->client;
-    struct memories_call *call = objects->call;
-    struct round round = { .requests = plugin_allocate(call, (objects->count + 1) * sizeof *round.requests),
-                           .replies = plugin_allocate(call, (objects->count + 1) * sizeof *round.replies),
-                           .askers = plugin_allocate(call, (objects->count + 1) * sizeof(struct object *)),
-                           .reply_of = plugin_allocate(call, (objects->count + 1) * sizeof(struct rest_reply *)) };
-    if (!round.requests || !round.replies || !round.askers || !round.reply_of)
-        return plugin_no_memory(call);
-    int32_t code = compose_all(objects, errand, user_data, output, &round) ? plugin_no_memory(call) : MEMORIES_OK;
-    if (!code && round.count)
-        code = client->ops->send(client, call, round.requests, round.count, round.replies);
-    for (size_t i = 0; !code && i < objects->count; i++)
-        if (round.reply_of[i])
-            errand->take(objects, &objects->items[i], user_data, round.reply_of[i]);
-    for (size_t i = 0; i < round.count; i++) {
-        if (code && !strcmp(round.requests[i].method, client->ops->creating_method)) /* it may have arrived */
-            object_note_effect(objects, round.askers[i],
-                               rest_reply_may_have_effect(&round.replies[i]) || code == MEMORIES_CANCELLED);
-        json_object_put(round.requests[i].body);
+    return count ? client->ops->send(client, objects->call, requests, count, replies) : MEMORIES_OK;
+}
+
+int32_t objects_collect(struct objects *objects, struct rest_list *lists, size_t count)
+{
+    return rest_collect(objects->cloud->client, objects->call, lists, count);
+}
+
+int32_t objects_group(struct objects *objects, group_fn *group_of)
+{
+    AUTO_JSON json_object *last = json_object_new_object(); /* {group: the index of its last object so far} */
+    for (size_t i = 0; i < objects->count; i++) {
+        struct object *object = &objects->items[i];
+        const char *group = group_of && !object->answered ? group_of(objects, object) : NULL;
+        object->next = NULL;
+        object->is_first = group_of ? group && !json_get(last, group) : !object->answered;
+        if (group && !object->is_first)
+            objects->items[json_get_int(last, group, 0)].next = object;
+        if (group ? json_set_int(last, group, (int64_t)i) : plugin_lacks_memory())
+            return plugin_no_memory(objects->call);
     }
-    rest_replies_clear(round.replies, round.count);
+    return MEMORIES_OK;
+}
+
+int32_t objects_run_errand(struct objects *objects, const struct errand *errand)
+{
+    struct memories_call *call = objects->call;
+    struct rest_request *requests = plugin_allocate(call, (objects->count + 1) * sizeof *requests);
+    struct rest_reply *replies = plugin_allocate(call, (objects->count + 1) * sizeof *replies);
+    struct object **askers = plugin_allocate(call, (objects->count + 1) * sizeof(struct object *));
+    size_t count = 0;
+    if (!requests || !replies || !askers)
+        return plugin_no_memory(call);
+    int32_t code = objects_group(objects, errand->group_of);
+    for (size_t i = 0; !code && i < objects->count; i++) {
+        if (objects->items[i].is_first)
+            code = errand->compose(objects, &objects->items[i], &requests[count]);
+        if (requests[count].method)
+            askers[count++] = &objects->items[i];
+    }
+    if (!code)
+        code = objects_exchange(objects, requests, count, replies);
+    for (size_t i = 0; i < count; i++) {
+        bool creates = text_equals(requests[i].method, objects->cloud->client->ops->creating_method);
+        for (struct object *object = askers[i]; object; object = object->next) {
+            if (!code)
+                errand->take(objects, object, &replies[i]);
+            else if (creates) /* it may have arrived */
+                object_note_effect(objects, object,
+                                   rest_reply_may_have_effect(&replies[i]) || code == MEMORIES_CANCELLED);
+        }
+        json_object_put(requests[i].body);
+    }
+    rest_replies_clear(replies, count);
     return code;
 }
 
-int32_t objects_run_errand(struct objects *objects, const struct errand *errand, void *user_data)
+int32_t object_run_request(struct objects *objects, struct object *object, struct rest_request request, take_fn *take)
 {
-    return objects_run_shared_errand(objects, errand, user_data, NULL);
+    AUTO_REPLY struct rest_reply reply = { 0 };
+    int32_t code = objects_exchange(objects, &request, 1, &reply);
+    if (!code)
+        take(objects, object, &reply);
+    return code;
+}
+
+bool object_creation_fails(const struct objects *objects, struct object *object, const struct rest_reply *reply)
+{
+    object_note_effect(objects, object, rest_reply_may_have_effect(reply));
+    if (reply->reason == REASON_NOT_FOUND) /* what it needs was made a moment ago */
+        object_fail_unsettled(objects, object, &reply->error);
+    else if (reply->error.code)
+        object_fail(objects, object, &reply->error);
+    return reply->error.code;
+}
+
+bool object_removal_fails(const struct objects *objects, struct object *object, const struct rest_reply *reply,
+                          uint32_t in_use_ms)
+{
+    if (reply->reason == REASON_NOT_FOUND) {
+        if (!object_may_be_hidden(objects, object))
+            object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
+    } else if (reply->reason == REASON_IN_USE) {
+        object_fail_in_use(objects, object, &reply->error, in_use_ms);
+    } else if (reply->error.code) {
+        object_fail(objects, object, &reply->error);
+    }
+    return reply->error.code;
 }

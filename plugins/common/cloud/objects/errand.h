@@ -1,23 +1,40 @@
-/* errand.h - sends one request for each object of a batch, and hands over the replies */
+/* errand.h - sends a request for each object of a batch, or each group of them, and hands over the replies */
 #ifndef PLUGINS_COMMON_CLOUD_ERRAND_H
 #define PLUGINS_COMMON_CLOUD_ERRAND_H
 
-#include "plugins/common/cloud/api/rest.h"
+#include "plugins/common/cloud/api/client.h"
 #include "plugins/common/cloud/objects/objects.h"
 
+typedef void take_fn(struct objects *objects, struct object *object, const struct rest_reply *reply);
+/* The name of an object's group, such as the change that it waits for; NULL: it takes no part. */
+typedef const char *group_fn(const struct objects *objects, const struct object *object);
+
 struct errand {
-    /* Fills in the request for an object; false: it needs none. The body is taken over. A request without a path means
-     * that memory ran out. */
-    bool (*compose)(struct objects *objects, struct object *object, void *user_data, struct rest_request *request);
-    void (*take)(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply);
+    /* Fills in the request for an object, or leaves it empty if none is needed. The body is taken over. A request
+     * without a path means that memory ran out. Failures are reported, and then nothing is sent. */
+    int32_t (*compose)(struct objects *objects, struct object *object, struct rest_request *request);
+    take_fn *take;
+    /* A group shares the request of its first object, and each of them takes the reply. NULL: each has its own. */
+    group_fn *group_of;
 };
 
-/* Sends the requests for all objects without an answer at the same time, by the cloud's client. */
-int32_t objects_run_errand(struct objects *objects, const struct errand *errand, void *user_data);
+/* Sends the requests for all objects without an answer at the same time. */
+int32_t objects_run_errand(struct objects *objects, const struct errand *errand);
+/* Sends one request now, whose body stays the caller's. */
+int32_t object_run_request(struct objects *objects, struct object *object, struct rest_request request, take_fn *take);
 
-/* The same for the objects that have a certain output, such as the change that they wait for; NULL: for all. Those with
- * the same value share the request of the first, and each of them takes its reply. */
-int32_t objects_run_shared_errand(struct objects *objects, const struct errand *errand, void *user_data,
-                                  const char *output);
+/* Sorts the objects without an answer into groups: from each that `is_first`, `next` leads to the others. */
+int32_t objects_group(struct objects *objects, group_fn *group_of);
+
+/* As rest_exchange and rest_collect, by the cloud's client. */
+int32_t objects_exchange(struct objects *objects, const struct rest_request *requests, size_t count,
+                         struct rest_reply *replies);
+int32_t objects_collect(struct objects *objects, struct rest_list *lists, size_t count);
+
+/* The part of a `take` that is the same for all clouds: each answers for a reply with an error, and returns whether it
+ * has. in_use_ms: when a deletion is tried again that something else stands in the way of. */
+bool object_creation_fails(const struct objects *objects, struct object *object, const struct rest_reply *reply);
+bool object_removal_fails(const struct objects *objects, struct object *object, const struct rest_reply *reply,
+                          uint32_t in_use_ms);
 
 #endif

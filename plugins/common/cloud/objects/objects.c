@@ -91,6 +91,7 @@ void objects_clear(struct objects *objects)
     for (size_t i = 0; objects->items && i < objects->count; i++) {
         json_object_put(objects->items[i].inputs);
         json_object_put(objects->items[i].outputs);
+        json_object_put(objects->items[i].seen);
     }
 }
 
@@ -304,14 +305,6 @@ void object_answer_observed(const struct objects *objects, struct object *object
 }
 
 /* ---- Doubt ---- */
-
-void objects_forget_outputs(struct objects *objects)
-{
-    for (size_t i = 0; i < objects->count; i++) {
-        json_object_put(objects->items[i].outputs);
-        objects->items[i].outputs = NULL;
-    }
-}
 
 bool object_is_in_doubt(const struct objects *objects, const struct object *object)
 {

@@ -53,6 +53,14 @@ struct object {
     bool may_be_made; /* a request of this call got no answer */
     bool is_found;    /* it is to be deleted, had no outputs on record, and was found */
     bool answered;
+    /* What the steps of this call have found out. */
+    bool is_sought;    /* by the latest look */
+    json_object *seen; /* the object as the cloud shows it; owned; NULL: it does not, or was not asked */
+    bool has_ended;    /* the change that it waited for is over, and has succeeded */
+    struct memories_error_detail error; /* one that a later step deals with; code 0: none */
+    /* Of objects_group (errand.h). */
+    bool is_first;
+    struct object *next;
 };
 
 struct objects {
@@ -132,9 +140,6 @@ void object_answer_observed(const struct objects *objects, struct object *object
                             const struct memories_error_detail *failure);
 
 /* ---- Doubt ---- */
-
-/* Before a creation: drops the outputs of earlier objects, which were not created after all. */
-void objects_forget_outputs(struct objects *objects);
 
 /* Whether an earlier try may have created the object: one of another process, or one without an answer. */
 bool object_is_in_doubt(const struct objects *objects, const struct object *object);

@@ -4,11 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-
-struct search {
-    const struct machine_lookup *lookup;
-    json_object *listed; /* {id: true} */
-};
+#include "plugins/common/cloud/slots.h"
 
 static const char *recorded_id(const struct object *object)
 {
@@ -16,39 +12,40 @@ static const char *recorded_id(const struct object *object)
 }
 
 /* A list may be behind, and still show the predecessor. So it never proves that a machine is gone. */
-static bool compose_get(struct objects *objects, struct object *object, void *user_data, struct rest_request *request)
+static int32_t compose_get(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    const struct search *search = user_data;
-    if (!recorded_id(object) || json_get(search->listed, recorded_id(object)))
-        return false;
-    *request = search->lookup->get(objects, object);
-    return true;
+    if (recorded_id(object) && !object->seen)
+        *request = objects->cloud->ops->machines->get(objects, object);
+    return MEMORIES_OK;
 }
 
-static void take_get(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
+static void take_get(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    const struct search *search = user_data;
-    const char *id = reply->error.code ? NULL : search->lookup->id_of(reply->document);
+    const char *id = reply->error.code ? NULL : objects->cloud->ops->machines->id_of(reply->document);
     if (id && !text_equals(id, recorded_id(object)))
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
 }
 
-int32_t objects_spare_successors(struct objects *objects, const struct machine_lookup *lookup)
+int32_t objects_spare_successors(struct objects *objects)
 {
-    static const struct errand get = { compose_get, take_get };
+    static const struct errand get = { compose_get, take_get, NULL };
+    const struct machine_lookup *lookup = objects->cloud->ops->machines;
     bool has_machines = false;
     for (size_t i = 0; i < objects->count; i++)
         has_machines |= recorded_id(&objects->items[i]) != NULL;
-    if (!has_machines)
+    if (!lookup || !has_machines)
         return MEMORIES_OK;
-    AUTO_JSON json_object *listed = json_object_new_object();
+    AUTO_JSON json_object *listed = json_object_new_object(); /* {id: the machine} */
     struct rest_list list = { 0 };
     int32_t code = lookup->list(objects, &list);
     for (size_t i = 0; !code && i < json_count(list.items); i++) {
         const char *id = lookup->id_of(json_at(list.items, i));
-        if (id && json_set_bool(listed, id, true))
+        if (id && json_set(listed, id, json_ref(json_at(list.items, i))))
             code = plugin_no_memory(objects->call);
     }
     rest_lists_clear(&list, 1);
-    return code ? code : objects_run_errand(objects, &get, &(struct search){ lookup, listed });
+    for (size_t i = 0; i < objects->count; i++)
+        if (recorded_id(&objects->items[i]))
+            objects->items[i].seen = json_ref(json_get(listed, recorded_id(&objects->items[i])));
+    return code ? code : objects_run_errand(objects, &get);
 }

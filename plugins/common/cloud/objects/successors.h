@@ -6,7 +6,6 @@
 #ifndef PLUGINS_COMMON_CLOUD_SUCCESSORS_H
 #define PLUGINS_COMMON_CLOUD_SUCCESSORS_H
 
-#include "plugins/common/cloud/api/client.h"
 #include "plugins/common/cloud/objects/errand.h"
 
 struct machine_lookup {
@@ -20,7 +19,7 @@ struct machine_lookup {
 
 /* Answers ABSENT for each object with an instance_id whose name belongs to another machine. That takes one list, and a
  * request for each machine that it lacks. Where both fail the record holds, so that machines can be stopped and deleted
- * while they can't be read. */
-int32_t objects_spare_successors(struct objects *objects, const struct machine_lookup *lookup);
+ * while they can't be read. It does nothing for a cloud without `machines` (slots.h). */
+int32_t objects_spare_successors(struct objects *objects);
 
 #endif

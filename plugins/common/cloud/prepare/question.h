@@ -15,7 +15,7 @@ struct question {
     const char *path;    /* with its query, at the service 0 (rest.h); NULL: no memory was left for it */
     const char *member;  /* of the reply that holds a list; NULL: the answer is one object */
     json_object *answer; /* out, owned: the list, or the object; NULL when there was an error */
-    const char *reason;
+    unsigned reason;
     struct memories_error_detail error;
 };
 

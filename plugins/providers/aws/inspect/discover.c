@@ -210,10 +210,9 @@ static bool has_secrets(const struct object *object)
 }
 
 /* AWS tells the user data of one instance a request. */
-static bool ask_user_data(struct objects *objects, struct object *object, void *user_data, struct aws_request *request)
+static bool ask_user_data(struct objects *objects, struct object *object, struct aws_request *request)
 {
     (void)objects;
-    (void)user_data;
     if (!has_secrets(object))
         return false;
     AUTO_JSON json_object *parameters = json_object_new_object();
@@ -223,21 +222,24 @@ static bool ask_user_data(struct objects *objects, struct object *object, void *
     return true;
 }
 
-/* What may pass is asked again; who may not see it is told what is lost by that. */
-static int32_t take_user_data(struct objects *objects, struct object *object, void *secrets, int32_t code,
-                              const struct aws_reply *reply)
+static void take_user_data(struct objects *objects, struct object *object, const struct aws_reply *reply)
 {
-    const char *data = code ? NULL : json_get_string(json_get_object(reply->document, "userData"), "value");
-    if (code)
-        return code;
-    if (failure_may_pass(reply->error.code))
-        return plugin_host->fail(objects->call, &reply->error);
-    if (reply->error.code)
-        plugin_log(objects->call, MEMORIES_LOG_WARNING, "the user data of %s can't be read: %s%s%s",
-                   object->operation->key, reply->error.message, reply->error.cause ? ": " : "",
-                   reply->error.cause ? reply->error.cause : "");
-    int failed = data ? user_data_secrets(objects->call, data, object->inputs, secrets) : 0;
-    return failed ? plugin_no_memory(objects->call) : MEMORIES_OK;
+    (void)objects;
+    object->seen = json_ref(reply->document);
+    object->error = reply->error;
+}
+
+/* What may pass is asked again; who may not see it is told what is lost by that. */
+static int32_t add_secrets(struct memories_call *call, const struct object *object, json_object *secrets)
+{
+    const char *data = json_get_string(json_get_object(object->seen, "userData"), "value");
+    const struct memories_error_detail *error = &object->error;
+    if (failure_may_pass(error->code))
+        return plugin_host->fail(call, error);
+    if (error->code)
+        plugin_log(call, MEMORIES_LOG_WARNING, "the user data of %s can't be read: %s%s%s", object->operation->key,
+                   error->message, error->cause ? ": " : "", error->cause ? error->cause : "");
+    return data && user_data_secrets(call, data, object->inputs, secrets) ? plugin_no_memory(call) : MEMORIES_OK;
 }
 
 /* ---- The slot ---- */
@@ -272,11 +274,16 @@ static int32_t compare_all(struct discovery *discovery, json_object *resources)
         return plugin_no_memory(discovery->call);
     if (!json_count(resources))
         return MEMORIES_OK;
-    int32_t code = objects_open(&objects, discovery->cloud, discovery->call, operations, json_count(resources));
+    int32_t code =
+        objects_parse(&objects, discovery->cloud, discovery->call, operations, json_count(resources), kind_of);
+    if (!code)
+        code = objects_open(&objects);
     if (!code)
         code = compare_objects(discovery, &objects);
     if (!code)
-        code = objects_ask(&objects, &(struct errand){ ask_user_data, take_user_data }, discovery->secrets);
+        code = objects_ask(&objects, &(struct errand){ ask_user_data, take_user_data, false });
+    for (size_t i = 0; !code && i < objects.count; i++)
+        code = add_secrets(discovery->call, &objects.items[i], discovery->secrets);
     objects_clear(&objects);
     return code;
 }

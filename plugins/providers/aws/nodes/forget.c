@@ -15,8 +15,8 @@
 
 static int32_t compose(const struct objects *objects, const struct object *object, struct aws_request *request)
 {
-    const char *data = NULL;
-    int32_t code = user_data_render_taken(objects->call, object->inputs, object_node(object), &data);
+    const char *node = object_node(object), *data = NULL;
+    int32_t code = user_data_render(objects->call, object->inputs, &node, 1, USER_DATA_WITHOUT_SECRETS, &data);
     json_object *parameters = code ? NULL : json_object_new_object();
     *request = (struct aws_request){ &aws_ec2, "ModifyInstanceAttribute", parameters };
     if (!code && json_set_string(parameters, "InstanceId", json_get_string(object->outputs, "instance_id")) |

@@ -109,7 +109,7 @@ static int32_t replace_user_data(struct objects *objects, const struct object *o
                                  const char *fingerprint, struct aws_reply *reply)
 {
     const char *node = object_node(object), *data = NULL;
-    int32_t code = user_data_render(objects->call, object->inputs, &node, 1, &data);
+    int32_t code = user_data_render(objects->call, object->inputs, &node, 1, USER_DATA_WITH_SECRETS, &data);
     if (!code)
         code = note_told(objects, object, RUNS_UNKNOWN);
     if (!code)

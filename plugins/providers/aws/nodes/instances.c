@@ -240,7 +240,7 @@ static void take_missing(struct objects *objects, struct object *object)
                          "AWS does not know the instance %s", json_get_string(object->outputs, "instance_id"));
 }
 
-static int32_t instance_power(struct objects *objects)
+int32_t objects_power(struct objects *objects)
 {
     static const struct instance_action start = { "StartInstances", is_to_start, take_start, take_missing };
     static const struct instance_action stop = { "StopInstances", is_to_stop, take_change, take_missing };
@@ -314,5 +314,4 @@ const struct kind kind_instance = {
     .destroy_all = instance_destroy,
     .update_all = instance_update,
     .advance = instance_advance,
-    .power_all = instance_power,
 };

@@ -122,7 +122,7 @@ int32_t launch_compose(struct objects *objects, struct launch *launch)
     const char *profile = json_get_string(inputs, "profile"), *key_name = json_get_string(inputs, "key_name");
     const char *credits = json_get_string(objects->cloud->config, "cpu_credits");
     const char *data = NULL;
-    int32_t code = user_data_render(objects->call, inputs, launch->nodes, launch->count, &data);
+    int32_t code = user_data_render(objects->call, inputs, launch->nodes, launch->count, USER_DATA_WITH_SECRETS, &data);
     if (code)
         return code;
     json_object *parameters = launch->parameters = json_object_new_object();

@@ -129,8 +129,8 @@ static const char *agent_installation(struct memories_call *call, json_object *i
 
 /* ---- All of it ---- */
 
-static int32_t render(struct memories_call *call, json_object *inputs, const char *const *nodes, size_t count,
-                      enum user_data_form form, const char **data)
+int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *const *nodes, size_t count,
+                         enum user_data_form form, const char **data)
 {
     static const struct user_data_limit limit = { "AWS", BYTES_MAX, true };
     json_object *volumes = json_get_object(inputs, "volumes");
@@ -155,21 +155,10 @@ static int32_t render(struct memories_call *call, json_object *inputs, const cha
     return user_data_fit_base64(call, &config, &limit, data);
 }
 
-int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *const *nodes, size_t count,
-                         const char **data)
-{
-    return render(call, inputs, nodes, count, USER_DATA_WITH_SECRETS, data);
-}
-
-int32_t user_data_render_taken(struct memories_call *call, json_object *inputs, const char *node, const char **data)
-{
-    return render(call, inputs, &node, 1, USER_DATA_WITHOUT_SECRETS, data);
-}
-
 int32_t user_data_check(struct memories_call *call, json_object *inputs, const char *node)
 {
     const char *data;
-    return render(call, inputs, &node, 1, USER_DATA_WITH_STAND_INS, &data);
+    return user_data_render(call, inputs, &node, 1, USER_DATA_WITH_STAND_INS, &data);
 }
 
 static const char *const told_members[] = { "bootstrap", "agent", "swap_gb", NULL };

@@ -9,14 +9,10 @@
 /* The device name under which the data volume is attached. The name inside of the machine depends on its type. */
 #define USER_DATA_DEVICE "/dev/sdf"
 
-/* The bootstrap of a node's inputs with its secrets, as RunInstances takes it: base64 of at most 16,384 bytes,
- * compressed when it has to be; for one node, or for several alike in the order of their launch. In the call's memory.
- * Failures are reported. */
+/* The bootstrap of a node's inputs, as RunInstances takes it: base64 of at most 16,384 bytes, compressed when it has to
+ * be; for one node, or for several alike in the order of their launch. In the call's memory. Failures are reported. */
 int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *const *nodes, size_t count,
-                         const char **data);
-
-/* The user data for a node that has stored its files: the same without secrets. */
-int32_t user_data_render_taken(struct memories_call *call, json_object *inputs, const char *node, const char **data);
+                         enum user_data_form form, const char **data);
 
 /* Whether it will be small enough, before there are secrets. Failures are reported. */
 int32_t user_data_check(struct memories_call *call, json_object *inputs, const char *node);

@@ -33,15 +33,11 @@ static int32_t guess_region(struct objects *objects)
                        "nothing says in which region %s is", objects->items[0].operation->key);
 }
 
-int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memories_call *call,
-                     const struct memories_operation *const *operations, size_t count)
+int32_t objects_open(struct objects *objects)
 {
-    int32_t code = objects_parse(objects, cloud, call, operations, count, kind_of);
-    if (code)
-        return code;
     if (!objects->region)
         return guess_region(objects);
-    aws_note_region((struct aws *)cloud, objects->region);
+    aws_note_region(aws_of(objects), objects->region);
     return MEMORIES_OK;
 }
 
@@ -101,7 +97,7 @@ static void pace(struct objects *objects, const struct kind *kind, struct memori
     pthread_mutex_unlock(&aws->cloud.lock);
 }
 
-int32_t objects_ask(struct objects *objects, const struct errand *errand, void *user_data)
+int32_t objects_ask(struct objects *objects, const struct errand *errand)
 {
     struct memories_call *call = objects->call;
     struct aws_request *requests = plugin_host->allocate(call, (objects->count + 1) * sizeof *requests);
@@ -111,7 +107,7 @@ int32_t objects_ask(struct objects *objects, const struct errand *errand, void *
     int32_t code = requests && replies && asked ? MEMORIES_OK : plugin_no_memory(call);
     for (size_t i = 0; !code && i < objects->count; i++) {
         struct object *object = &objects->items[i];
-        if (object->answered || !errand->compose(objects, object, user_data, &requests[count]))
+        if (object->answered || !errand->compose(objects, object, &requests[count]))
             continue;
         asked[count] = object;
         if (!requests[count++].parameters)
@@ -123,8 +119,10 @@ int32_t objects_ask(struct objects *objects, const struct errand *errand, void *
         if (!code)
             code = denial_examine(objects, &requests[i], &replies[i]);
         pace(objects, asked[i]->kind, &replies[i].error);
-        int32_t taken = errand->take(objects, asked[i], user_data, code, &replies[i]);
-        code = code ? code : taken;
+        if (errand->creates)
+            object_note_effect(objects, asked[i], code == MEMORIES_CANCELLED || aws_reply_may_have_effect(&replies[i]));
+        if (!code)
+            errand->take(objects, asked[i], &replies[i]);
         json_object_put(requests[i].parameters);
     }
     aws_replies_clear(replies, count);
@@ -195,37 +193,21 @@ static void take_creation(struct objects *objects, struct object *object, const 
                       kind_outputs(object, json_count(made) ? json_at(made, 0) : made), 1);
 }
 
-static bool compose_creation(struct objects *objects, struct object *object, void *user_data,
-                             struct aws_request *request)
+static bool compose_creation(struct objects *objects, struct object *object, struct aws_request *request)
 {
-    (void)user_data;
     *request = (struct aws_request){ object->kind->service, object->kind->create, creation_of(objects, object) };
     return true;
 }
 
-static int32_t creation_done(struct objects *objects, struct object *object, void *user_data, int32_t code,
-                             const struct aws_reply *reply)
-{
-    (void)user_data;
-    object_note_effect(objects, object, code == MEMORIES_CANCELLED || aws_reply_may_have_effect(reply));
-    if (!code)
-        take_creation(objects, object, reply);
-    return MEMORIES_OK;
-}
-
 /* Objects that an earlier attempt may have created are adopted when they are listed. They are not created again while
  * AWS may still hide them. */
-static int32_t create_each(struct objects *objects)
-{
-    static const struct errand creation = { compose_creation, creation_done };
-    int32_t code = objects_look_for(objects, may_double, adopt);
-    return code ? code : objects_ask(objects, &creation, NULL);
-}
-
 int32_t objects_create(struct objects *objects)
 {
-    objects_forget_outputs(objects);
-    return objects->items[0].kind->create_all ? objects->items[0].kind->create_all(objects) : create_each(objects);
+    static const struct errand creation = { compose_creation, take_creation, true };
+    if (objects->items[0].kind->create_all)
+        return objects->items[0].kind->create_all(objects);
+    int32_t code = objects_look_for(objects, may_double, adopt);
+    return code ? code : objects_ask(objects, &creation);
 }
 
 /* ---- Removing ---- */
@@ -273,12 +255,10 @@ static void find_one(struct objects *objects, struct object *object, struct obse
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
 }
 
-static bool compose_removal(struct objects *objects, struct object *object, void *user_data,
-                            struct aws_request *request)
+static bool compose_removal(struct objects *objects, struct object *object, struct aws_request *request)
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
     const struct kind *kind = object->kind;
-    (void)user_data;
     if (!kind->destroy) {
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
         return false;
@@ -291,18 +271,9 @@ static bool compose_removal(struct objects *objects, struct object *object, void
     return true;
 }
 
-static int32_t removal_done(struct objects *objects, struct object *object, void *user_data, int32_t code,
-                            const struct aws_reply *reply)
-{
-    (void)user_data;
-    if (!code)
-        take_removal(objects, object, reply);
-    return MEMORIES_OK;
-}
-
 int32_t objects_destroy(struct objects *objects)
 {
-    static const struct errand removal = { compose_removal, removal_done };
+    static const struct errand removal = { compose_removal, take_removal, false };
     int32_t code = objects_check_account(objects);
     /* Objects without outputs are looked for first, for as long as AWS may not list them yet. */
     if (!code)
@@ -310,7 +281,7 @@ int32_t objects_destroy(struct objects *objects)
     if (code)
         return code;
     return objects->items[0].kind->destroy_all ? objects->items[0].kind->destroy_all(objects)
-                                               : objects_ask(objects, &removal, NULL);
+                                               : objects_ask(objects, &removal);
 }
 
 /* ---- The rest ---- */
@@ -321,11 +292,10 @@ static int fill_tags(const struct objects *objects, const struct object *object,
            object_add_tags(objects, object, json_set_new_array(parameters, "Tag"));
 }
 
-static bool compose_change(struct objects *objects, struct object *object, void *user_data, struct aws_request *request)
+static bool compose_change(struct objects *objects, struct object *object, struct aws_request *request)
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
     const struct kind *kind = object->kind;
-    (void)user_data;
     if (!kind->update && !kind->tag_type) {
         object_answer(objects, object, MEMORIES_STATE_READY, NULL, 0);
         return false;
@@ -336,27 +306,14 @@ static bool compose_change(struct objects *objects, struct object *object, void 
     return true;
 }
 
-static int32_t change_done(struct objects *objects, struct object *object, void *user_data, int32_t code,
-                           const struct aws_reply *reply)
+static void take_change(struct objects *objects, struct object *object, const struct aws_reply *reply)
 {
-    (void)user_data;
-    if (!code)
-        object_conclude(objects, object, &reply->error, MEMORIES_STATE_READY);
-    return MEMORIES_OK;
+    object_conclude(objects, object, &reply->error, MEMORIES_STATE_READY);
 }
 
 int32_t objects_update(struct objects *objects)
 {
-    static const struct errand change = { compose_change, change_done };
+    static const struct errand change = { compose_change, take_change, false };
     const struct kind *kind = objects->items[0].kind;
-    return kind->update_all ? kind->update_all(objects) : objects_ask(objects, &change, NULL);
-}
-
-int32_t objects_power(struct objects *objects)
-{
-    const struct kind *kind = objects->items[0].kind;
-    if (kind->power_all)
-        return kind->power_all(objects);
-    return plugin_fail(objects->call, MEMORIES_UNSUPPORTED, objects->items[0].operation->key, NULL,
-                       "a %s can't be switched on or off", kind->type);
+    return kind->update_all ? kind->update_all(objects) : objects_ask(objects, &change);
 }

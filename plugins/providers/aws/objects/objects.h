@@ -85,15 +85,12 @@ struct kind {
     int32_t (*create_all)(struct objects *objects);
     int32_t (*destroy_all)(struct objects *objects);
     int32_t (*update_all)(struct objects *objects);
-    int32_t (*power_all)(struct objects *objects);
 };
 
 /* ---- Batches ---- */
 
-/* Parses the operations, and finds the region that they are in. Call objects_clear afterwards, also after a failure. */
-int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memories_call *call,
-                     const struct memories_operation *const *operations, size_t count);
-
+/* For struct cloud_ops. */
+int32_t objects_open(struct objects *objects);
 int32_t objects_create(struct objects *objects);
 int32_t objects_read(struct objects *objects);
 int32_t objects_update(struct objects *objects);
@@ -119,13 +116,12 @@ bool object_is_marked(const struct object *object, json_object *tags);
 /* A request about each object, and what is done with the reply. */
 struct errand {
     /* False: nothing is asked about this one. A request without parameters: memory has run out. */
-    bool (*compose)(struct objects *objects, struct object *object, void *user_data, struct aws_request *request);
-    /* `code`: of the call so far; there is a reply only without one. */
-    int32_t (*take)(struct objects *objects, struct object *object, void *user_data, int32_t code,
-                    const struct aws_reply *reply);
+    bool (*compose)(struct objects *objects, struct object *object, struct aws_request *request);
+    void (*take)(struct objects *objects, struct object *object, const struct aws_reply *reply);
+    bool creates; /* its requests leave their objects in doubt until they are answered */
 };
 /* Sends the requests about all that has not been answered together. */
-int32_t objects_ask(struct objects *objects, const struct errand *errand, void *user_data);
+int32_t objects_ask(struct objects *objects, const struct errand *errand);
 /* Looks for those that are sought, if any are; take owns the outputs that were observed. */
 int32_t objects_look_for(struct objects *objects,
                          bool (*is_sought)(const struct objects *objects, const struct object *object),

@@ -165,7 +165,7 @@ int32_t azure_send(struct azure_client *client, struct memories_call *call, cons
     if (!code)
         code = repeat_refused(client, call, &setting, requests, count, replies);
     for (size_t i = 0; !code && client->may_register && i < count; i++)
-        if (azure_failure_is_unregistered(replies[i].reason))
+        if (replies[i].reason == REASON_SERVICE_OFF)
             register_provider(call, &setting, &requests[i], &replies[i]);
     return code;
 }

@@ -6,7 +6,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/reason.h"
 #include "plugins/common/cloud/api/rest.h"
 #include "sdk/kit/plugin.h"
 
@@ -17,192 +16,130 @@
 /* When to try again while another change is in progress, as Azure's own clients do. */
 #define BUSY_MS 5000
 
-/* A finer distinction than the code: for hints, and for the functions azure_failure_is_…. */
-enum kind {
-    KIND_NONE,
-    KIND_NOT_FOUND,
-    KIND_DUPLICATE,
-    KIND_IN_USE,
-    KIND_TAKEN,
-    KIND_BUSY,
-    KIND_RESERVED,
-    KIND_UNREGISTERED,
-    KIND_FEATURE,
-    KIND_LOCKED,
-    KIND_POLICY,
-    KIND_SUBSCRIPTION,
-    KIND_CREDENTIALS,
-    KIND_PERMISSION,
-    KIND_NETWORK_QUOTA,
-    KIND_IMAGE,
+enum {
+    REASON_RESERVED = REASON_OWN,
+    REASON_FEATURE,
+    REASON_LOCKED,
+    REASON_POLICY,
+    REASON_SUBSCRIPTION,
+    REASON_NETWORK_QUOTA,
+    REASON_IMAGE,
 };
 
 static const struct reason reasons[] = {
     /* Too many requests. A request that is refused for this has no effect. */
-    { "TooManyRequests", MEMORIES_THROTTLED, KIND_NONE, false },
-    { "SubscriptionRequestsThrottled", MEMORIES_THROTTLED, KIND_NONE, false },
-    { "ResourceRequestsThrottled", MEMORIES_THROTTLED, KIND_NONE, false },
-    { "ResourceCollectionRequestsThrottled", MEMORIES_THROTTLED, KIND_NONE, false },
-    { "ThrottledError", MEMORIES_THROTTLED, KIND_NONE, false },
+    { "TooManyRequests", MEMORIES_THROTTLED, REASON_NONE, false },
+    { "SubscriptionRequestsThrottled", MEMORIES_THROTTLED, REASON_NONE, false },
+    { "ResourceRequestsThrottled", MEMORIES_THROTTLED, REASON_NONE, false },
+    { "ResourceCollectionRequestsThrottled", MEMORIES_THROTTLED, REASON_NONE, false },
+    { "ThrottledError", MEMORIES_THROTTLED, REASON_NONE, false },
     /* No capacity in this place now */
-    { "AllocationFailed", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "ZonalAllocationFailed", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "OverconstrainedAllocationRequest", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "OverconstrainedZonalAllocationRequest", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "SkuNotAvailable", MEMORIES_CAPACITY, KIND_NONE, false },
+    { "AllocationFailed", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "ZonalAllocationFailed", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "OverconstrainedAllocationRequest", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "OverconstrainedZonalAllocationRequest", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "SkuNotAvailable", MEMORIES_CAPACITY, REASON_NONE, false },
     /* The image is no longer available, but another version of it is */
-    { "ImageVersionDeprecated", MEMORIES_CAPACITY, KIND_IMAGE, false },
-    { "PlatformImageNotFound", MEMORIES_CAPACITY, KIND_IMAGE, false },
+    { "ImageVersionDeprecated", MEMORIES_CAPACITY, REASON_IMAGE, false },
+    { "PlatformImageNotFound", MEMORIES_CAPACITY, REASON_IMAGE, false },
     /* Quotas */
-    { "QuotaExceeded", MEMORIES_QUOTA, KIND_NONE, false },
-    { "ResourceQuotaExceeded", MEMORIES_QUOTA, KIND_NONE, false },
-    { "ResourceGroupQuotaExceeded", MEMORIES_QUOTA, KIND_NONE, false },
-    { "DeploymentQuotaExceeded", MEMORIES_QUOTA, KIND_NONE, false },
-    { "RegionDoesNotAllowProvisioning", MEMORIES_QUOTA, KIND_NONE, false },
-    { "PublicIPCountLimitReached", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
-    { "StaticPublicIPCountLimitReached", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
-    { "StandardSkuPublicIPCountLimitReached", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
-    { "ResourceCountExceedsLimit", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
-    { "ResourceCountExceedsLimitDueToTemplate", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
-    { "VnetCountLimitReached", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
-    { "SubnetIsFull", MEMORIES_QUOTA, KIND_NETWORK_QUOTA, false },
+    { "QuotaExceeded", MEMORIES_QUOTA, REASON_NONE, false },
+    { "ResourceQuotaExceeded", MEMORIES_QUOTA, REASON_NONE, false },
+    { "ResourceGroupQuotaExceeded", MEMORIES_QUOTA, REASON_NONE, false },
+    { "DeploymentQuotaExceeded", MEMORIES_QUOTA, REASON_NONE, false },
+    { "RegionDoesNotAllowProvisioning", MEMORIES_QUOTA, REASON_NONE, false },
+    { "PublicIPCountLimitReached", MEMORIES_QUOTA, REASON_NETWORK_QUOTA, false },
+    { "StaticPublicIPCountLimitReached", MEMORIES_QUOTA, REASON_NETWORK_QUOTA, false },
+    { "StandardSkuPublicIPCountLimitReached", MEMORIES_QUOTA, REASON_NETWORK_QUOTA, false },
+    { "ResourceCountExceedsLimit", MEMORIES_QUOTA, REASON_NETWORK_QUOTA, false },
+    { "ResourceCountExceedsLimitDueToTemplate", MEMORIES_QUOTA, REASON_NETWORK_QUOTA, false },
+    { "VnetCountLimitReached", MEMORIES_QUOTA, REASON_NETWORK_QUOTA, false },
+    { "SubnetIsFull", MEMORIES_QUOTA, REASON_NETWORK_QUOTA, false },
     /* Another change of the object, or of one that it needs, is in progress. The first one comes with the status
      * 429. */
-    { "RetryableErrorDueToAnotherOperation", MEMORIES_TRANSIENT, KIND_BUSY, false },
-    { "AnotherOperationInProgress", MEMORIES_TRANSIENT, KIND_BUSY, false },
-    { "ConflictingConcurrentWriteNotAllowed", MEMORIES_TRANSIENT, KIND_BUSY, false },
-    { "OperationPreempted", MEMORIES_TRANSIENT, KIND_BUSY, false },
-    { "CanceledAndSupersededDueToAnotherOperation", MEMORIES_TRANSIENT, KIND_BUSY, false },
-    { "ReferencedResourceNotProvisioned", MEMORIES_TRANSIENT, KIND_BUSY, false },
-    { "DeploymentActive", MEMORIES_TRANSIENT, KIND_BUSY, false },
-    { "DeploymentActiveAndUneditable", MEMORIES_TRANSIENT, KIND_BUSY, false },
-    { "ResourceGroupBeingDeleted", MEMORIES_TRANSIENT, KIND_BUSY, false },
-    { "NicReservedForAnotherVm", MEMORIES_TRANSIENT, KIND_RESERVED, false },
+    { "RetryableErrorDueToAnotherOperation", MEMORIES_TRANSIENT, REASON_BUSY, false },
+    { "AnotherOperationInProgress", MEMORIES_TRANSIENT, REASON_BUSY, false },
+    { "ConflictingConcurrentWriteNotAllowed", MEMORIES_TRANSIENT, REASON_BUSY, false },
+    { "OperationPreempted", MEMORIES_TRANSIENT, REASON_BUSY, false },
+    { "CanceledAndSupersededDueToAnotherOperation", MEMORIES_TRANSIENT, REASON_BUSY, false },
+    { "ReferencedResourceNotProvisioned", MEMORIES_TRANSIENT, REASON_BUSY, false },
+    { "DeploymentActive", MEMORIES_TRANSIENT, REASON_BUSY, false },
+    { "DeploymentActiveAndUneditable", MEMORIES_TRANSIENT, REASON_BUSY, false },
+    { "ResourceGroupBeingDeleted", MEMORIES_TRANSIENT, REASON_BUSY, false },
+    { "NicReservedForAnotherVm", MEMORIES_TRANSIENT, REASON_RESERVED, false },
     /* Temporary failures */
-    { "RetryableError", MEMORIES_TRANSIENT, KIND_NONE, false },
-    { "NetworkingInternalOperationError", MEMORIES_TRANSIENT, KIND_NONE, false },
-    { "PrincipalNotFound", MEMORIES_TRANSIENT, KIND_NONE, false }, /* an identity that was made a moment ago */
-    { "InternalServerError", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "InternalError", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "InternalExecutionError", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "ServiceUnavailable", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "ServerTimeout", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "GatewayTimeout", MEMORIES_TRANSIENT, KIND_NONE, true },
+    { "RetryableError", MEMORIES_TRANSIENT, REASON_NONE, false },
+    { "NetworkingInternalOperationError", MEMORIES_TRANSIENT, REASON_NONE, false },
+    { "PrincipalNotFound", MEMORIES_TRANSIENT, REASON_NONE, false }, /* an identity that was made a moment ago */
+    { "InternalServerError", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "InternalError", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "InternalExecutionError", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "ServiceUnavailable", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "ServerTimeout", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "GatewayTimeout", MEMORIES_TRANSIENT, REASON_NONE, true },
     /* The object exists, or does not exist */
-    { "ConditionNotMet", MEMORIES_CONFLICT, KIND_DUPLICATE, false },
-    { "PreconditionFailed", MEMORIES_CONFLICT, KIND_DUPLICATE, false },
-    { "RoleAssignmentExists", MEMORIES_CONFLICT, KIND_DUPLICATE, false },
-    { "PrivateIPAddressInUse", MEMORIES_CONFLICT, KIND_TAKEN, false },
-    { "PrivateIPAddressIsAllocated", MEMORIES_CONFLICT, KIND_TAKEN, false },
-    { "PropertyChangeNotAllowed", MEMORIES_CONFLICT, KIND_NONE, false },
-    { "ResourceNotFound", MEMORIES_NOT_FOUND, KIND_NOT_FOUND, false },
-    { "ResourceGroupNotFound", MEMORIES_NOT_FOUND, KIND_NOT_FOUND, false },
-    { "ParentResourceNotFound", MEMORIES_NOT_FOUND, KIND_NOT_FOUND, false },
-    { "DeploymentNotFound", MEMORIES_NOT_FOUND, KIND_NOT_FOUND, false },
-    { "NotFound", MEMORIES_NOT_FOUND, KIND_NOT_FOUND, true },
+    { "ConditionNotMet", MEMORIES_CONFLICT, REASON_STALE, false },
+    { "PreconditionFailed", MEMORIES_CONFLICT, REASON_STALE, false },
+    { "RoleAssignmentExists", MEMORIES_CONFLICT, REASON_DUPLICATE, false },
+    { "PrivateIPAddressInUse", MEMORIES_CONFLICT, REASON_TAKEN, false },
+    { "PrivateIPAddressIsAllocated", MEMORIES_CONFLICT, REASON_TAKEN, false },
+    { "PropertyChangeNotAllowed", MEMORIES_CONFLICT, REASON_NONE, false },
+    { "ResourceNotFound", MEMORIES_NOT_FOUND, REASON_NOT_FOUND, false },
+    { "ResourceGroupNotFound", MEMORIES_NOT_FOUND, REASON_NOT_FOUND, false },
+    { "ParentResourceNotFound", MEMORIES_NOT_FOUND, REASON_NOT_FOUND, false },
+    { "DeploymentNotFound", MEMORIES_NOT_FOUND, REASON_NOT_FOUND, false },
+    { "NotFound", MEMORIES_NOT_FOUND, REASON_NOT_FOUND, true },
     /* Another object still uses it; see also find_reason */
-    { "PublicIPAddressCannotBeDeleted", MEMORIES_TRANSIENT, KIND_IN_USE, false },
-    { "NicInUse", MEMORIES_TRANSIENT, KIND_IN_USE, false },
-    { "ResourceInUse", MEMORIES_TRANSIENT, KIND_IN_USE, false },
+    { "PublicIPAddressCannotBeDeleted", MEMORIES_TRANSIENT, REASON_IN_USE, false },
+    { "NicInUse", MEMORIES_TRANSIENT, REASON_IN_USE, false },
+    { "ResourceInUse", MEMORIES_TRANSIENT, REASON_IN_USE, false },
     /* Not allowed */
-    { "MissingSubscriptionRegistration", MEMORIES_DENIED, KIND_UNREGISTERED, false },
-    { "SubscriptionNotRegistered", MEMORIES_DENIED, KIND_UNREGISTERED, false },
-    { "SubscriptionNotRegisteredForFeature", MEMORIES_DENIED, KIND_FEATURE, false },
-    { "ScopeLocked", MEMORIES_DENIED, KIND_LOCKED, false },
-    { "RequestDisallowedByPolicy", MEMORIES_DENIED, KIND_POLICY, false },
-    { "RequestDisallowedByAzure", MEMORIES_DENIED, KIND_POLICY, false },
-    { "SubscriptionNotFound", MEMORIES_DENIED, KIND_SUBSCRIPTION, false },
-    { "InvalidSubscriptionId", MEMORIES_INVALID, KIND_SUBSCRIPTION, false },
-    { "ReadOnlyDisabledSubscription", MEMORIES_DENIED, KIND_SUBSCRIPTION, false },
-    { "InvalidAuthenticationToken", MEMORIES_DENIED, KIND_CREDENTIALS, false },
-    { "InvalidAuthenticationTokenTenant", MEMORIES_DENIED, KIND_CREDENTIALS, false },
-    { "ExpiredAuthenticationToken", MEMORIES_DENIED, KIND_CREDENTIALS, false },
-    { "AuthenticationFailed", MEMORIES_DENIED, KIND_CREDENTIALS, false },
-    { "InvalidTokenError", MEMORIES_DENIED, KIND_CREDENTIALS, false },
-    { "LinkedAuthorizationFailed", MEMORIES_DENIED, KIND_PERMISSION, false },
-    { "AuthorizationFailed", MEMORIES_DENIED, KIND_PERMISSION, false },
-    { "InsufficientAccessError", MEMORIES_DENIED, KIND_PERMISSION, false },
-    { "Forbidden", MEMORIES_DENIED, KIND_PERMISSION, true },
+    { "MissingSubscriptionRegistration", MEMORIES_DENIED, REASON_SERVICE_OFF, false },
+    { "SubscriptionNotRegistered", MEMORIES_DENIED, REASON_SERVICE_OFF, false },
+    { "SubscriptionNotRegisteredForFeature", MEMORIES_DENIED, REASON_FEATURE, false },
+    { "ScopeLocked", MEMORIES_DENIED, REASON_LOCKED, false },
+    { "RequestDisallowedByPolicy", MEMORIES_DENIED, REASON_POLICY, false },
+    { "RequestDisallowedByAzure", MEMORIES_DENIED, REASON_POLICY, false },
+    { "SubscriptionNotFound", MEMORIES_DENIED, REASON_SUBSCRIPTION, false },
+    { "InvalidSubscriptionId", MEMORIES_INVALID, REASON_SUBSCRIPTION, false },
+    { "ReadOnlyDisabledSubscription", MEMORIES_DENIED, REASON_SUBSCRIPTION, false },
+    { "InvalidAuthenticationToken", MEMORIES_DENIED, REASON_CREDENTIALS, false },
+    { "InvalidAuthenticationTokenTenant", MEMORIES_DENIED, REASON_CREDENTIALS, false },
+    { "ExpiredAuthenticationToken", MEMORIES_DENIED, REASON_CREDENTIALS, false },
+    { "AuthenticationFailed", MEMORIES_DENIED, REASON_CREDENTIALS, false },
+    { "InvalidTokenError", MEMORIES_DENIED, REASON_CREDENTIALS, false },
+    { "LinkedAuthorizationFailed", MEMORIES_DENIED, REASON_PERMISSION, false },
+    { "AuthorizationFailed", MEMORIES_DENIED, REASON_PERMISSION, false },
+    { "InsufficientAccessError", MEMORIES_DENIED, REASON_PERMISSION, false },
+    { "Forbidden", MEMORIES_DENIED, REASON_PERMISSION, true },
     /* General codes, whose details tell what went wrong */
-    { "DeploymentFailed", MEMORIES_FAILED, KIND_NONE, true },
-    { "ResourceDeploymentFailure", MEMORIES_FAILED, KIND_NONE, true },
-    { "InvalidTemplateDeployment", MEMORIES_INVALID, KIND_NONE, true },
-    { "MultipleErrorsOccurred", MEMORIES_FAILED, KIND_NONE, true },
-    { "Conflict", MEMORIES_CONFLICT, KIND_NONE, true },
-    { "BadRequest", MEMORIES_INVALID, KIND_NONE, true },
-    { "BadArgumentError", MEMORIES_INVALID, KIND_NONE, true },
+    { "DeploymentFailed", MEMORIES_FAILED, REASON_NONE, true },
+    { "ResourceDeploymentFailure", MEMORIES_FAILED, REASON_NONE, true },
+    { "InvalidTemplateDeployment", MEMORIES_INVALID, REASON_NONE, true },
+    { "MultipleErrorsOccurred", MEMORIES_FAILED, REASON_NONE, true },
+    { "Conflict", MEMORIES_CONFLICT, REASON_NONE, true },
+    { "BadRequest", MEMORIES_INVALID, REASON_NONE, true },
+    { "BadArgumentError", MEMORIES_INVALID, REASON_NONE, true },
 };
 
 static const struct reason *find_reason(const char *name)
 {
     /* "InUseSubnetCannotBeDeleted", "InUseNetworkSecurityGroupCannotBeDeleted", … */
-    static const struct reason in_use = { "InUse…", MEMORIES_TRANSIENT, KIND_IN_USE, false };
+    static const struct reason in_use = { "InUse…", MEMORIES_TRANSIENT, REASON_IN_USE, false };
     const struct reason *reason = reason_find(reasons, ARRAY_COUNT(reasons), name);
     return reason || !name || strncmp(name, "InUse", 5) ? reason : &in_use;
 }
 
-static bool is_kind(const char *name, enum kind kind)
-{
-    const struct reason *reason = find_reason(name);
-    return reason && reason->kind == kind;
-}
-
 bool azure_failure_is_no_image(const struct memories_error_detail *error)
 {
-    AUTO_FREE char *reason = error->cause ? strndup(error->cause, strcspn(error->cause, ":")) : NULL;
-    return is_kind(reason, KIND_IMAGE);
+    AUTO_FREE char *name = error->cause ? strndup(error->cause, strcspn(error->cause, ":")) : NULL;
+    const struct reason *reason = find_reason(name);
+    return reason && reason->kind == REASON_IMAGE;
 }
 
 bool azure_failure_is_machine_off(const struct memories_error_detail *error)
 {
     return error->code == MEMORIES_CONFLICT && error->cause && strcasestr(error->cause, "is not running");
-}
-
-bool azure_failure_is_not_found(const char *reason)
-{
-    return is_kind(reason, KIND_NOT_FOUND);
-}
-
-bool azure_failure_is_duplicate(const char *reason)
-{
-    return is_kind(reason, KIND_DUPLICATE);
-}
-
-/* Azure has the same words for both conditions of a request. */
-bool azure_failure_is_stale(const char *reason)
-{
-    return is_kind(reason, KIND_DUPLICATE);
-}
-
-bool azure_failure_is_in_use(const char *reason)
-{
-    return is_kind(reason, KIND_IN_USE);
-}
-
-bool azure_failure_is_taken(const char *reason)
-{
-    return is_kind(reason, KIND_TAKEN);
-}
-
-bool azure_failure_is_busy(const char *reason)
-{
-    return is_kind(reason, KIND_BUSY) || is_kind(reason, KIND_RESERVED);
-}
-
-bool azure_failure_is_capacity(const char *name)
-{
-    const struct reason *reason = find_reason(name);
-    return reason && reason->code == MEMORIES_CAPACITY;
-}
-
-bool azure_failure_is_unregistered(const char *reason)
-{
-    return is_kind(reason, KIND_UNREGISTERED);
-}
-
-bool azure_failure_is_permission(const char *reason)
-{
-    return is_kind(reason, KIND_PERMISSION);
 }
 
 /* ---- Reading ---- */
@@ -281,17 +218,17 @@ static int32_t code_of_status(int32_t status)
 }
 
 /* Some codes mean several things, which the status or the message tells apart. */
-static int32_t judge(const struct complaint *complaint, int32_t status, enum kind *kind)
+static int32_t judge(const struct complaint *complaint, int32_t status, unsigned *kind)
 {
     const struct reason *reason = complaint->reason;
-    *kind = reason ? reason->kind : status == 401 ? KIND_CREDENTIALS : KIND_NONE;
-    if (status == 429 && *kind != KIND_BUSY)
+    *kind = reason ? reason->kind : status == 401 ? REASON_CREDENTIALS : REASON_NONE;
+    if (status == 429 && *kind != REASON_BUSY)
         return MEMORIES_THROTTLED;
     if (complaint->name && !strcmp(complaint->name, "OperationNotAllowed"))
         return says(complaint, "quota") || says(complaint, "exceed") ? MEMORIES_QUOTA : MEMORIES_CONFLICT;
     bool is_busy = says(complaint, "preempted by a more recent operation") || says(complaint, "concurrent request");
     if ((!reason || reason->is_general) && is_busy) {
-        *kind = KIND_BUSY;
+        *kind = REASON_BUSY;
         return MEMORIES_TRANSIENT;
     }
     return reason ? reason->code : code_of_status(status);
@@ -340,27 +277,27 @@ static const char *hint_of_denial(struct memories_call *call, const struct compl
 }
 
 static const char *hint_of(struct memories_call *call, const struct azure_failure_place *place,
-                           const struct complaint *complaint, int32_t code, enum kind kind)
+                           const struct complaint *complaint, int32_t code, unsigned kind)
 {
     const char *option = option_of(call, place->path);
     if (!option)
         return NULL;
     switch (kind) {
-    case KIND_UNREGISTERED:
+    case REASON_SERVICE_OFF:
         return hint_of_registration(call, complaint, option);
-    case KIND_FEATURE:
+    case REASON_FEATURE:
         return plugin_format(call, "see which features are on: az feature list%s --output table", option);
-    case KIND_LOCKED:
+    case REASON_LOCKED:
         return plugin_format(call, "ask who has locked it, or remove the lock: az lock list%s", option);
-    case KIND_POLICY:
+    case REASON_POLICY:
         return "a policy forbids it: ask who manages the subscription";
-    case KIND_SUBSCRIPTION:
+    case REASON_SUBSCRIPTION:
         return "see which subscriptions you may use: az account list --output table";
-    case KIND_CREDENTIALS:
+    case REASON_CREDENTIALS:
         return "look at the credentials with: memories doctor azure";
-    case KIND_IMAGE:
+    case REASON_IMAGE:
         return "choose an image that this prints: az vm image list --all --offer ubuntu-24_04-lts";
-    case KIND_NETWORK_QUOTA:
+    case REASON_NETWORK_QUOTA:
         return plugin_format(call,
                              "delete what is not needed; limits and use: az network list-usages%s --output table "
                              "--location REGION",
@@ -384,9 +321,9 @@ static const char *hint_of(struct memories_call *call, const struct azure_failur
 }
 
 static struct memories_error_detail tell(struct memories_call *call, const struct azure_failure_place *place,
-                                         const struct complaint *complaint, int32_t status, const char **reason)
+                                         const struct complaint *complaint, int32_t status, unsigned *reason)
 {
-    enum kind kind;
+    unsigned kind;
     int32_t code = judge(complaint, status, &kind);
     const char *name = complaint->name ? complaint->name : "no reason is given";
     if (!complaint->name && status)
@@ -395,22 +332,20 @@ static struct memories_error_detail tell(struct memories_call *call, const struc
         .size = sizeof error,
         .code = code,
         .http_status = status,
-        .retry_after_ms = kind == KIND_RESERVED ? RESERVED_MS
-                          : kind == KIND_BUSY   ? BUSY_MS
-                                                : 0,
+        .retry_after_ms = kind == REASON_RESERVED ? RESERVED_MS
+                          : kind == REASON_BUSY   ? BUSY_MS
+                                                  : 0,
         .message = plugin_format(call, "%s", place->what),
         .cause = plugin_format(call, "%s%s%s", name, complaint->message ? ": " : "",
                                complaint->message ? complaint->message : ""),
         .hint = hint_of(call, place, complaint, code, kind),
     };
-    *reason = plugin_copy(call, complaint->name);
-    if (!name || !error.message || !error.cause || (complaint->name && !*reason))
-        return rest_out_of_memory();
-    return error;
+    *reason = complaint->reason ? complaint->reason->kind : REASON_NONE;
+    return name && error.message && error.cause ? error : rest_out_of_memory();
 }
 
 struct memories_error_detail azure_failure_of_reply(struct memories_call *call, const struct azure_failure_place *place,
-                                                    json_object *document, int32_t status, const char **reason)
+                                                    json_object *document, int32_t status, unsigned *reason)
 {
     struct complaint complaint = { 0 };
     read_error(&complaint, document, 0);
@@ -437,14 +372,12 @@ bool azure_state_goes_on(const char *state)
     return state && strcasecmp(state, "Succeeded") != 0 && !has_failed(state);
 }
 
-struct memories_error_detail azure_operation_error(struct memories_call *call, json_object *document, const char *where,
-                                                   const char **reason)
+struct memories_error_detail azure_operation_error(struct memories_call *call, json_object *document, unsigned *reason)
 {
-    const char *state = azure_state_of(document), *id = json_get_string(document, "id"), *ignored;
+    const char *state = azure_state_of(document), *id = json_get_string(document, "id");
     json_object *properties = json_get_object(document, "properties");
     struct complaint complaint = { 0 };
-    reason = reason ? reason : &ignored;
-    *reason = NULL;
+    *reason = REASON_NONE;
     if (!has_failed(state))
         return (struct memories_error_detail){ .size = sizeof(struct memories_error_detail) };
     const char *what = plugin_format(call, "%s ended in %s", id ? id : "the operation", state);
@@ -455,6 +388,5 @@ struct memories_error_detail azure_operation_error(struct memories_call *call, j
     read_error(&complaint, json_get_object(properties, "statusMessage"), 0);
     struct memories_error_detail error = tell(call, &place, &complaint, 0, reason);
     json_object_put(complaint.parsed);
-    error.where = plugin_copy(call, where);
     return error;
 }

@@ -22,12 +22,11 @@ struct azure_failure_place {
 /* `document`: the body of a reply with an HTTP status of 300 or more; NULL: it is not JSON. *reason: as in struct
  * rest_reply. The texts are in the call's memory. */
 struct memories_error_detail azure_failure_of_reply(struct memories_call *call, const struct azure_failure_place *place,
-                                                    json_object *document, int32_t status, const char **reason);
+                                                    json_object *document, int32_t status, unsigned *reason);
 
 /* What went wrong with an operation, a deployment, an entry of its list of operations, or any other object that ended
- * in "Failed" or "Canceled"; code 0: nothing. `where` (a resource key, a config path) and `reason` may be NULL. */
-struct memories_error_detail azure_operation_error(struct memories_call *call, json_object *document, const char *where,
-                                                   const char **reason);
+ * in "Failed" or "Canceled"; code 0: nothing. */
+struct memories_error_detail azure_operation_error(struct memories_call *call, json_object *document, unsigned *reason);
 
 /* "Succeeded", "Failed", "Running", …: of an operation, a deployment or any other object; NULL: it has none. */
 const char *azure_state_of(json_object *document);
@@ -38,19 +37,9 @@ bool azure_state_goes_on(const char *state);
  * In the call's memory; NULL: it is not named. */
 const char *azure_failure_provider(struct memories_call *call, const struct memories_error_detail *error);
 
-/* Questions that callers ask about reasons; `reason` may be NULL. */
-bool azure_failure_is_not_found(const char *reason);
-bool azure_failure_is_duplicate(const char *reason); /* the object exists, and create_only was set */
-bool azure_failure_is_stale(const char *reason);     /* the object no longer has the request's etag */
-bool azure_failure_is_in_use(const char *reason);    /* something else still needs what was to be deleted */
-bool azure_failure_is_taken(const char *reason);     /* another object has the address */
-bool azure_failure_is_busy(const char *reason);      /* it, or an object that it needs, is being changed or deleted */
-bool azure_failure_is_capacity(const char *reason);  /* there is no capacity for the machine in this place now */
 /* The image is no longer available. The error's cause begins with the reason. */
 bool azure_failure_is_no_image(const struct memories_error_detail *error);
 /* Extensions of a machine are changed only while it runs. */
 bool azure_failure_is_machine_off(const struct memories_error_detail *error);
-bool azure_failure_is_unregistered(const char *reason); /* see azure_failure_provider */
-bool azure_failure_is_permission(const char *reason);   /* the credentials lack a permission */
 
 #endif

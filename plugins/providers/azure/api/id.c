@@ -6,6 +6,7 @@
 #include <string.h>
 #include <wctype.h>
 
+#include "common/base/json.h"
 #include "common/base/utf8.h"
 #include "sdk/kit/text.h"
 
@@ -43,6 +44,14 @@ bool is_same_id(const char *one, const char *other)
         if (take_upper(&one) != take_upper(&other))
             return false;
     return !*one && !*other;
+}
+
+json_object *id_find(json_object *items, const char *member, const char *id)
+{
+    for (size_t i = 0; i < json_count(items); i++)
+        if (is_same_id(json_get_string(json_at(items, i), member), id))
+            return json_at(items, i);
+    return NULL;
 }
 
 const char *id_key(struct memories_call *call, const char *id)

@@ -105,7 +105,7 @@ static void follow(struct memories_call *call, const void *setting, const struct
     if (is_look && !is_url(request->path))
         return;
     if (is_look)
-        reply->error = azure_operation_error(call, reply->document, NULL, &reply->reason);
+        reply->error = azure_operation_error(call, reply->document, &reply->reason);
     if (reply->error.code)
         return;
     if (!is_look || reply->status == 202)

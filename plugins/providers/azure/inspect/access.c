@@ -40,10 +40,10 @@ struct access {
 
 /* Adds a check that could not be made. For a missing permission there is no hint, because the usual one is to run
  * `memories doctor azure`. */
-static void add_error(struct doctor *doctor, const char *name, const char *status, const char *reason,
+static void add_error(struct doctor *doctor, const char *name, const char *status, unsigned reason,
                       const struct memories_error_detail *error)
 {
-    doctor_add_error(doctor, name, status, error, azure_failure_is_permission(reason) ? NULL : error->hint);
+    doctor_add_error(doctor, name, status, error, reason == REASON_PERMISSION ? NULL : error->hint);
 }
 
 /* ---- The subscription and its resource providers ---- */
@@ -168,7 +168,7 @@ static void check_scope(const struct access *access, struct scope *scope, const 
     scope->granted = list->items;
     if (list->error.code)
         add_error(access->doctor, plugin_format(access->doctor->call, "actions%s", scope->name),
-                  azure_failure_is_permission(list->reason) ? "failed" : "warning", list->reason, &list->error);
+                  list->reason == REASON_PERMISSION ? "failed" : "warning", list->reason, &list->error);
     for (size_t i = 0; !list->error.code && i < AREAS; i++)
         check_actions(access, &areas[i], scope);
 }
@@ -190,7 +190,7 @@ static int32_t check_role(const struct access *access, struct azure_client *clie
         lists[i] = azure_list_at(plugin_format(
             call, "%s/providers/Microsoft.Authorization/permissions?api-version=2022-04-01", scopes[i].path));
     int32_t code = azure_collect(client, call, lists, count);
-    scopes[0].is_whole = !access->group || azure_failure_is_not_found(lists[1].reason);
+    scopes[0].is_whole = !access->group || lists[1].reason == REASON_NOT_FOUND;
     if (!scopes[0].is_whole)
         scopes[0].name = " in the subscription";
     for (size_t i = 0; !code && i < count; i++)

@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/discovery.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/balancer.h"
 #include "plugins/providers/azure/nodes/machine_address.h"
 #include "plugins/providers/azure/nodes/user_data.h"
@@ -59,7 +58,7 @@ static int32_t read_lists(struct discovery *discovery, struct rest_list *lists, 
             return plugin_no_memory(discovery->call);
     int32_t code = azure_collect(&provider_of(discovery)->client, discovery->call, lists, count);
     for (size_t i = 0; !code && i < count; i++) {
-        if (lists[i].error.code && !azure_failure_is_not_found(lists[i].reason))
+        if (lists[i].error.code && lists[i].reason != REASON_NOT_FOUND)
             code = plugin_host->fail(discovery->call, &lists[i].error);
         for (size_t k = 0; !code && k < json_count(lists[i].items); k++) {
             const char *owner = tag(json_at(lists[i].items, k), TAG_DEPLOYMENT);

@@ -24,11 +24,7 @@ static json_object *properties_of(json_object *object)
 
 static json_object *find_part(json_object *seen, const char *list, const char *name)
 {
-    json_object *parts = json_get_array(properties_of(seen), list);
-    for (size_t i = 0; i < json_count(parts); i++)
-        if (is_same_id(json_get_string(json_at(parts, i), "name"), name))
-            return json_at(parts, i);
-    return NULL;
+    return id_find(json_get_array(properties_of(seen), list), "name", name);
 }
 
 json_object *balancer_frontend(json_object *seen)
@@ -194,7 +190,7 @@ int balancer_send_back(json_object *entries, json_object *entry)
 
 bool balancer_was_overtaken(const struct rest_reply *reply)
 {
-    return azure_failure_is_stale(reply->reason) || azure_failure_is_busy(reply->reason);
+    return reply->reason == REASON_STALE || reply->reason == REASON_BUSY;
 }
 
 static int keep_members(json_object *body, json_object *seen)
@@ -206,6 +202,14 @@ static int keep_members(json_object *body, json_object *seen)
     return failed;
 }
 
+static void take_change(struct objects *objects, struct object *object, const struct rest_reply *reply)
+{
+    if (balancer_was_overtaken(reply))
+        object_answer(objects, object, MEMORIES_STATE_PENDING, NULL, BALANCER_LOOK_MS);
+    else
+        object_take_change(objects, object, reply);
+}
+
 static int32_t balancer_advance(struct objects *objects, struct object *object, const struct view *view,
                                 json_object *seen)
 {
@@ -213,24 +217,11 @@ static int32_t balancer_advance(struct objects *objects, struct object *object, 
     bool is_repeated = balancer_has_failed(seen) && !json_get_bool(object->outputs, "creating", false);
     if (balancer_is_busy(seen) || (has_ports(object, seen) && has_check(object, seen) && !is_repeated))
         return MEMORIES_OK;
-    int32_t code;
-    AUTO_JSON json_object *body = object_body(objects, object, &code);
-    const struct rest_request request = {
-        .method = "PUT",
-        .path = kind_path(objects->call, &kind_balancer, object_id(objects, object), NULL),
-        .body = body,
-        .etag = json_get_string(seen, "etag"),
-    };
-    struct rest_reply reply = { 0 };
-    if (code || !request.path || keep_members(body, seen))
-        return plugin_no_memory(objects->call);
-    code = azure_send(&azure_of(objects)->client, objects->call, &request, 1, &reply);
-    if (!code && balancer_was_overtaken(&reply))
-        object_answer(objects, object, MEMORIES_STATE_PENDING, NULL, BALANCER_LOOK_MS);
-    else if (!code)
-        object_take_change(objects, object, NULL, &reply);
-    rest_replies_clear(&reply, 1);
-    return code;
+    AUTO_JSON json_object *body = object_body(objects, object);
+    struct rest_request request = object_request(objects, object, "PUT", NULL, body);
+    request.etag = json_get_string(seen, "etag");
+    return keep_members(body, seen) ? plugin_no_memory(objects->call)
+                                    : object_run_request(objects, object, request, take_change);
 }
 
 static const struct kind *const balancer_told_by[] = { &kind_address, NULL };

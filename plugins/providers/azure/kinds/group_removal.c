@@ -7,7 +7,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/objects/looks.h"
 #include "sdk/kit/text.h"
@@ -51,46 +50,40 @@ static size_t name_foreign(const char *deployment, json_object *items, struct bu
     return count;
 }
 
+static void take_given_up(struct objects *objects, struct object *object, const struct rest_reply *reply)
+{
+    object_conclude(objects, object, &reply->error, MEMORIES_STATE_ABSENT);
+}
+
 /* Tags are written as a whole: those of others are sent back. */
 static int32_t give_up(struct objects *objects, struct object *object, json_object *group)
 {
     static const char *const own[] = { TAG_DEPLOYMENT, TAG_KEY, TAG_TOKEN };
     AUTO_JSON json_object *body = json_object_new_object();
     json_object *tags = json_get_object(group, "tags");
-    const struct rest_request request = {
-        .method = "PATCH", .path = kind_path(objects->call, &kind_group, object_id(objects, object), NULL), .body = body
-    };
-    struct rest_reply reply = { 0 };
     for (size_t i = 0; tags && i < ARRAY_COUNT(own); i++)
         json_object_object_del(tags, own[i]);
-    if (!request.path || json_set_new(body, "tags", tags ? json_ref(tags) : json_object_new_object()))
+    if (json_set_new(body, "tags", tags ? json_ref(tags) : json_object_new_object()))
         return plugin_no_memory(objects->call);
-    int32_t code = azure_send(&azure_of(objects)->client, objects->call, &request, 1, &reply);
-    if (!code && reply.error.code)
-        object_fail(objects, object, &reply.error);
-    else if (!code)
-        object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
-    rest_replies_clear(&reply, 1);
-    return code;
+    return object_run_request(objects, object, object_request(objects, object, "PATCH", NULL, body), take_given_up);
 }
 
 static int32_t keep(struct objects *objects, struct object *object, const char *names)
 {
     const char *id = object_id(objects, object);
-    const struct rest_request request = { .method = "GET", .path = kind_path(objects->call, &kind_group, id, NULL) };
-    struct rest_reply reply = { 0 };
-    if (!request.path || !names)
+    const struct rest_request request = object_request(objects, object, "GET", NULL, NULL);
+    AUTO_REPLY struct rest_reply reply = { 0 };
+    if (!id || !names)
         return plugin_no_memory(objects->call);
     plugin_log(objects->call, MEMORIES_LOG_WARNING,
                "the resource group %s stays, because it holds what is not of this deployment: %s; delete all of it "
                "with: az group delete --name %s",
                id_name(id), names, id_name(id));
-    int32_t code = azure_send(&azure_of(objects)->client, objects->call, &request, 1, &reply);
+    int32_t code = objects_exchange(objects, &request, 1, &reply);
     if (!code && reply.error.code)
         object_fail(objects, object, &reply.error);
     else if (!code)
         code = give_up(objects, object, reply.document);
-    rest_replies_clear(&reply, 1);
     return code;
 }
 
@@ -99,9 +92,8 @@ int32_t group_spare(struct objects *objects, struct object *object)
     const char *path = kind_path(objects->call, &kind_group, object_id(objects, object), "/resources");
     struct rest_list list = azure_list_at(path);
     struct buffer names = plugin_buffer(objects->call);
-    int32_t code =
-        path ? azure_collect(&azure_of(objects)->client, objects->call, &list, 1) : plugin_no_memory(objects->call);
-    if (!code && list.error.code && !azure_failure_is_not_found(list.reason))
+    int32_t code = objects_collect(objects, &list, 1);
+    if (!code && list.error.code && list.reason != REASON_NOT_FOUND)
         object_fail(objects, object, &list.error);
     else if (!code && name_foreign(objects->cloud->deployment, list.items, &names))
         code = keep(objects, object, buffer_text(&names));

@@ -90,30 +90,28 @@ static int agent_fill(const struct objects *objects, const struct object *object
            json_set_bool(properties, "enableAutomaticUpgrade", true);
 }
 
-static bool compose_tie(struct objects *objects, struct object *object, void *user_data, struct rest_request *request)
+static int32_t compose_tie(struct objects *objects, struct object *object, struct rest_request *request)
 {
     AUTO_JSON json_object *body = json_object_new_object();
     const char *machine = json_get_string(object->inputs, "of");
     const char *path = plugin_format(
         objects->call, "%s/providers/Microsoft.Insights/dataCollectionRuleAssociations/memories", machine);
-    (void)user_data;
     bool filled = path && !kind_copy(json_set_new_object(body, "properties"), "dataCollectionRuleId", object, "rule");
     *request = (struct rest_request){ .method = "PUT", .body = STEAL(body) };
     request->path = filled ? url_query(objects->call, path, "api-version", INSIGHTS_VERSION, NULL) : NULL;
-    return true;
+    return MEMORIES_OK;
 }
 
-static void take_tie(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
+static void take_tie(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    (void)user_data;
     if (reply->error.code)
         object_fail(objects, object, &reply->error);
 }
 
 static int32_t agent_prepare(struct objects *objects)
 {
-    static const struct errand tie = { compose_tie, take_tie };
-    return objects_run_errand(objects, &tie, NULL);
+    static const struct errand tie = { compose_tie, take_tie, NULL };
+    return objects_run_errand(objects, &tie);
 }
 
 const struct kind kind_agent = {

@@ -39,15 +39,6 @@ static const char *entry_address(json_object *entry)
     return json_get_string(json_get_object(entry, "properties"), "ipAddress");
 }
 
-static json_object *find_entry(const struct step *step, const struct member *member)
-{
-    json_object *entries = balancer_entries(step->balancer);
-    for (size_t i = 0; i < json_count(entries); i++)
-        if (is_same_id(json_get_string(json_at(entries, i), "name"), member->name))
-            return json_at(entries, i);
-    return NULL;
-}
-
 /* ---- Answers ---- */
 
 /* New; NULL: no memory. */
@@ -63,11 +54,7 @@ static json_object *outputs_of(const struct member *member, const char *address)
 
 static void answer(const struct step *step, const struct member *member, uint32_t state, const char *address)
 {
-    json_object *outputs = outputs_of(member, address);
-    if (outputs)
-        object_answer(step->objects, member->object, state, outputs, BALANCER_LOOK_MS);
-    else
-        object_fail_for_memory(step->objects, member->object);
+    object_answer_new(step->objects, member->object, state, outputs_of(member, address), BALANCER_LOOK_MS);
 }
 
 static void fail_without_pool(const struct step *step, const struct member *member)
@@ -84,7 +71,7 @@ static void fail_without_pool(const struct step *step, const struct member *memb
 /* Answers for a member, unless the pool has to be changed for it. */
 static void judge(struct step *step, const struct member *member)
 {
-    json_object *entry = find_entry(step, member);
+    json_object *entry = id_find(balancer_entries(step->balancer), "name", member->name);
     bool is_in = entry && (!member->address || text_equals(entry_address(entry), member->address));
     bool is_busy = balancer_is_busy(step->balancer), is_sure = !balancer_has_failed(step->balancer);
     if (member->goal == GOAL_JOIN && !balancer_pool(step->balancer))
@@ -143,20 +130,19 @@ static int32_t change_pool(const struct step *step)
         .body = body,
         .etag = json_get_string(pool, "etag"),
     };
-    struct rest_reply reply = { 0 };
-    if (!request.path || fill_pool(step, body))
+    AUTO_REPLY struct rest_reply reply = { 0 };
+    if (fill_pool(step, body))
         return plugin_no_memory(objects->call);
-    int32_t code = azure_send(&azure_of(objects)->client, objects->call, &request, 1, &reply);
+    int32_t code = objects_exchange(objects, &request, 1, &reply);
     for (size_t i = 0; !code && i < step->changed_count; i++) {
         const struct member *member = &step->changed[i];
         if (reply.poll)
             object_answer_change(objects, member->object, outputs_of(member, member->address), &reply);
-        else if (!reply.error.code || balancer_was_overtaken(&reply) || azure_failure_is_not_found(reply.reason))
+        else if (!reply.error.code || balancer_was_overtaken(&reply) || reply.reason == REASON_NOT_FOUND)
             answer(step, member, MEMORIES_STATE_PENDING, member->address);
         else
             object_fail(objects, member->object, &reply.error);
     }
-    rest_replies_clear(&reply, 1);
     return code;
 }
 

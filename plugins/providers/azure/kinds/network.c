@@ -8,18 +8,9 @@
 
 /* ---- Resource group ---- */
 
-static int group_fill(const struct objects *objects, const struct object *object, json_object *body)
-{
-    (void)objects;
-    (void)object;
-    (void)body;
-    return 0;
-}
-
 const struct kind kind_group = {
     .type = "azure.resource_group",
     .version = "2022-09-01",
-    .fill = group_fill,
     .spare = group_spare,
 };
 
@@ -41,8 +32,7 @@ static bool has_rules(json_object *wanted, json_object *seen)
             json_object *one = json_get_object(json_at(wanted, i), "properties");
             json_object *other = json_get_object(json_at(seen, k), "properties");
             bool equal =
-                json_get_string(json_at(wanted, i), "name") && json_get_string(json_at(seen, k), "name") &&
-                !strcasecmp(json_get_string(json_at(wanted, i), "name"), json_get_string(json_at(seen, k), "name"));
+                is_same_id(json_get_string(json_at(wanted, i), "name"), json_get_string(json_at(seen, k), "name"));
             json_object_object_foreach(one, name, value)
                 equal = equal && json_object_equal(json_get(other, name), value);
             same += equal;

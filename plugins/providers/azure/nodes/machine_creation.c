@@ -136,12 +136,6 @@ int machine_fill(const struct objects *objects, const struct object *object, jso
 
 /* ---- Create ---- */
 
-static const char *machine_id(const struct objects *objects, const struct object *object)
-{
-    json_object *home = json_get_object(object->inputs, "home");
-    return kind_id(objects->call, &kind_machine, home, json_get_string(object->inputs, "name"));
-}
-
 void machine_take_no_room(const struct objects *objects, const struct object *object,
                           const struct memories_error_detail *error)
 {
@@ -157,46 +151,27 @@ void machine_take_no_room(const struct objects *objects, const struct object *ob
 
 static void take_machine(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    object_note_effect(objects, object, rest_reply_may_have_effect(reply));
     if (!reply->error.code)
         place_note_found(objects->cloud, node_of_key(object->operation->key));
     else if (reply->error.code == MEMORIES_CAPACITY)
         machine_take_no_room(objects, object, &reply->error);
-    if (azure_failure_is_not_found(reply->reason))
-        object_fail_unsettled(objects, object, &reply->error);
-    else
-        object_take_change(objects, object, machine_id(objects, object), reply);
+    object_take_creation(objects, object, reply);
 }
 
-struct creation {
-    int32_t code;
-    bool *together; /* of each object: it is created by a deployment with others */
-};
-
-static bool compose_machine(struct objects *objects, struct object *object, void *user_data,
-                            struct rest_request *request)
+int32_t machine_set_user_data(const struct objects *objects, const struct object *object, enum user_data_form form,
+                              json_object *body)
 {
-    struct creation *creation = user_data;
-    const char *data = NULL;
-    if (creation->together[object->index] || creation->code)
-        return false;
-    AUTO_JSON json_object *body = object_body(objects, object, &creation->code);
-    if (body)
-        creation->code = user_data_render(objects->call, object->inputs, node_of_key(object->operation->key), &data);
-    if (!creation->code && json_set_string(json_get_object(body, "properties"), "userData", data))
-        creation->code = plugin_no_memory(objects->call);
-    if (!body || creation->code)
-        return false;
-    *request = (struct rest_request){ .method = "PUT", .body = STEAL(body) };
-    request->path = kind_path(objects->call, &kind_machine, machine_id(objects, object), NULL);
-    return true;
+    const char *data;
+    int32_t code = user_data_render(objects->call, object->inputs, node_of_key(object->operation->key), form, &data);
+    if (!code && json_set_string(json_get_object(body, "properties"), "userData", data))
+        code = plugin_no_memory(objects->call);
+    return code;
 }
 
-static void take_creation(struct objects *objects, struct object *object, void *user_data,
-                          const struct rest_reply *reply)
+static int32_t compose_machine(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    (void)user_data;
-    take_machine(objects, object, reply);
+    *request = object_request(objects, object, "PUT", NULL, object_body(objects, object));
+    return machine_set_user_data(objects, object, USER_DATA_WITH_SECRETS, request->body);
 }
 
 /* ---- Many at once ---- */
@@ -212,14 +187,13 @@ static int32_t add_member(const struct objects *objects, const struct object *ob
                           json_object *resources, json_object *secrets)
 {
     const char *data = NULL, *name = plugin_format(objects->call, "m%zu", number);
-    int32_t code = MEMORIES_OK;
-    AUTO_JSON json_object *body = object_body(objects, object, &code);
-    if (!code)
-        code = user_data_render(objects->call, object->inputs, node_of_key(object->operation->key), &data);
+    AUTO_JSON json_object *body = object_body(objects, object);
+    int32_t code = user_data_render(objects->call, object->inputs, node_of_key(object->operation->key),
+                                    USER_DATA_WITH_SECRETS, &data);
     if (code)
         return code;
     const char *reference = name ? plugin_format(objects->call, "[parameters('userData').%s]", name) : NULL;
-    int failed = !reference ||
+    int failed = !reference || !body ||
                  json_set_string(secrets, name, data) | json_set_string(body, "type", kind_machine.provider) |
                      json_set_string(body, "apiVersion", COMPUTE_VERSION) | kind_copy(body, "name", object, "name") |
                      json_set_string(json_get_object(body, "properties"), "userData", reference) |
@@ -266,18 +240,17 @@ static int32_t create_together(struct objects *objects, struct deployment *deplo
 {
     AUTO_JSON json_object *body = json_object_new_object();
     struct rest_request request = { .method = "PUT", .path = deployment_path(objects, deployment), .body = body };
-    struct rest_reply reply = { 0 };
+    AUTO_REPLY struct rest_reply reply = { 0 };
     int32_t code = request.path && body ? fill_deployment(objects, deployment, body) : plugin_no_memory(objects->call);
     if (code)
         return code;
-    code = azure_send(&azure_of(objects)->client, objects->call, &request, 1, &reply);
+    code = objects_exchange(objects, &request, 1, &reply);
     for (size_t i = 0; i < deployment->count; i++) {
         if (code)
             object_note_effect(objects, deployment->members[i], true);
         else
             take_machine(objects, deployment->members[i], &reply);
     }
-    rest_replies_clear(&reply, 1);
     return code;
 }
 
@@ -300,7 +273,7 @@ int machine_count_calls(struct memories_call *call, json_object *operations, jso
            calls_add(calls, "wait", "virtualMachines.listAll", 1);
 }
 
-static int32_t create_many(struct objects *objects, bool *together)
+static int32_t create_many(struct objects *objects)
 {
     struct deployment *deployment = plugin_allocate(objects->call, sizeof *deployment);
     size_t count = 0;
@@ -313,7 +286,6 @@ static int32_t create_many(struct objects *objects, bool *together)
         struct object *object = &objects->items[i];
         if (object->answered || json_get(object->inputs, "interface"))
             continue;
-        together[i] = true;
         deployment->members[deployment->count++] = object;
         if (--count && deployment->count < MACHINES_AT_ONCE)
             continue;
@@ -325,12 +297,6 @@ static int32_t create_many(struct objects *objects, bool *together)
 
 int32_t machine_create(struct objects *objects)
 {
-    static const struct errand errand = { compose_machine, take_creation };
-    struct creation creation = { .together = plugin_allocate(objects->call, (objects->count + 1) * sizeof(bool)) };
-    if (!creation.together)
-        return plugin_no_memory(objects->call);
-    int32_t code = create_many(objects, creation.together);
-    if (!code)
-        code = objects_run_errand(objects, &errand, &creation);
-    return code ? code : creation.code;
+    int32_t code = create_many(objects);
+    return code ? code : objects_run_errand(objects, &(struct errand){ compose_machine, take_machine, NULL });
 }

@@ -43,9 +43,9 @@ static const char *power_of(json_object *seen)
     json_object *view = json_get_object(json_get_object(seen, "properties"), "instanceView");
     json_object *statuses = json_get_array(view, "statuses");
     for (size_t i = 0; i < json_count(statuses); i++) {
-        const char *code = json_get_string(json_at(statuses, i), "code");
-        if (code && !strncmp(code, "PowerState/", strlen("PowerState/")))
-            return code + strlen("PowerState/");
+        const char *power = text_after(json_get_string(json_at(statuses, i), "code"), "PowerState/");
+        if (power)
+            return power;
     }
     return NULL;
 }
@@ -111,29 +111,17 @@ static void machine_judge(json_object *seen, struct observed *observed)
 
 /* ---- Changes, and power ---- */
 
-static bool is_text(const char *one, const char *other)
-{
-    return one && other && !strcasecmp(one, other);
-}
-
-/* Changes the machine's size and its user data, which it reads when it boots. */
-static int32_t tell_again(struct objects *objects, struct object *object, json_object *seen)
+/* Changes the machine's size and its user data, which it reads when it boots. Tags that others have added stay. */
+static int32_t tell_again(struct objects *objects, struct object *object, json_object *seen, const char *runs)
 {
     AUTO_JSON json_object *body = json_object_new_object();
-    json_object *properties = json_set_new_object(body, "properties"), *known = json_get_object(seen, "tags"),
-                *tags = NULL;
-    const char *data = NULL, *runs = user_data_fingerprint(objects->call, object->inputs);
-    int32_t code = user_data_render(objects->call, object->inputs, node_of_key(object->operation->key), &data);
-    if (code)
-        return code;
-    /* Tags that others have added stay. */
-    if ((known ? json_object_deep_copy(known, &tags, NULL) : !(tags = json_object_new_object())) ||
-        json_set_new(body, "tags", tags) || !runs || json_set_string(tags, TAG_RUNS, runs) ||
+    json_object *properties = json_set_new_object(body, "properties"), *tags = json_set_new_object(body, "tags");
+    if (json_set_all(tags, json_get_object(seen, "tags")) || json_set_string(tags, TAG_RUNS, runs) ||
         json_set_string(tags, USER_DATA_MARK, USER_DATA_HELD) ||
-        kind_copy(json_set_new_object(properties, "hardwareProfile"), "vmSize", object, "vm_size") ||
-        json_set_string(properties, "userData", data))
+        kind_copy(json_set_new_object(properties, "hardwareProfile"), "vmSize", object, "vm_size"))
         return plugin_no_memory(objects->call);
-    return object_change(objects, object, "PATCH", NULL, body);
+    int32_t code = machine_set_user_data(objects, object, USER_DATA_WITH_SECRETS, body);
+    return code ? code : object_change(objects, object, "PATCH", NULL, body);
 }
 
 /* The agent that sends logs needs the machine's identity. A machine that was created without logs has none. */
@@ -160,8 +148,8 @@ static int32_t advance_update(struct objects *objects, struct object *object, js
 {
     json_object *hardware = json_get_object(json_get_object(seen, "properties"), "hardwareProfile");
     const char *power = power_of(seen), *runs = user_data_fingerprint(objects->call, object->inputs);
-    bool same_size = is_text(json_get_string(hardware, "vmSize"), json_get_string(object->inputs, "vm_size"));
-    bool same_runs = is_text(json_get_string(json_get_object(seen, "tags"), TAG_RUNS), runs);
+    bool same_size = is_same_id(json_get_string(hardware, "vmSize"), json_get_string(object->inputs, "vm_size"));
+    bool same_runs = is_same_id(json_get_string(json_get_object(seen, "tags"), TAG_RUNS), runs);
     bool is_off = power && (!strcmp(power, "deallocated") || !strcmp(power, "stopped"));
     if (!runs)
         return plugin_no_memory(objects->call);
@@ -174,7 +162,7 @@ static int32_t advance_update(struct objects *objects, struct object *object, js
         return object_change(objects, object, "POST", "/start", NULL);
     if (is_on) /* a machine that is only switched off is billed, here for a moment */
         return object_change(objects, object, "POST", same_size && on ? "/powerOff" : "/deallocate", NULL);
-    return is_off ? tell_again(objects, object, seen) : MEMORIES_OK;
+    return is_off ? tell_again(objects, object, seen, runs) : MEMORIES_OK;
 }
 
 static int32_t machine_advance(struct objects *objects, struct object *object, const struct view *view,
@@ -184,33 +172,22 @@ static int32_t machine_advance(struct objects *objects, struct object *object, c
     return code || object->answered ? code : advance_update(objects, object, seen);
 }
 
-static bool compose_switch(struct objects *objects, struct object *object, void *user_data,
-                           struct rest_request *request)
+static int32_t compose_switch(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    (void)user_data;
-    *request = (struct rest_request){ .method = "POST" };
-    request->path = kind_path(objects->call, &kind_machine, json_get_string(object->outputs, "id"),
-                              object->operation->power_on ? "/start" : "/deallocate");
-    return true;
-}
-
-static void take_switch(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
-{
-    (void)user_data;
-    object_take_change(objects, object, NULL, reply);
+    *request = object_request(objects, object, "POST", object->operation->power_on ? "/start" : "/deallocate", NULL);
+    return MEMORIES_OK;
 }
 
 /* Stopped machines are deallocated, because Azure bills those that are only switched off. */
-static int32_t machine_power(struct objects *objects)
+int32_t objects_power(struct objects *objects)
 {
-    static const struct errand errand = { compose_switch, take_switch };
-    return objects_run_errand(objects, &errand, NULL);
+    return objects_run_errand(objects, &(struct errand){ compose_switch, object_take_change, NULL });
 }
 
 static int machine_compare(const struct object *object, json_object *seen, json_object *names)
 {
     json_object *hardware = json_get_object(json_get_object(seen, "properties"), "hardwareProfile");
-    bool same = is_text(json_get_string(hardware, "vmSize"), json_get_string(object->inputs, "vm_size"));
+    bool same = is_same_id(json_get_string(hardware, "vmSize"), json_get_string(object->inputs, "vm_size"));
     return same ? 0 : json_add_string(names, "vm_size");
 }
 
@@ -232,5 +209,4 @@ const struct kind kind_machine = {
     .take_no_room = machine_take_no_room,
     .create_all = machine_create,
     .update_all = objects_begin_update, /* it begins with a look, like each of its later steps */
-    .power_all = machine_power,
 };

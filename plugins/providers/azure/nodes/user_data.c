@@ -38,8 +38,8 @@ static const char monitor_accounts[] = "azuremonitoragent azuremetricsext azureo
             "[Service]\nExecStartPre=-+/bin/sh " CLOUD_FENCE_SCRIPT "\n", "0644" \
     }
 
-static int32_t render(struct memories_call *call, json_object *inputs, const char *node, enum user_data_form form,
-                      const char **data)
+int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *node, enum user_data_form form,
+                         const char **data)
 {
     static const struct user_data_limit limit = { "Azure", BYTES_MAX, true };
     bool has_data_disk = json_get(json_get_object(inputs, "disks"), "data") || json_get(inputs, "data_disk");
@@ -63,20 +63,10 @@ static int32_t render(struct memories_call *call, json_object *inputs, const cha
     return user_data_fit_base64(call, &config, &limit, data);
 }
 
-int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *node, const char **data)
-{
-    return render(call, inputs, node, USER_DATA_WITH_SECRETS, data);
-}
-
-int32_t user_data_render_taken(struct memories_call *call, json_object *inputs, const char *node, const char **data)
-{
-    return render(call, inputs, node, USER_DATA_WITHOUT_SECRETS, data);
-}
-
 int32_t user_data_check(struct memories_call *call, json_object *inputs, const char *node)
 {
     const char *data;
-    return render(call, inputs, node, USER_DATA_WITH_STAND_INS, &data);
+    return user_data_render(call, inputs, node, USER_DATA_WITH_STAND_INS, &data);
 }
 
 const char *user_data_fingerprint(struct memories_call *call, json_object *inputs)

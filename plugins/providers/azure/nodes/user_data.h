@@ -7,18 +7,16 @@
 #ifndef AZURE_USER_DATA_H
 #define AZURE_USER_DATA_H
 
-#include "sdk/kit/plugin.h"
+#include "plugins/common/cloud/nodes/user_data.h"
 
 /* The name of the administrator's account, which Azure creates on each machine. */
 #define LOGIN_NAME "memories"
 /* Where the data disk is attached, by which it is found. */
 #define DATA_DISK_LUN 0
 
-/* For a node with these inputs, in base64. Secrets are put in. In the call's memory; failures are reported. */
-int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *node, const char **data);
-
-/* The user data for a node that has stored its files: the same without secrets. */
-int32_t user_data_render_taken(struct memories_call *call, json_object *inputs, const char *node, const char **data);
+/* For a node with these inputs, in base64. In the call's memory; failures are reported. */
+int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *node, enum user_data_form form,
+                         const char **data);
 
 /* The preflight: whether Azure takes so much, with something as long in place of the secrets. */
 int32_t user_data_check(struct memories_call *call, json_object *inputs, const char *node);

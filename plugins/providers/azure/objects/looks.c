@@ -13,45 +13,35 @@
 
 /* ---- How a change goes on ---- */
 
-/* What is known so far about an object that is being read. */
-struct look {
-    bool ended;  /* its change is over, and has succeeded */
-    bool failed; /* its change is over, and has failed */
-    struct memories_error_detail error;
-};
-
-static bool compose_wait(struct objects *objects, struct object *object, void *user_data, struct rest_request *request)
+/* One request may have created several objects. */
+static const char *poll_of(const struct objects *objects, const struct object *object)
 {
     (void)objects;
-    (void)user_data;
-    *request = (struct rest_request){ .method = "GET", .path = json_get_string(object->outputs, "poll") };
-    return true;
+    return json_get_string(object->outputs, "poll");
+}
+
+static int32_t compose_wait(struct objects *objects, struct object *object, struct rest_request *request)
+{
+    *request = (struct rest_request){ .method = "GET", .path = poll_of(objects, object) };
+    return MEMORIES_OK;
 }
 
 /* Azure can tell about a change for about a day. After that the object itself shows the result. */
-static void take_wait(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
+static void take_wait(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    struct look *look = &((struct look *)user_data)[object->index];
-    if (azure_failure_is_not_found(reply->reason)) {
-        look->ended = json_get_bool(object->outputs, "removing", false);
+    if (reply->reason == REASON_NOT_FOUND) {
+        object->has_ended = json_get_bool(object->outputs, "removing", false);
     } else if (reply->error.code && reply->status == HTTP_OK) { /* the change has failed, not the question */
-        look->failed = true;
-        look->error = reply->error;
+        object->error = reply->error;
     } else if (reply->error.code) {
         object_fail(objects, object, &reply->error);
     } else if (reply->poll) {
         object_answer_change(objects, object, object_outputs_with(object, NULL), reply);
     } else {
-        look->ended = true;
+        object->has_ended = true;
     }
     if (!object->answered)
         object_note_seen(objects, object);
-}
-
-static int32_t wait_for_changes(struct objects *objects, struct look *looks)
-{
-    static const struct errand wait = { compose_wait, take_wait };
-    return objects_run_shared_errand(objects, &wait, looks, "poll"); /* one request may have created several */
 }
 
 /* ---- Looking ---- */
@@ -94,15 +84,24 @@ static void judge(const struct object *object, json_object *seen, struct observe
 
 /* One of several machines of a request may have been created although the request has failed. A step that has failed
  * for the moment is taken again. */
-static bool has_failed(const struct object *object, const struct look *look, const struct observed *observed)
+static bool has_failed(const struct object *object, const struct observed *observed)
 {
-    bool goes_on = is_new(object) || look->error.code == MEMORIES_TRANSIENT;
-    return look->failed && object_is_under_way(object) && !(goes_on && observed->state == MEMORIES_STATE_READY);
+    bool goes_on = is_new(object) || object->error.code == MEMORIES_TRANSIENT;
+    return object->error.code && object_is_under_way(object) && !(goes_on && observed->state == MEMORIES_STATE_READY);
+}
+
+static void take_failed_removal(struct objects *objects, struct object *object, const struct rest_reply *reply)
+{
+    if (reply->poll && !reply->error.code)
+        object_take_removal(objects, object, reply);
+    else
+        object_fail(objects, object, &object->error);
 }
 
 /* An object whose creation has failed may exist in part. It is deleted first, and then the failure is reported. */
-static int32_t remove_failed(struct objects *objects, struct object *object, const struct memories_error_detail *error)
+static int32_t remove_failed(struct objects *objects, struct object *object)
 {
+    const struct memories_error_detail *error = &object->error;
     json_object *outputs = object_outputs_with(object, object_id(objects, object));
     json_object *failure = json_set_new_object(outputs, "failure");
     if (json_set_int(failure, "code", error->code) | json_set_string(failure, "message", error->message) |
@@ -112,38 +111,27 @@ static int32_t remove_failed(struct objects *objects, struct object *object, con
     }
     json_object_put(object->outputs);
     object->outputs = outputs;
-    struct rest_request request = { 0 };
-    struct rest_reply reply = { 0 };
-    removal_errand.compose(objects, object, NULL, &request);
-    int32_t code = request.path ? azure_send(&azure_of(objects)->client, objects->call, &request, 1, &reply)
-                                : plugin_no_memory(objects->call);
-    if (!code && (reply.error.code || !reply.poll))
-        object_fail(objects, object, error);
-    else if (!code)
-        removal_errand.take(objects, object, NULL, &reply);
-    rest_replies_clear(&reply, 1);
-    return code;
+    return object_run_request(objects, object, object_removal(objects, object), take_failed_removal);
 }
 
-static int32_t answer_failed(struct objects *objects, struct object *object, const struct look *look,
-                             const struct observed *observed)
+static int32_t answer_failed(struct objects *objects, struct object *object, const struct observed *observed)
 {
     if (!json_get_bool(object->outputs, "creating", false)) { /* the object existed before the change, and stays */
-        object_fail(objects, object, &look->error);
+        object_fail(objects, object, &object->error);
         return MEMORIES_OK;
     }
-    if (look->error.code == MEMORIES_CAPACITY && object->kind->take_no_room)
-        object->kind->take_no_room(objects, object, &look->error);
+    if (object->error.code == MEMORIES_CAPACITY && object->kind->take_no_room)
+        object->kind->take_no_room(objects, object, &object->error);
     if (observed->state == MEMORIES_STATE_ABSENT)
-        object_fail(objects, object, &look->error);
-    return object->answered ? MEMORIES_OK : remove_failed(objects, object, &look->error);
+        object_fail(objects, object, &object->error);
+    return object->answered ? MEMORIES_OK : remove_failed(objects, object);
 }
 
 /* Reports the end of a deletion, and the failure that was the reason for it, if there was one. */
-static bool answer_removed(const struct objects *objects, struct object *object, const struct look *look)
+static bool answer_removed(const struct objects *objects, struct object *object)
 {
     json_object *failure = json_get_object(object->outputs, "failure");
-    if (!look->ended || !json_get_bool(object->outputs, "removing", false))
+    if (!object->has_ended || !json_get_bool(object->outputs, "removing", false))
         return false;
     if (failure && object_is_under_way(object))
         object_fail(objects, object,
@@ -170,8 +158,7 @@ static int keep_creating(const struct object *object, const struct view *view, j
     return json_set_bool(observed->outputs, "creating", true);
 }
 
-static int32_t answer_look(struct objects *objects, struct object *object, const struct look *look,
-                           const struct view *view)
+static int32_t answer_look(struct objects *objects, struct object *object, const struct view *view)
 {
     struct observed observed = { .state = MEMORIES_STATE_ABSENT };
     const struct memories_error_detail failure = { .size = sizeof failure, .code = MEMORIES_FAILED };
@@ -183,8 +170,8 @@ static int32_t answer_look(struct objects *objects, struct object *object, const
     }
     if (seen)
         judge(object, seen, &observed);
-    if (has_failed(object, look, &observed))
-        return answer_failed(objects, object, look, &observed);
+    if (has_failed(object, &observed))
+        return answer_failed(objects, object, &observed);
     if (seen && object->kind->advance && object->inputs && object->outputs)
         code = object->kind->advance(objects, object, view, seen);
     if (code || object->answered)
@@ -199,36 +186,32 @@ static int32_t answer_look(struct objects *objects, struct object *object, const
     return MEMORIES_OK;
 }
 
-static void answer_ended(struct objects *objects, const struct look *looks)
+static void answer_ended(struct objects *objects)
 {
     for (size_t i = 0; i < objects->count; i++) {
         struct object *object = &objects->items[i];
-        if (object->answered || answer_removed(objects, object, &looks[i]) || !looks[i].ended ||
-            object_needs_look(object))
+        if (object->answered || answer_removed(objects, object) || !object->has_ended || object_needs_look(object))
             continue;
         json_object *outputs = object_outputs_with(object, NULL);
-        json_object_object_del(outputs, "creating");
         if (outputs)
-            object_answer(objects, object, MEMORIES_STATE_READY, outputs, 0);
-        else
-            object_fail_for_memory(objects, object);
+            json_object_object_del(outputs, "creating");
+        object_answer_new(objects, object, MEMORIES_STATE_READY, outputs, 0);
     }
 }
 
 /* A kind that looks by itself repeats a change that has failed for the moment. */
-static int32_t look_together(struct objects *objects, const struct look *looks, const struct view *view,
-                             const struct kind *kind)
+static int32_t look_together(struct objects *objects, const struct view *view, const struct kind *kind)
 {
     for (size_t i = 0; i < objects->count; i++) {
         struct object *object = &objects->items[i];
-        if (object->kind == kind && !object->answered && looks[i].failed && object_is_under_way(object) &&
-            looks[i].error.code != MEMORIES_TRANSIENT)
-            object_fail(objects, object, &looks[i].error);
+        if (object->kind == kind && !object->answered && object->error.code && object_is_under_way(object) &&
+            object->error.code != MEMORIES_TRANSIENT)
+            object_fail(objects, object, &object->error);
     }
     return kind->look_all(objects, view);
 }
 
-static int32_t look_at_rest(struct objects *objects, const struct look *looks)
+static int32_t look_at_rest(struct objects *objects)
 {
     struct view view = { 0 };
     bool wanted[KINDS_COUNT] = { false }, any = false;
@@ -242,8 +225,8 @@ static int32_t look_at_rest(struct objects *objects, const struct look *looks)
     for (size_t i = 0; !code && i < objects->count; i++) {
         struct object *object = &objects->items[i];
         if (!object->answered)
-            code = object->kind->look_all ? look_together(objects, looks, &view, object->kind)
-                                          : answer_look(objects, object, &looks[i], &view);
+            code = object->kind->look_all ? look_together(objects, &view, object->kind)
+                                          : answer_look(objects, object, &view);
     }
     view_clear(&view);
     return code;
@@ -251,15 +234,12 @@ static int32_t look_at_rest(struct objects *objects, const struct look *looks)
 
 static int32_t read_all(struct objects *objects, bool is_first_step)
 {
-    struct look *looks = plugin_allocate(objects->call, (objects->count + 1) * sizeof *looks);
-    int32_t code = looks ? wait_for_changes(objects, looks) : plugin_no_memory(objects->call);
-    for (size_t i = 0; !code && is_first_step && i < objects->count; i++)
-        looks[i].failed = false;
+    int32_t code = objects_run_errand(objects, &(struct errand){ compose_wait, take_wait, poll_of });
+    for (size_t i = 0; is_first_step && i < objects->count; i++)
+        objects->items[i].error.code = MEMORIES_OK;
     if (!code)
-        answer_ended(objects, looks);
-    if (!code)
-        code = look_at_rest(objects, looks);
-    return code;
+        answer_ended(objects);
+    return code ? code : look_at_rest(objects);
 }
 
 int32_t objects_read(struct objects *objects)

@@ -23,7 +23,8 @@ bool object_needs_look(const struct object *object);
 void object_answer_change(const struct objects *objects, struct object *object, json_object *outputs,
                           const struct rest_reply *reply);
 
-/* Requests deletions. */
-extern const struct errand removal_errand;
+/* The request for a deletion, and the answer after it. */
+struct rest_request object_removal(const struct objects *objects, const struct object *object);
+take_fn object_take_removal;
 
 #endif

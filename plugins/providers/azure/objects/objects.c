@@ -5,7 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/objects/successors.h"
+#include "common/base/text.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/objects/looks.h"
@@ -17,25 +17,20 @@
 
 /* ---- Batches and ids ---- */
 
-/* For objects of which only key and token are known. */
-static int32_t guess_home(struct objects *objects)
+/* Finds the home of objects of which only key and token are known. */
+int32_t objects_open(struct objects *objects)
 {
+    if (objects->home)
+        return MEMORIES_OK;
     AUTO_JSON json_object *home = json_object_new_object();
     const char *asked = json_get_string(json_get_object(objects->cloud->config, "network"), "resource_group");
-    const char *group = azure_group_name(objects->call, asked, objects->cloud->deployment), *source;
-    const char *subscription = azure_subscription(&azure_of(objects)->client, objects->call, &source);
+    const char *group = azure_group_name(objects->call, asked, objects->cloud->deployment);
+    const char *subscription = azure_subscription(&azure_of(objects)->client, objects->call, NULL);
     if (!subscription)
         return MEMORIES_INVALID;
     int failed = !group || json_set_string(home, "subscription", subscription) | json_set_string(home, "group", group);
     failed |= objects_guess_home(objects, STEAL(home));
     return failed ? plugin_no_memory(objects->call) : MEMORIES_OK;
-}
-
-int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memories_call *call,
-                     const struct memories_operation *const *operations, size_t count)
-{
-    int32_t code = objects_parse(objects, cloud, call, operations, count, kind_of);
-    return code || objects->home ? code : guess_home(objects);
 }
 
 const char *group_id(struct memories_call *call, json_object *home)
@@ -77,6 +72,13 @@ const char *object_id(const struct objects *objects, const struct object *object
     return id || !object->inputs ? id : kind_id(objects->call, object->kind, home_of(objects, object), name);
 }
 
+struct rest_request object_request(const struct objects *objects, const struct object *object, const char *method,
+                                   const char *more, json_object *body)
+{
+    const char *path = kind_path(objects->call, object->kind, object_id(objects, object), more);
+    return (struct rest_request){ .method = method, .path = path, .body = body };
+}
+
 /* ---- Changes that go on ---- */
 
 json_object *object_outputs_with(const struct object *object, const char *id)
@@ -116,8 +118,9 @@ bool object_needs_look(const struct object *object)
            (kind->tell && (!kind->tells_for || !object->inputs || json_get(object->inputs, kind->tells_for)));
 }
 
-void object_take_change(struct objects *objects, struct object *object, const char *id, const struct rest_reply *reply)
+void object_take_change(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
+    const char *id = object_id(objects, object);
     const char *state = json_get_string(json_get_object(reply->document, "properties"), "provisioningState");
     bool done = !reply->poll && (!state || !strcasecmp(state, "Succeeded"));
     if (reply->error.code)
@@ -128,31 +131,17 @@ void object_take_change(struct objects *objects, struct object *object, const ch
         object_answer_change(objects, object, mark_creation(object, object_outputs_with(object, id)), reply);
 }
 
-static int32_t send_change(struct objects *objects, struct object *object, const char *method, const char *path,
-                           json_object *body)
-{
-    const struct rest_request request = { .method = method, .path = path, .body = body };
-    struct rest_reply reply = { 0 };
-    if (!request.path)
-        return plugin_no_memory(objects->call);
-    int32_t code = azure_send(&azure_of(objects)->client, objects->call, &request, 1, &reply);
-    if (!code)
-        object_take_change(objects, object, object_id(objects, object), &reply);
-    rest_replies_clear(&reply, 1);
-    return code;
-}
-
 int32_t object_change(struct objects *objects, struct object *object, const char *method, const char *more,
                       json_object *body)
 {
-    const char *path = kind_path(objects->call, object->kind, object_id(objects, object), more);
-    return send_change(objects, object, method, path, body);
+    return object_run_request(objects, object, object_request(objects, object, method, more, body), object_take_change);
 }
 
 int32_t object_change_part(struct objects *objects, struct object *object, const char *method, const struct kind *kind,
                            const char *id, json_object *body)
 {
-    return send_change(objects, object, method, kind_path(objects->call, kind, id, NULL), body);
+    struct rest_request request = { .method = method, .path = kind_path(objects->call, kind, id, NULL), .body = body };
+    return object_run_request(objects, object, request, object_take_change);
 }
 
 /* ---- Generations ---- */
@@ -163,13 +152,12 @@ static int32_t list_machines(struct objects *objects, struct rest_list *list)
     const char *group = group_id(call, objects->home);
     const char *all = group ? plugin_format(call, "%s/providers/%s", group, kind_machine.provider) : NULL;
     *list = azure_list_at(kind_path(call, &kind_machine, all, NULL));
-    return list->request.path ? azure_collect(&azure_of(objects)->client, call, list, 1) : plugin_no_memory(call);
+    return objects_collect(objects, list, 1);
 }
 
 static struct rest_request get_machine(const struct objects *objects, const struct object *object)
 {
-    const char *path = kind_path(objects->call, &kind_machine, object_id(objects, object), NULL);
-    return (struct rest_request){ .method = "GET", .path = path };
+    return object_request(objects, object, "GET", NULL, NULL);
 }
 
 static const char *machine_id(json_object *seen)
@@ -177,73 +165,57 @@ static const char *machine_id(json_object *seen)
     return json_get_string(json_get_object(seen, "properties"), "vmId");
 }
 
-static const struct machine_lookup machine_lookup = { list_machines, get_machine, machine_id };
+const struct machine_lookup machine_lookup = { list_machines, get_machine, machine_id };
 
 /* ---- Removing ---- */
 
-static bool compose_removal(struct objects *objects, struct object *object, void *user_data,
-                            struct rest_request *request)
+struct rest_request object_removal(const struct objects *objects, const struct object *object)
 {
-    (void)user_data;
-    *request = (struct rest_request){ .method = "DELETE" };
-    request->path = kind_path(objects->call, object->kind, object_id(objects, object), NULL);
-    if (request->path && object->kind->removal)
-        request->path = url_query(objects->call, request->path, object->kind->removal, "true", NULL);
-    return true;
+    struct rest_request request = object_request(objects, object, "DELETE", NULL, NULL);
+    if (object->kind->removal)
+        request.path = url_query(objects->call, request.path, object->kind->removal, "true", NULL);
+    return request;
 }
 
-static void take_removal(struct objects *objects, struct object *object, void *user_data,
-                         const struct rest_reply *reply)
+static int32_t compose_removal(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    (void)user_data;
-    bool is_unknown = azure_failure_is_not_found(reply->reason) || reply->status == HTTP_NO_CONTENT;
-    if (is_unknown || (!reply->error.code && !reply->poll)) { /* Azure may not show a new object yet */
-        if (!is_unknown || !object_may_be_hidden(objects, object))
-            object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
-        return;
-    }
+    int32_t code = MEMORIES_OK;
+    if (!object_id(objects, object))
+        object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
+    else if (object->kind->spare)
+        code = object->kind->spare(objects, object);
+    if (!object->answered)
+        *request = object_removal(objects, object);
+    return code;
+}
+
+void object_take_removal(struct objects *objects, struct object *object, const struct rest_reply *reply)
+{
     /* A part of a stopped machine does nothing, and goes with its machine. */
-    if (object->kind->part && azure_failure_is_machine_off(&reply->error)) {
+    bool is_idle_part = object->kind->part && azure_failure_is_machine_off(&reply->error);
+    if (!is_idle_part && object_removal_fails(objects, object, reply, IN_USE_POLL_MS))
+        return;
+    if (reply->status == HTTP_NO_CONTENT && object_may_be_hidden(objects, object))
+        return;
+    if (is_idle_part || reply->status == HTTP_NO_CONTENT || !reply->poll) {
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
         return;
     }
-    if (azure_failure_is_in_use(reply->reason)) {
-        object_fail_in_use(objects, object, &reply->error, IN_USE_POLL_MS);
-        return;
-    }
-    if (reply->error.code) {
-        object_fail(objects, object, &reply->error);
-        return;
-    }
-    json_object *outputs = object_outputs_with(object, object_id(objects, object));
+    AUTO_JSON json_object *outputs = object_outputs_with(object, object_id(objects, object));
     object_note_seen(objects, object);
-    if (outputs && json_set_bool(outputs, "removing", true)) {
-        json_object_put(outputs);
-        outputs = NULL;
-    }
-    object_answer_change(objects, object, outputs, reply);
+    object_answer_change(objects, object, json_set_bool(outputs, "removing", true) ? NULL : STEAL(outputs), reply);
 }
-
-const struct errand removal_errand = { compose_removal, take_removal };
 
 int32_t objects_destroy(struct objects *objects)
 {
-    if (objects->items[0].kind->destroy_all)
-        return objects->items[0].kind->destroy_all(objects);
-    int32_t code = objects_spare_successors(objects, &machine_lookup);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
-        if (!object_id(objects, object))
-            object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
-        else if (object->kind->spare)
-            code = object->kind->spare(objects, object);
-    }
-    return code ? code : objects_run_errand(objects, &removal_errand, NULL);
+    static const struct errand removal = { compose_removal, object_take_removal, NULL };
+    const struct kind *kind = objects->items[0].kind;
+    return kind->destroy_all ? kind->destroy_all(objects) : objects_run_errand(objects, &removal);
 }
 
 /* ---- Making ---- */
 
-json_object *object_body(const struct objects *objects, const struct object *object, int32_t *code)
+json_object *object_body(const struct objects *objects, const struct object *object)
 {
     AUTO_JSON json_object *body = json_object_new_object();
     json_object *tags = json_set_new_object(body, "tags");
@@ -252,53 +224,35 @@ json_object *object_body(const struct objects *objects, const struct object *obj
                  json_set_string(tags, TAG_DEPLOYMENT, objects->cloud->deployment) |
                  json_set_string(tags, TAG_KEY, object->operation->key) |
                  json_set_string(tags, TAG_TOKEN, object->operation->token);
-    failed = failed || object->kind->fill(objects, object, body);
-    *code = failed ? MEMORIES_NO_MEMORY : MEMORIES_OK;
-    return failed ? NULL : STEAL(body);
+    return failed || (object->kind->fill && object->kind->fill(objects, object, body)) ? NULL : STEAL(body);
 }
 
-static bool compose_creation(struct objects *objects, struct object *object, void *user_data,
-                             struct rest_request *request)
+static int32_t compose_creation(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    int32_t code;
-    (void)user_data;
-    *request = (struct rest_request){ .method = "PUT", .body = object_body(objects, object, &code) };
-    if (request->body)
-        request->path = kind_path(objects->call, object->kind, object_id(objects, object), NULL);
-    return true;
+    *request = object_request(objects, object, "PUT", NULL, object_body(objects, object));
+    return request->body ? MEMORIES_OK : plugin_no_memory(objects->call);
 }
 
-static void take_creation(struct objects *objects, struct object *object, void *user_data,
-                          const struct rest_reply *reply)
+void object_take_creation(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    (void)user_data;
-    object_note_effect(objects, object, rest_reply_may_have_effect(reply));
-    if (azure_failure_is_not_found(reply->reason)) /* an object that it needs is new, and not visible yet */
-        object_fail_unsettled(objects, object, &reply->error);
-    else
-        object_take_change(objects, object, object_id(objects, object), reply);
+    if (!object_creation_fails(objects, object, reply))
+        object_take_change(objects, object, reply);
 }
 
 /* In a resource group that memories has not created, something else may have the name. */
-static bool compose_question(struct objects *objects, struct object *object, void *user_data,
-                             struct rest_request *request)
+static int32_t compose_question(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    (void)user_data;
-    if (!json_get_bool(home_of(objects, object), "existing", false) || !object->kind->provider)
-        return false;
-    *request = (struct rest_request){ .method = "GET" };
-    request->path = kind_path(objects->call, object->kind, object_id(objects, object), NULL);
-    return true;
+    if (json_get_bool(home_of(objects, object), "existing", false) && object->kind->provider)
+        *request = object_request(objects, object, "GET", NULL, NULL);
+    return MEMORIES_OK;
 }
 
-static void take_question(struct objects *objects, struct object *object, void *user_data,
-                          const struct rest_reply *reply)
+static void take_question(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
     const char *owner = json_get_string(json_get_object(reply->document, "tags"), TAG_DEPLOYMENT);
-    (void)user_data;
-    if (reply->error.code && !azure_failure_is_not_found(reply->reason))
+    if (reply->error.code && reply->reason != REASON_NOT_FOUND)
         object_fail(objects, object, &reply->error);
-    else if (!reply->error.code && (!owner || strcmp(owner, objects->cloud->deployment) != 0))
+    else if (!reply->error.code && !text_equals(owner, objects->cloud->deployment))
         object_fail_with(objects, object, MEMORIES_CONFLICT,
                          "choose another name or another resource group in the configuration, or remove what has it",
                          "in the resource group there is a %s %s already, which is not of this deployment",
@@ -307,41 +261,23 @@ static void take_question(struct objects *objects, struct object *object, void *
 
 int32_t objects_create(struct objects *objects)
 {
-    static const struct errand question = { compose_question, take_question };
-    static const struct errand creation = { compose_creation, take_creation };
+    static const struct errand question = { compose_question, take_question, NULL };
+    static const struct errand creation = { compose_creation, object_take_creation, NULL };
     const struct kind *kind = objects->items[0].kind;
-    objects_forget_outputs(objects);
-    int32_t code = objects_run_errand(objects, &question, NULL);
+    int32_t code = objects_run_errand(objects, &question);
     if (!code && kind->prepare_all)
         code = kind->prepare_all(objects);
     if (code)
         return code;
-    return kind->create_all ? kind->create_all(objects) : objects_run_errand(objects, &creation, NULL);
+    return kind->create_all ? kind->create_all(objects) : objects_run_errand(objects, &creation);
 }
 
 /* ---- The rest ---- */
 
-static void take_update(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
-{
-    (void)user_data;
-    object_take_change(objects, object, object_id(objects, object), reply);
-}
-
 /* An update sends the whole object, because Azure resets members that are missing. */
 int32_t objects_update(struct objects *objects)
 {
-    static const struct errand change = { compose_creation, take_update };
+    static const struct errand change = { compose_creation, object_take_change, NULL };
     const struct kind *kind = objects->items[0].kind;
-    return kind->update_all ? kind->update_all(objects) : objects_run_errand(objects, &change, NULL);
-}
-
-int32_t objects_power(struct objects *objects)
-{
-    const struct kind *kind = objects->items[0].kind;
-    if (kind->power_all) {
-        int32_t code = objects_spare_successors(objects, &machine_lookup);
-        return code ? code : kind->power_all(objects);
-    }
-    return plugin_fail(objects->call, MEMORIES_UNSUPPORTED, objects->items[0].operation->key, NULL,
-                       "a %s can't be switched on or off", kind->type);
+    return kind->update_all ? kind->update_all(objects) : objects_run_errand(objects, &change);
 }

@@ -11,7 +11,7 @@
 #ifndef AZURE_OBJECTS_H
 #define AZURE_OBJECTS_H
 
-#include "plugins/common/cloud/objects/errand.h"
+#include "plugins/common/cloud/objects/successors.h"
 #include "plugins/providers/azure/api/id.h"
 #include "plugins/providers/azure/azure.h"
 
@@ -41,7 +41,7 @@ struct kind {
     bool is_detailed;     /* other kinds need its content, see told_by */
     bool has_status;      /* it has an instance view, which its list lacks (view.h) */
     /* The body of the creating request, without location and tags. It is also that of a change, unless there is
-     * update_all. */
+     * update_all. NULL: it has nothing else. */
     int (*fill)(const struct objects *objects, const struct object *object, json_object *body);
     const struct kind *const *told_by; /* other kinds whose lists `tell` needs, behind the last one NULL; or NULL */
     /* Outputs of its own, out of the lists of all kinds. NULL: none. */
@@ -71,25 +71,23 @@ struct kind {
     int32_t (*create_all)(struct objects *objects);
     int32_t (*update_all)(struct objects *objects);
     int32_t (*destroy_all)(struct objects *objects);
-    int32_t (*power_all)(struct objects *objects);
     /* Answers a read for the objects of this kind that have no answer yet. The view has the kinds of told_by. */
     int32_t (*look_all)(struct objects *objects, const struct view *view);
 };
 
 /* ---- Batches ---- */
 
-/* Parses the operations. Call objects_clear afterwards, also after a failure. */
-int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memories_call *call,
-                     const struct memories_operation *const *operations, size_t count);
-
+/* For struct cloud_ops. */
+int32_t objects_open(struct objects *objects);
 int32_t objects_create(struct objects *objects);
 int32_t objects_read(struct objects *objects);
 /* Reads, as the first step of an update: that an earlier change has failed does not count. */
 int32_t objects_begin_update(struct objects *objects);
 int32_t objects_update(struct objects *objects);
 int32_t objects_destroy(struct objects *objects);
+extern const struct machine_lookup machine_lookup;
+/* In nodes/. */
 int32_t objects_power(struct objects *objects);
-/* nodes/forget.c: of nodes. */
 int32_t objects_forget(struct objects *objects);
 
 /* ---- Ids, in the call's memory; NULL: no memory ---- */
@@ -104,12 +102,17 @@ const char *id_name(const char *id);
 
 /* ---- For kinds with ways of their own ---- */
 
-/* The creating request's body, with location and tags. New; NULL: no memory, or it was reported (*code). */
-json_object *object_body(const struct objects *objects, const struct object *object, int32_t *code);
+/* A request about the object. more: is added to its id ("/start"), or NULL. */
+struct rest_request object_request(const struct objects *objects, const struct object *object, const char *method,
+                                   const char *more, json_object *body);
+/* The creating request's body, with location and tags. New; NULL: no memory. */
+json_object *object_body(const struct objects *objects, const struct object *object);
 
 /* Answers for an object after a changing request: with the error; PENDING while the change goes on; READY when it is
  * done and the kind has no other outputs. */
-void object_take_change(struct objects *objects, struct object *object, const char *id, const struct rest_reply *reply);
+take_fn object_take_change;
+/* The same after a creating one. */
+take_fn object_take_creation;
 /* Sends one request about one object, and answers with object_take_change. */
 int32_t object_change(struct objects *objects, struct object *object, const char *method, const char *more,
                       json_object *body);

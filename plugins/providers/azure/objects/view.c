@@ -5,7 +5,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/objects/looks.h"
 #include "sdk/kit/plugin.h"
 
@@ -89,16 +88,14 @@ static int32_t ask_statuses(struct view *view, struct azure *azure, struct memor
             continue;
         lists[count] =
             azure_list_at(kind_path(call, kinds[k], json_get_string(json_at(items, i), "id"), "/instanceView"));
-        lists[count].member = NULL; /* the reply is one object */
-        if (!lists[count++].request.path)
-            return plugin_no_memory(call);
+        lists[count++].member = NULL; /* the reply is one object */
     }
-    int32_t code = count ? azure_collect(&azure->client, call, lists, count) : MEMORIES_OK;
+    int32_t code = azure_collect(&azure->client, call, lists, count);
     for (size_t i = 0, at = 0; !code && at < count; i++) {
         if (!lacks_status(view, json_at(items, i)))
             continue;
         const struct rest_list *list = &lists[at++];
-        if (list->error.code && !azure_failure_is_not_found(list->reason))
+        if (list->error.code && list->reason != REASON_NOT_FOUND)
             view->errors[k] = list->error;
         else if (set_status(json_at(items, i), json_at(list->items, 0)))
             code = plugin_no_memory(call);
@@ -119,21 +116,13 @@ static int32_t take_statuses(struct view *view, struct azure *azure, struct memo
 
 /* ---- Lists ---- */
 
-/* Whether an element of the common list is of the kind. */
-static bool is_of(json_object *item, const struct kind *kind)
-{
-    const char *type = json_get_string(item, "type");
-    return type && kind->provider && !strcasecmp(type, kind->provider);
-}
-
 /* Notes why a kind can't be listed. What is about the credentials or the subscription, or will pass, is reported. */
 static int32_t take_error(struct view *view, struct memories_call *call, size_t k,
-                          const struct memories_error_detail *error, const char *reason)
+                          const struct memories_error_detail *error, unsigned reason)
 {
-    if (!error->code || azure_failure_is_not_found(reason)) /* without the group, the list is empty */
+    if (!error->code || reason == REASON_NOT_FOUND) /* without the group, the list is empty */
         return MEMORIES_OK;
-    if (!azure_failure_is_permission(reason) && !azure_failure_is_unregistered(reason) &&
-        error->code != MEMORIES_INVALID)
+    if (reason != REASON_PERMISSION && reason != REASON_SERVICE_OFF && error->code != MEMORIES_INVALID)
         return plugin_host->fail(call, error);
     view->errors[k] = *error;
     return MEMORIES_OK;
@@ -144,7 +133,7 @@ static int32_t take_list(struct view *view, struct memories_call *call, size_t k
 {
     int failed = !(view->items[k] = json_object_new_array());
     for (size_t i = 0; !failed && i < json_count(list->items); i++)
-        if (!is_common || is_of(json_at(list->items, i), kinds[k]))
+        if (!is_common || is_same_id(json_get_string(json_at(list->items, i), "type"), kinds[k]->provider))
             failed = json_add(view->items[k], json_ref(json_at(list->items, i)));
     return failed ? plugin_no_memory(call) : take_error(view, call, k, &list->error, list->reason);
 }
@@ -168,12 +157,9 @@ static int32_t ask(struct view *view, struct azure *azure, struct memories_call 
         if (kinds[k]->has_status) /* behind its own list */
             lists[count++] = azure_list_at(status_path(call, kinds[k], home));
     }
-    bool failed = !group;
-    for (size_t i = 0; i < count; i++)
-        failed |= !lists[i].request.path;
-    if (failed)
+    if (!group)
         return plugin_no_memory(call);
-    int32_t code = count ? azure_collect(&azure->client, call, lists, count) : MEMORIES_OK;
+    int32_t code = azure_collect(&azure->client, call, lists, count);
     for (size_t k = 0; !code && k < KINDS_COUNT; k++) {
         if (of[k])
             code = take_list(view, call, k, of[k], of[k] == common);
@@ -187,13 +173,12 @@ static int32_t ask(struct view *view, struct azure *azure, struct memories_call 
 static int32_t ask_group(struct view *view, struct azure *azure, struct memories_call *call, json_object *home)
 {
     struct rest_request request = { .method = "GET", .path = kind_path(call, &kind_group, group_id(call, home), NULL) };
-    struct rest_reply reply = { 0 };
-    int32_t code = request.path ? azure_send(&azure->client, call, &request, 1, &reply) : plugin_no_memory(call);
+    AUTO_REPLY struct rest_reply reply = { 0 };
+    int32_t code = azure_send(&azure->client, call, &request, 1, &reply);
     if (!code && !reply.error.code)
         view->group = json_ref(reply.document);
     else if (!code)
         code = take_error(view, call, kind_index(&kind_group), &reply.error, reply.reason);
-    rest_replies_clear(&reply, 1);
     return code;
 }
 
@@ -244,11 +229,5 @@ void view_clear(struct view *view)
 
 json_object *view_find(const struct view *view, const struct kind *kind, const char *id)
 {
-    json_object *items = view->items[kind_index(kind)];
-    if (!kind->provider)
-        return view->group;
-    for (size_t i = 0; i < json_count(items); i++)
-        if (is_same_id(json_get_string(json_at(items, i), "id"), id))
-            return json_at(items, i);
-    return NULL;
+    return kind->provider ? id_find(view->items[kind_index(kind)], "id", id) : view->group;
 }

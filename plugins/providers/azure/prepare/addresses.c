@@ -5,7 +5,6 @@
  * reserved address. They keep it when the key is turned off, because any other address would cost the same.
  */
 #include "common/base/json.h"
-#include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/nodes/machine_address.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
@@ -26,7 +25,7 @@ static int32_t ask_never_reserved(struct preparation *preparation, const struct 
                                  .member = "value",
                                  .path = kind_path(call, &kind_address, list, NULL) };
     int32_t code = own && reserved ? preparation_ask(preparation, &question, 1) : plugin_no_memory(call);
-    if (!code && !azure_failure_is_not_found(question.reason))
+    if (!code && question.reason != REASON_NOT_FOUND)
         code = answers_check(preparation, &question, 1);
     *never = !code && address_find(question.answer, own) && !address_find(question.answer, reserved);
     answers_clear(&question, 1);

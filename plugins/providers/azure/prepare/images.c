@@ -9,7 +9,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 
@@ -118,7 +117,7 @@ static int32_t choose_image(struct preparation *preparation, size_t which)
     struct question question = ask_versions(preparation, parts);
     int32_t code = preparation_ask(preparation, &question, 1);
     const char *version = json_get_string(json_at(question.answer, 0), "name");
-    if (!code && question.error.code && !azure_failure_is_not_found(question.reason))
+    if (!code && question.error.code && question.reason != REASON_NOT_FOUND)
         code = plugin_host->fail(preparation->call, &question.error);
     else if (!code && !version)
         code = plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",

@@ -12,7 +12,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/prepare/machine.h"
-#include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/prepare/disks.h"
 #include "plugins/providers/azure/prepare/prepare.h"
@@ -112,8 +111,7 @@ static int32_t take_feature(struct preparation *preparation, const struct questi
 {
     const char *state = json_get_string(json_get_object(question->answer, "properties"), "state");
     *has = text_equals(state, "Registered");
-    if (!question->error.code || question->error.code == MEMORIES_DENIED ||
-        azure_failure_is_not_found(question->reason))
+    if (!question->error.code || question->error.code == MEMORIES_DENIED || question->reason == REASON_NOT_FOUND)
         return MEMORIES_OK;
     return plugin_host->fail(preparation->call, &question->error);
 }

@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/common/cloud/prepare/subnets.h"
-#include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 
@@ -40,7 +39,7 @@ static int32_t take_existing(struct preparation *preparation, const char *id, js
     struct question question;
     network_ask_ahead(preparation, &question);
     int32_t code = preparation_ask(preparation, &question, 1);
-    if (!code && azure_failure_is_not_found(question.reason))
+    if (!code && question.reason == REASON_NOT_FOUND)
         code = plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnet_id",
                            "choose one that this prints: az network vnet subnet list", "there is no subnet %s", id);
     else if (!code)

@@ -8,7 +8,6 @@
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/lower/resources.h"
 #include "plugins/common/cloud/prepare/operators.h"
-#include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/objects/objects.h"
 #include "plugins/providers/azure/prepare/disks.h"
 #include "sdk/kit/plugin.h"
@@ -61,7 +60,7 @@ int32_t preparation_list(struct preparation *preparation, const struct kind *kin
     *question = (struct question){ .action = action, .member = "value" };
     question->path = kind_path(preparation->call, kind, list, NULL);
     int32_t code = preparation_ask(preparation, question, 1);
-    return code || azure_failure_is_not_found(question->reason) ? code : answers_check(preparation, question, 1);
+    return code || question->reason == REASON_NOT_FOUND ? code : answers_check(preparation, question, 1);
 }
 
 /* ---- The words and rules of Azure ---- */
@@ -111,7 +110,7 @@ static int32_t judge_group(struct preparation *preparation, const struct questio
 {
     const char *owner = json_get_string(json_get_object(question->answer, "tags"), TAG_DEPLOYMENT);
     const char *region = json_get_string(question->answer, "location"), *deployment = preparation->cloud->deployment;
-    if (azure_failure_is_not_found(question->reason))
+    if (question->reason == REASON_NOT_FOUND)
         return MEMORIES_OK;
     if (question->error.code)
         return plugin_host->fail(preparation->call, &question->error);

@@ -254,10 +254,11 @@ static struct quota_room default_room(json_object *sizes, json_object *usages, j
     return most;
 }
 
+/* The cause of an error begins with its name. */
 static bool is_region_unknown(const struct rest_list *list)
 {
-    return text_equals(list->reason, "NoRegisteredProviderFound") ||
-           text_equals(list->reason, "LocationNotAvailableForResourceType");
+    return text_begins_with(list->error.cause, "NoRegisteredProviderFound") ||
+           text_begins_with(list->error.cause, "LocationNotAvailableForResourceType");
 }
 
 int32_t quotas_examine(struct doctor *doctor, struct azure_client *client, const char *subscription, const char *region)

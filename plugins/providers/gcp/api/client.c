@@ -7,7 +7,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/gcp/api/batch.h"
-#include "plugins/providers/gcp/api/failure.h"
 #include "sdk/kit/plugin.h"
 
 /* Before its end by this much a token is renewed. The metadata server gives the same one again until five minutes
@@ -226,30 +225,4 @@ void gcp_client_clear(struct gcp_client *client)
     token_forget(&client->token);
     gcp_settings_clear(&client->settings);
     rest_client_clear(&client->common);
-}
-
-/* ---- Operations ---- */
-
-/* ".../projects/p1/zones/z/instances/n1" -> "projects/p1/zones/z/instances/n1" */
-static const char *path_of(const char *link)
-{
-    const char *path = link ? strstr(link, "projects/") : NULL;
-    return path ? path : link;
-}
-
-struct memories_error_detail gcp_operation_error(struct memories_call *call, json_object *operation, const char *where,
-                                                 const char **reason)
-{
-    const char *type = json_get_string(operation, "operationType"), *ignored;
-    const char *path = path_of(json_get_string(operation, "targetLink"));
-    const char *what = plugin_format(call, "%s of %s failed", type ? type : "an operation", path ? path : "an object");
-    const char *project = path && !strncmp(path, "projects/", 9)
-                              ? plugin_format(call, "%.*s", (int)strcspn(path + 9, "/"), path + 9)
-                              : NULL;
-    const struct gcp_failure_place place = { .what = what, .service = "compute", .project = project };
-    if (!what)
-        return rest_out_of_memory();
-    struct memories_error_detail error = gcp_failure_of_operation(call, &place, operation, reason ? reason : &ignored);
-    error.where = error.code ? plugin_copy(call, where) : NULL;
-    return error;
 }

@@ -47,9 +47,4 @@ static inline int32_t gcp_collect(struct gcp_client *client, struct memories_cal
     return rest_collect(&client->common, call, lists, count);
 }
 
-/* What went wrong with one of compute's operations that is DONE, in the same words as a reply's error; code 0: nothing.
- * DONE alone does not say that it went well. `where` and `reason` may be NULL. */
-struct memories_error_detail gcp_operation_error(struct memories_call *call, json_object *operation, const char *where,
-                                                 const char **reason);
-
 #endif

@@ -6,152 +6,97 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/reason.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/api/rest.h"
+#include "plugins/providers/gcp/api/service.h"
 #include "sdk/kit/plugin.h"
 
 #define MINUTE_MS 60000
 /* Retries are spread over this time, so that requests which were refused together are not repeated together. */
 #define SPREAD_MS 5000
 
-/* What an error means beyond its code. It decides the hint, and when to try again. */
-enum kind {
-    KIND_NONE,
-    KIND_NOT_FOUND,
-    KIND_DUPLICATE,
-    KIND_IN_USE,
-    KIND_TAKEN,
-    KIND_FINGERPRINT,
-    KIND_API_OFF,
-    KIND_BILLING,
-    KIND_CREDENTIALS,
-    KIND_QUOTA_PROJECT,
-    KIND_RATE, /* counted by the minute */
+enum {
+    REASON_BILLING = REASON_OWN,
+    REASON_QUOTA_PROJECT,
+    REASON_RATE, /* counted by the minute */
 };
 
 /* Reasons of HTTP errors, those of google.rpc.ErrorInfo, codes of operations, and google.rpc.Code. */
 static const struct reason reasons[] = {
     /* Rates. What is refused so has not begun. */
-    { "rateLimitExceeded", MEMORIES_THROTTLED, KIND_RATE, false },
-    { "userRateLimitExceeded", MEMORIES_THROTTLED, KIND_RATE, false },
-    { "RATE_LIMIT_EXCEEDED", MEMORIES_THROTTLED, KIND_RATE, false },
-    { "concurrentLimitExceeded", MEMORIES_THROTTLED, KIND_NONE, false },
-    { "CONCURRENT_OPERATIONS_QUOTA_EXCEEDED", MEMORIES_THROTTLED, KIND_NONE, false },
-    { "RESOURCE_OPERATION_RATE_EXCEEDED", MEMORIES_THROTTLED, KIND_NONE, false },
-    { "RESOURCE_EXHAUSTED", MEMORIES_THROTTLED, KIND_NONE, true },
+    { "rateLimitExceeded", MEMORIES_THROTTLED, REASON_RATE, false },
+    { "userRateLimitExceeded", MEMORIES_THROTTLED, REASON_RATE, false },
+    { "RATE_LIMIT_EXCEEDED", MEMORIES_THROTTLED, REASON_RATE, false },
+    { "concurrentLimitExceeded", MEMORIES_THROTTLED, REASON_NONE, false },
+    { "CONCURRENT_OPERATIONS_QUOTA_EXCEEDED", MEMORIES_THROTTLED, REASON_NONE, false },
+    { "RESOURCE_OPERATION_RATE_EXCEEDED", MEMORIES_THROTTLED, REASON_NONE, false },
+    { "RESOURCE_EXHAUSTED", MEMORIES_THROTTLED, REASON_NONE, true },
     /* No room here now: with 503, which elsewhere means "again" */
-    { "insufficientCapacity", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "ZONE_RESOURCE_POOL_EXHAUSTED", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "ZONE_RESOURCE_POOL_EXHAUSTED_WITH_DETAILS", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "REGION_RESOURCE_POOL_EXHAUSTED", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "resource_availability", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "GPU_STOCKOUT", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "STOCKOUT", MEMORIES_CAPACITY, KIND_NONE, false },
-    { "VM_MIN_COUNT_NOT_REACHED", MEMORIES_CAPACITY, KIND_NONE, true },
+    { "insufficientCapacity", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "ZONE_RESOURCE_POOL_EXHAUSTED", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "ZONE_RESOURCE_POOL_EXHAUSTED_WITH_DETAILS", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "REGION_RESOURCE_POOL_EXHAUSTED", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "resource_availability", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "GPU_STOCKOUT", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "STOCKOUT", MEMORIES_CAPACITY, REASON_NONE, false },
+    { "VM_MIN_COUNT_NOT_REACHED", MEMORIES_CAPACITY, REASON_NONE, true },
     /* Quotas */
-    { "quotaExceeded", MEMORIES_QUOTA, KIND_NONE, false },
-    { "QUOTA_EXCEEDED", MEMORIES_QUOTA, KIND_NONE, false },
-    { "limitExceeded", MEMORIES_QUOTA, KIND_NONE, false },
-    { "dailyLimitExceeded", MEMORIES_QUOTA, KIND_NONE, false },
+    { "quotaExceeded", MEMORIES_QUOTA, REASON_NONE, false },
+    { "QUOTA_EXCEEDED", MEMORIES_QUOTA, REASON_NONE, false },
+    { "limitExceeded", MEMORIES_QUOTA, REASON_NONE, false },
+    { "dailyLimitExceeded", MEMORIES_QUOTA, REASON_NONE, false },
     /* What may pass */
-    { "resourceNotReady", MEMORIES_TRANSIENT, KIND_NONE, false },
-    { "RESOURCE_NOT_READY", MEMORIES_TRANSIENT, KIND_NONE, false },
-    { "operationInProgress", MEMORIES_TRANSIENT, KIND_NONE, false },
-    { "resourceInUseByAnotherResource", MEMORIES_TRANSIENT, KIND_IN_USE, false },
-    { "RESOURCE_IN_USE_BY_ANOTHER_RESOURCE", MEMORIES_TRANSIENT, KIND_IN_USE, false },
-    { "conditionNotMet", MEMORIES_TRANSIENT, KIND_FINGERPRINT, false },
-    { "CONDITION_NOT_MET", MEMORIES_TRANSIENT, KIND_FINGERPRINT, false },
-    { "ABORTED", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "backendError", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "internalError", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "INTERNAL_ERROR", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "INTERNAL", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "UNAVAILABLE", MEMORIES_TRANSIENT, KIND_NONE, true },
-    { "DEADLINE_EXCEEDED", MEMORIES_TRANSIENT, KIND_NONE, true },
+    { "resourceNotReady", MEMORIES_TRANSIENT, REASON_NONE, false },
+    { "RESOURCE_NOT_READY", MEMORIES_TRANSIENT, REASON_NONE, false },
+    { "operationInProgress", MEMORIES_TRANSIENT, REASON_NONE, false },
+    { "resourceInUseByAnotherResource", MEMORIES_TRANSIENT, REASON_IN_USE, false },
+    { "RESOURCE_IN_USE_BY_ANOTHER_RESOURCE", MEMORIES_TRANSIENT, REASON_IN_USE, false },
+    { "conditionNotMet", MEMORIES_TRANSIENT, REASON_STALE, false },
+    { "CONDITION_NOT_MET", MEMORIES_TRANSIENT, REASON_STALE, false },
+    { "ABORTED", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "backendError", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "internalError", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "INTERNAL_ERROR", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "INTERNAL", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "UNAVAILABLE", MEMORIES_TRANSIENT, REASON_NONE, true },
+    { "DEADLINE_EXCEEDED", MEMORIES_TRANSIENT, REASON_NONE, true },
     /* There, or not there */
-    { "alreadyExists", MEMORIES_CONFLICT, KIND_DUPLICATE, false },
-    { "RESOURCE_ALREADY_EXISTS", MEMORIES_CONFLICT, KIND_DUPLICATE, false },
-    { "duplicate", MEMORIES_CONFLICT, KIND_DUPLICATE, false },
-    { "ALREADY_EXISTS", MEMORIES_CONFLICT, KIND_DUPLICATE, true },
-    { "IP_IN_USE_BY_ANOTHER_RESOURCE", MEMORIES_CONFLICT, KIND_TAKEN, false },
-    { "notFound", MEMORIES_NOT_FOUND, KIND_NOT_FOUND, false },
-    { "RESOURCE_NOT_FOUND", MEMORIES_NOT_FOUND, KIND_NOT_FOUND, false },
-    { "NOT_FOUND", MEMORIES_NOT_FOUND, KIND_NOT_FOUND, true },
-    { "failedPrecondition", MEMORIES_CONFLICT, KIND_NONE, true },
-    { "FAILED_PRECONDITION", MEMORIES_CONFLICT, KIND_NONE, true },
+    { "alreadyExists", MEMORIES_CONFLICT, REASON_DUPLICATE, false },
+    { "RESOURCE_ALREADY_EXISTS", MEMORIES_CONFLICT, REASON_DUPLICATE, false },
+    { "duplicate", MEMORIES_CONFLICT, REASON_DUPLICATE, false },
+    { "ALREADY_EXISTS", MEMORIES_CONFLICT, REASON_DUPLICATE, true },
+    { "IP_IN_USE_BY_ANOTHER_RESOURCE", MEMORIES_CONFLICT, REASON_TAKEN, false },
+    { "notFound", MEMORIES_NOT_FOUND, REASON_NOT_FOUND, false },
+    { "RESOURCE_NOT_FOUND", MEMORIES_NOT_FOUND, REASON_NOT_FOUND, false },
+    { "NOT_FOUND", MEMORIES_NOT_FOUND, REASON_NOT_FOUND, true },
+    { "failedPrecondition", MEMORIES_CONFLICT, REASON_NONE, true },
+    { "FAILED_PRECONDITION", MEMORIES_CONFLICT, REASON_NONE, true },
     /* Not allowed */
-    { "accessNotConfigured", MEMORIES_DENIED, KIND_API_OFF, false },
-    { "SERVICE_DISABLED", MEMORIES_DENIED, KIND_API_OFF, false },
-    { "API_DISABLED", MEMORIES_DENIED, KIND_API_OFF, false },
-    { "BILLING_DISABLED", MEMORIES_DENIED, KIND_BILLING, false },
-    { "billingNotEnabled", MEMORIES_DENIED, KIND_BILLING, false },
-    { "USER_PROJECT_DENIED", MEMORIES_DENIED, KIND_QUOTA_PROJECT, false },
-    { "ACCESS_TOKEN_EXPIRED", MEMORIES_DENIED, KIND_CREDENTIALS, false },
-    { "ACCESS_TOKEN_SCOPE_INSUFFICIENT", MEMORIES_DENIED, KIND_CREDENTIALS, false },
-    { "authError", MEMORIES_DENIED, KIND_CREDENTIALS, true },
-    { "UNAUTHENTICATED", MEMORIES_DENIED, KIND_CREDENTIALS, true },
-    { "IAM_PERMISSION_DENIED", MEMORIES_DENIED, KIND_NONE, false },
-    { "PERMISSIONS_ERROR", MEMORIES_DENIED, KIND_NONE, false },
-    { "forbidden", MEMORIES_DENIED, KIND_NONE, true },
-    { "PERMISSION_DENIED", MEMORIES_DENIED, KIND_NONE, true },
+    { "accessNotConfigured", MEMORIES_DENIED, REASON_SERVICE_OFF, false },
+    { "SERVICE_DISABLED", MEMORIES_DENIED, REASON_SERVICE_OFF, false },
+    { "API_DISABLED", MEMORIES_DENIED, REASON_SERVICE_OFF, false },
+    { "BILLING_DISABLED", MEMORIES_DENIED, REASON_BILLING, false },
+    { "billingNotEnabled", MEMORIES_DENIED, REASON_BILLING, false },
+    { "USER_PROJECT_DENIED", MEMORIES_DENIED, REASON_QUOTA_PROJECT, false },
+    { "ACCESS_TOKEN_EXPIRED", MEMORIES_DENIED, REASON_CREDENTIALS, false },
+    { "ACCESS_TOKEN_SCOPE_INSUFFICIENT", MEMORIES_DENIED, REASON_CREDENTIALS, false },
+    { "authError", MEMORIES_DENIED, REASON_CREDENTIALS, true },
+    { "UNAUTHENTICATED", MEMORIES_DENIED, REASON_CREDENTIALS, true },
+    { "IAM_PERMISSION_DENIED", MEMORIES_DENIED, REASON_PERMISSION, false },
+    { "PERMISSIONS_ERROR", MEMORIES_DENIED, REASON_PERMISSION, false },
+    { "forbidden", MEMORIES_DENIED, REASON_PERMISSION, true },
+    { "PERMISSION_DENIED", MEMORIES_DENIED, REASON_PERMISSION, true },
     /* Wrong */
-    { "invalid", MEMORIES_INVALID, KIND_NONE, true },
-    { "UNSUPPORTED_OPERATION", MEMORIES_INVALID, KIND_NONE, true },
-    { "badRequest", MEMORIES_INVALID, KIND_NONE, true },
-    { "INVALID_ARGUMENT", MEMORIES_INVALID, KIND_NONE, true },
+    { "invalid", MEMORIES_INVALID, REASON_NONE, true },
+    { "UNSUPPORTED_OPERATION", MEMORIES_INVALID, REASON_NONE, true },
+    { "badRequest", MEMORIES_INVALID, REASON_NONE, true },
+    { "INVALID_ARGUMENT", MEMORIES_INVALID, REASON_NONE, true },
 };
-
-static const struct reason *find_reason(const char *name)
-{
-    return reason_find(reasons, ARRAY_COUNT(reasons), name);
-}
-
-static bool is_kind(const char *name, enum kind kind)
-{
-    const struct reason *reason = find_reason(name);
-    return reason && reason->kind == kind;
-}
-
-bool gcp_failure_is_not_found(const char *reason)
-{
-    return is_kind(reason, KIND_NOT_FOUND);
-}
-
-bool gcp_failure_is_duplicate(const char *reason)
-{
-    return is_kind(reason, KIND_DUPLICATE);
-}
-
-bool gcp_failure_is_in_use(const char *reason)
-{
-    return is_kind(reason, KIND_IN_USE);
-}
-
-bool gcp_failure_is_taken(const char *reason)
-{
-    return is_kind(reason, KIND_TAKEN);
-}
-
-bool gcp_failure_is_fingerprint(const char *reason)
-{
-    return is_kind(reason, KIND_FINGERPRINT);
-}
-
-bool gcp_failure_is_api_off(const char *reason)
-{
-    return is_kind(reason, KIND_API_OFF);
-}
 
 bool gcp_failure_is_no_image(const struct memories_error_detail *error)
 {
     return (error->code == MEMORIES_INVALID || error->code == MEMORIES_NOT_FOUND) && error->cause &&
            (strstr(error->cause, "sourceImage") || strstr(error->cause, "/global/images/"));
-}
-
-bool gcp_failure_is_permission(const char *name)
-{
-    const struct reason *reason = find_reason(name);
-    return reason && reason->code == MEMORIES_DENIED && reason->kind == KIND_NONE;
 }
 
 /* ---- Reading ---- */
@@ -169,7 +114,7 @@ struct complaint {
 
 static void consider(struct complaint *complaint, const char *name)
 {
-    const struct reason *reason = find_reason(name);
+    const struct reason *reason = reason_find(reasons, ARRAY_COUNT(reasons), name);
     if (!name || !*name)
         return;
     if (!complaint->name ||
@@ -264,30 +209,30 @@ static int32_t code_of_status(int32_t status)
 }
 
 /* Some reasons mean two things, which only the message tells apart. */
-static int32_t judge(const struct complaint *complaint, int32_t status, enum kind *kind)
+static int32_t judge(const struct complaint *complaint, int32_t status, unsigned *kind)
 {
     const struct reason *reason = complaint->reason;
     int32_t code = reason ? reason->code : code_of_status(status);
-    *kind = reason ? reason->kind : status == 401 ? KIND_CREDENTIALS : KIND_NONE;
+    *kind = reason ? reason->kind : status == 401 ? REASON_CREDENTIALS : REASON_NONE;
     if (status == 429 && (!reason || reason->is_general))
         code = MEMORIES_THROTTLED;
     if ((code == MEMORIES_QUOTA || code == MEMORIES_THROTTLED || code == MEMORIES_DENIED) &&
         says(complaint, "per minute")) {
-        *kind = KIND_RATE;
+        *kind = REASON_RATE;
         return MEMORIES_THROTTLED;
     }
     /* Services other than Compute give a limit on objects the status of a limit on requests. */
     if (code == MEMORIES_THROTTLED && says(complaint, "Maximum number of"))
         return MEMORIES_QUOTA;
     /* An organisation's policy forbids it: nobody has changed anything in between. */
-    if (*kind == KIND_FINGERPRINT && says(complaint, "constraint")) {
-        *kind = KIND_NONE;
+    if (*kind == REASON_STALE && says(complaint, "constraint")) {
+        *kind = REASON_NONE;
         return MEMORIES_DENIED;
     }
     if ((code == MEMORIES_TRANSIENT || code == MEMORIES_INVALID) && says(complaint, "enough resources available"))
         return MEMORIES_CAPACITY;
     /* Changes of one project's policies and channels at once */
-    if (code == MEMORIES_CONFLICT && *kind == KIND_NONE && says(complaint, "concurrent"))
+    if (code == MEMORIES_CONFLICT && *kind == REASON_NONE && says(complaint, "concurrent"))
         return MEMORIES_TRANSIENT;
     return code;
 }
@@ -300,12 +245,6 @@ static uint32_t next_minute_ms(struct memories_call *call)
 
 /* ---- Telling ---- */
 
-static const char *after(const char *text, const char *prefix)
-{
-    size_t length = strlen(prefix);
-    return text && !strncmp(text, prefix, length) ? text + length : text;
-}
-
 /* gcloud's own projects, which count the requests of users who have named no other: for the application default
  * credentials, and for gcloud itself. */
 static bool is_gcloud_s_own(const char *project)
@@ -316,7 +255,7 @@ static bool is_gcloud_s_own(const char *project)
 static const char *hint_of_api(struct memories_call *call, const struct gcp_failure_place *place,
                                const struct complaint *complaint)
 {
-    const char *project = after(complaint->consumer, "projects/");
+    const char *number = text_after(complaint->consumer, "projects/"), *project = number ? number : complaint->consumer;
     if (project && is_gcloud_s_own(project))
         return "name a project that the requests count for: gcloud auth application-default set-quota-project PROJECT";
     project = project ? project : place->project;
@@ -368,16 +307,16 @@ static const char *hint_of_denial(struct memories_call *call, const struct compl
 }
 
 static const char *hint_of(struct memories_call *call, const struct gcp_failure_place *place,
-                           const struct complaint *complaint, int32_t code, enum kind kind)
+                           const struct complaint *complaint, int32_t code, unsigned kind)
 {
     switch (kind) {
-    case KIND_API_OFF:
+    case REASON_SERVICE_OFF:
         return hint_of_api(call, place, complaint);
-    case KIND_BILLING:
+    case REASON_BILLING:
         return "link a billing account to the project: gcloud billing projects link PROJECT --billing-account=ACCOUNT";
-    case KIND_CREDENTIALS:
+    case REASON_CREDENTIALS:
         return "look at the credentials with: memories doctor gcp";
-    case KIND_QUOTA_PROJECT:
+    case REASON_QUOTA_PROJECT:
         return "name a project that you may use: GOOGLE_CLOUD_QUOTA_PROJECT, or gcloud auth application-default "
                "set-quota-project PROJECT";
     default:
@@ -411,27 +350,25 @@ static const char *cause_of(struct memories_call *call, const struct complaint *
 }
 
 static struct memories_error_detail tell(struct memories_call *call, const struct gcp_failure_place *place,
-                                         const struct complaint *complaint, int32_t status, const char **reason)
+                                         const struct complaint *complaint, int32_t status, unsigned *reason)
 {
-    enum kind kind;
+    unsigned kind;
     int32_t code = judge(complaint, status, &kind);
     struct memories_error_detail error = {
         .size = sizeof error,
         .code = code,
         .http_status = status,
-        .retry_after_ms = kind == KIND_RATE ? next_minute_ms(call) : 0,
-        .message = plugin_format(call, "%s", place->what),
+        .retry_after_ms = kind == REASON_RATE ? next_minute_ms(call) : 0,
+        .message = plugin_copy(call, place->what),
         .cause = cause_of(call, complaint, status),
         .hint = hint_of(call, place, complaint, code, kind),
     };
-    *reason = plugin_copy(call, complaint->name);
-    if (!error.message || !error.cause || (complaint->name && !*reason))
-        return rest_out_of_memory();
-    return error;
+    *reason = complaint->reason ? complaint->reason->kind : REASON_NONE;
+    return error.message && error.cause ? error : rest_out_of_memory();
 }
 
 struct memories_error_detail gcp_failure_of_reply(struct memories_call *call, const struct gcp_failure_place *place,
-                                                  json_object *document, int32_t status, const char **reason)
+                                                  json_object *document, int32_t status, unsigned *reason)
 {
     struct complaint complaint = { 0 };
     read_reply(&complaint, json_get_object(document, "error"));
@@ -441,16 +378,22 @@ struct memories_error_detail gcp_failure_of_reply(struct memories_call *call, co
     return tell(call, place, &complaint, status, reason);
 }
 
-struct memories_error_detail gcp_failure_of_operation(struct memories_call *call, const struct gcp_failure_place *place,
-                                                      json_object *operation, const char **reason)
+struct memories_error_detail gcp_operation_error(struct memories_call *call, json_object *operation)
 {
     json_object *errors = json_get_array(json_get_object(operation, "error"), "errors");
     int32_t status = (int32_t)json_get_int(operation, "httpErrorStatusCode", 0);
-    struct complaint complaint = { 0 };
-    *reason = NULL;
     if (!json_count(errors) && status < 400)
         return (struct memories_error_detail){ .size = sizeof(struct memories_error_detail) };
+    const char *type = json_get_string(operation, "operationType"), *link = json_get_string(operation, "targetLink");
+    const char *path = link_path(link) ? link_path(link) : link, *project = text_after(path, "projects/");
+    const struct gcp_failure_place place = {
+        .what = plugin_format(call, "%s of %s failed", type ? type : "an operation", path ? path : "an object"),
+        .service = "compute",
+        .project = project ? plugin_format(call, "%.*s", (int)strcspn(project, "/"), project) : NULL,
+    };
+    struct complaint complaint = { 0 };
+    unsigned reason;
     read_operation(&complaint, errors);
     keep(&complaint.message, json_get_string(operation, "httpErrorMessage"));
-    return tell(call, place, &complaint, status, reason);
+    return tell(call, &place, &complaint, status, &reason);
 }

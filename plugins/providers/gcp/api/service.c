@@ -81,3 +81,14 @@ const char *gcp_service_url(struct memories_call *call, const struct gcp_setting
         plugin_no_memory(call); /* unless something else was reported: the first report counts */
     return url;
 }
+
+const char *link_path(const char *link)
+{
+    return link ? strstr(link, "projects/") : NULL;
+}
+
+const char *link_name(const char *link)
+{
+    const char *slash = link ? strrchr(link, '/') : NULL;
+    return slash ? slash + 1 : link;
+}

@@ -29,4 +29,9 @@ const char *gcp_service_url(struct memories_call *call, const struct gcp_setting
 /* Whether one of the two is given; in *source the name of the setting. */
 bool gcp_service_is_overridden(const struct gcp_settings *settings, enum gcp_service service, const char **source);
 
+/* "projects/P/global/networks/NAME" out of a link; NULL: it is none. Borrowed. */
+const char *link_path(const char *link);
+/* The last part of a link. Borrowed. */
+const char *link_name(const char *link);
+
 #endif

@@ -4,6 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/api/reason.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/bucket/bucket.h"
 #include "plugins/providers/gcp/api/failure.h"
@@ -139,10 +140,11 @@ static void read_error(struct memories_call *call, struct bucket_request *reques
     const struct memories_http_response *response = &request->response;
     const struct gcp_failure_place place = { .what = "the request was refused",
                                              .service = gcp_service_name(GCP_STORAGE) };
-    request->error = gcp_failure_of_reply(call, &place, document, response->status, &request->reason);
+    unsigned reason;
+    request->error = gcp_failure_of_reply(call, &place, document, response->status, &reason);
     if (!document && *response->body != '<') /* a download's errors are plain text */
         request->error.cause = plugin_format(call, "%.500s", response->body);
-    if (request->verb == BUCKET_CREATE && response->status == 412 && text_equals(request->reason, "conditionNotMet"))
+    if (request->verb == BUCKET_CREATE && response->status == 412 && reason == REASON_STALE)
         request->outcome = BUCKET_EXISTS;
     else if (is_absent(request))
         request->outcome = BUCKET_ABSENT;

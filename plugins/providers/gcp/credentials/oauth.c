@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/api/reason.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "sdk/kit/header.h"
@@ -56,7 +57,7 @@ static int32_t refuse(struct memories_call *call, const char *url, const struct 
                       json_object *document, const char *where, const char *hint)
 {
     const struct gcp_failure_place place = { .what = "no access token was given", .service = "iamcredentials" };
-    const char *reason;
+    unsigned reason;
     struct memories_error_detail error = { .size = sizeof error,
                                            .code = response->error_code,
                                            .cause = response->error };
@@ -64,7 +65,7 @@ static int32_t refuse(struct memories_call *call, const char *url, const struct 
         error = gcp_failure_of_reply(call, &place, document, response->status, &reason);
         /* "invalid_grant", with HTTP status 400: the credentials are at fault, not the configuration. */
         error.code = error.code == MEMORIES_INVALID ? MEMORIES_DENIED : error.code;
-        error.hint = error.code == MEMORIES_DENIED && !gcp_failure_is_api_off(reason) ? hint : error.hint;
+        error.hint = error.code == MEMORIES_DENIED && reason != REASON_SERVICE_OFF ? hint : error.hint;
     } else if (response->status) {
         error.code = MEMORIES_TRANSIENT;
         error.cause = "the answer has none";

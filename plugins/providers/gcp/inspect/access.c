@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/inspect/doctor.h"
 
 /* docs/providers/gcp-role.json, a custom role as gcloud takes it */
@@ -84,7 +83,7 @@ struct access {
 static void add_error(struct doctor *doctor, const char *name, const char *status, const struct rest_reply *reply)
 {
     const struct memories_error_detail *error = &reply->error;
-    doctor_add_error(doctor, name, status, error, gcp_failure_is_permission(reply->reason) ? NULL : error->hint);
+    doctor_add_error(doctor, name, status, error, reply->reason == REASON_PERMISSION ? NULL : error->hint);
 }
 
 /* ---- Services ---- */
@@ -165,7 +164,7 @@ static void read_replies(const struct access *access, const struct rest_reply re
     for (size_t i = 0; is_told && i < AREAS; i++)
         is_told = !areas[i].is_service || check_service(access, &areas[i], &replies[i + 1]);
     if (permissions->error.code) { /* a project that is not ours, or is not there; else it may be so for all we know */
-        bool is_refused = gcp_failure_is_permission(permissions->reason) || permissions->status == 404;
+        bool is_refused = permissions->reason == REASON_PERMISSION || permissions->status == 404;
         add_error(access->doctor, "permissions", is_refused ? "failed" : "warning", permissions);
         return;
     }

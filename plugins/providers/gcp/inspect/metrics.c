@@ -10,7 +10,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/series.h"
-#include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
 #include "sdk/kit/text.h"
 
@@ -134,7 +133,7 @@ static void take_series(struct inquiry *inquiry, const struct part *part, json_o
 /* Google answers "not found" for a metric that was never sent to the project. */
 static int32_t take_list(struct inquiry *inquiry, const struct part *part, const struct rest_list *list)
 {
-    if (list->error.code && !gcp_failure_is_not_found(list->reason))
+    if (list->error.code && list->reason != REASON_NOT_FOUND)
         return plugin_host->fail(inquiry->call, &list->error);
     for (size_t i = 0; i < json_count(list->items); i++)
         take_series(inquiry, part, json_at(list->items, i));

@@ -9,7 +9,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "sdk/kit/plugin.h"
@@ -77,8 +76,7 @@ static int32_t send_policy(struct objects *objects, const char *verb, json_objec
                                           .method = "POST",
                                           .path = plugin_format(objects->call, "projects/%s:%s", project, verb),
                                           .body = body };
-    return request.path ? gcp_send(&gcp_of(objects)->client, objects->call, &request, 1, reply)
-                        : plugin_no_memory(objects->call);
+    return objects_exchange(objects, &request, 1, reply);
 }
 
 static int32_t read_policy(struct objects *objects, struct rest_reply *reply)
@@ -94,11 +92,9 @@ static json_object *find_binding(json_object *policy, const char *role, const ch
 {
     json_object *bindings = json_get_array(policy, "bindings"), *found = NULL;
     *place = -1;
-    for (size_t i = 0; !found && i < json_count(bindings); i++) {
-        const char *name = json_get_string(json_at(bindings, i), "role");
-        if (name && !strcmp(name, role) && !json_get(json_at(bindings, i), "condition"))
+    for (size_t i = 0; !found && i < json_count(bindings); i++)
+        if (json_says(json_at(bindings, i), "role", role) && !json_get(json_at(bindings, i), "condition"))
             found = json_at(bindings, i);
-    }
     json_object *members = json_get_array(found, "members");
     for (size_t i = 0; i < json_count(members); i++)
         if (!strcmp(json_string_at(members, i), member))
@@ -122,12 +118,11 @@ static int add_member(json_object *policy, const char *role, const char *member)
 {
     int place;
     json_object *binding = find_binding(policy, role, member, &place);
-    json_object *bindings = json_get_array(policy, "bindings");
     if (place >= 0)
         return 0;
     if (binding)
         return json_add_string(json_get_array(binding, "members"), member);
-    binding = json_add_new_object(bindings ? bindings : json_set_new_array(policy, "bindings"));
+    binding = json_add_new_object(json_ensure_array(policy, "bindings"));
     return json_set_string(binding, "role", role) | json_add_string(json_set_new_array(binding, "members"), member);
 }
 
@@ -181,7 +176,7 @@ static void take_refusal(const struct objects *objects, struct object *object, c
         error.code = MEMORIES_TRANSIENT;
         error.retry_after_ms = POLL_MS;
     }
-    if (reply->status == 400 || gcp_failure_is_not_found(reply->reason))
+    if (reply->status == 400 || reply->reason == REASON_NOT_FOUND)
         object_fail_unsettled(objects, object, &error);
     else
         object_fail(objects, object, &error);
@@ -205,7 +200,7 @@ static int change_policy(const struct objects *objects, const struct object *obj
 static int32_t write_policy(struct objects *objects, struct object *object, json_object *policy, bool wanted)
 {
     AUTO_JSON json_object *body = json_object_new_object();
-    struct rest_reply reply = { 0 };
+    AUTO_REPLY struct rest_reply reply = { 0 };
     if (change_policy(objects, object, policy, wanted) | json_set_int(policy, "version", POLICY_VERSION) |
         json_set(body, "policy", json_ref(policy)))
         return plugin_no_memory(objects->call);
@@ -216,7 +211,6 @@ static int32_t write_policy(struct objects *objects, struct object *object, json
         answer_roles(objects, object);
     else if (!code)
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
-    rest_replies_clear(&reply, 1);
     return code;
 }
 
@@ -226,7 +220,7 @@ static int32_t settle_roles(struct objects *objects, bool wanted)
     int32_t code = MEMORIES_OK;
     for (size_t i = 0; !code && i < objects->count; i++) {
         struct object *object = &objects->items[i];
-        struct rest_reply reply = { 0 };
+        AUTO_REPLY struct rest_reply reply = { 0 };
         const char *member = member_of(objects, object);
         if (object->answered)
             continue;
@@ -239,7 +233,6 @@ static int32_t settle_roles(struct objects *objects, bool wanted)
             object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
         else if (!code)
             code = write_policy(objects, object, reply.document, wanted);
-        rest_replies_clear(&reply, 1);
     }
     return code;
 }
@@ -268,7 +261,7 @@ static int32_t roles_read(struct objects *objects, json_object *referred)
     int32_t code = MEMORIES_OK;
     for (size_t i = 0; !code && i < objects->count; i++) {
         struct object *object = &objects->items[i];
-        struct rest_reply reply = { 0 };
+        AUTO_REPLY struct rest_reply reply = { 0 };
         if (object->answered || object->kind != &kind_roles)
             continue;
         const char *member = member_of(objects, object);
@@ -281,7 +274,6 @@ static int32_t roles_read(struct objects *objects, json_object *referred)
         } else if (!code) {
             object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
         }
-        rest_replies_clear(&reply, 1);
     }
     return code || !failed ? code : plugin_no_memory(objects->call);
 }

@@ -38,6 +38,5 @@ const char *instance_zonal_name(struct memories_call *call, const char *zone, co
 /* instance_change.c: for the kind. */
 int32_t instance_advance(struct objects *objects, struct object *object, json_object *seen);
 int32_t instance_update(struct objects *objects);
-int32_t instance_power(struct objects *objects);
 
 #endif

@@ -10,31 +10,12 @@
 #include "plugins/providers/gcp/nodes/ssh_keys.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 
-typedef void refusal_fn(const struct objects *objects, struct object *object,
-                        const struct memories_error_detail *error);
-
-/* Sends one request about an instance; its operation is the answer. An error goes to `take_refusal`. */
-static int32_t send_change(struct objects *objects, struct object *object, json_object *seen, const char *verb,
-                           json_object *body, refusal_fn *take_refusal)
-{
-    const char *path = plugin_format(objects->call, "%s/%s", seen_path(seen), verb);
-    const struct rest_request request = { .service = GCP_COMPUTE, .method = "POST", .path = path, .body = body };
-    struct rest_reply reply;
-    if (!path)
-        return plugin_no_memory(objects->call);
-    int32_t code = gcp_send(&gcp_of(objects)->client, objects->call, &request, 1, &reply);
-    if (!code && reply.error.code)
-        take_refusal(objects, object, &reply.error);
-    else if (!code)
-        object_answer_operation(objects, object, NULL, reply.document);
-    rest_replies_clear(&reply, 1);
-    return code;
-}
-
+/* Sends one request about an instance; its operation is the answer. */
 static int32_t change_one(struct objects *objects, struct object *object, json_object *seen, const char *verb,
                           json_object *body)
 {
-    return send_change(objects, object, seen, verb, body, object_fail);
+    struct rest_request request = compute_action(objects->call, seen_path(seen), verb, body);
+    return object_run_request(objects, object, request, object_take_change);
 }
 
 static int32_t tell_again(struct objects *objects, struct object *object, json_object *seen)
@@ -72,20 +53,19 @@ static int32_t set_type(struct objects *objects, struct object *object, json_obj
 /* The request is invalid if an earlier one without an answer has made the change meanwhile, which the next look shows.
  * It is also invalid if the address was released after an update was interrupted. So a refresh, which has no
  * generation, reports the instance as it is: the update that follows brings the new address. */
-static void take_access_refusal(const struct objects *objects, struct object *object,
-                                const struct memories_error_detail *error)
+static void take_access(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    if (error->code != MEMORIES_INVALID)
-        object_fail(objects, object, error);
+    if (reply->error.code != MEMORIES_INVALID)
+        object_take_change(objects, object, reply);
     else if (object->operation->generation)
-        object_fail_unsettled(objects, object, error);
+        object_fail_unsettled(objects, object, &reply->error);
 }
 
 static int32_t change_access(struct objects *objects, struct object *object, json_object *seen)
 {
     AUTO_JSON json_object *body = NULL;
     const char *verb = access_config_next_change(objects->call, seen, object->inputs, &body);
-    return verb ? send_change(objects, object, seen, verb, body, take_access_refusal) : plugin_no_memory(objects->call);
+    return object_run_request(objects, object, compute_action(objects->call, seen_path(seen), verb, body), take_access);
 }
 
 /* Type, user data and public address of an instance are changed while it is stopped: the type can't be otherwise, and
@@ -126,32 +106,18 @@ int32_t instance_update(struct objects *objects)
     return objects_read(objects);
 }
 
-static bool compose_switch(struct objects *objects, struct object *object, void *user_data,
-                           struct rest_request *request)
+static int32_t compose_switch(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    (void)user_data;
-    if (!json_get_string(object->outputs, "path")) { /* one of a bulk request, before any list has shown it */
+    const char *path = json_get_string(object->outputs, "path");
+    if (path)
+        *request = compute_action(objects->call, path, object->operation->power_on ? "start" : "stop", NULL);
+    else /* one of a bulk request, before any list has shown it */
         object_fail_with(objects, object, MEMORIES_FAILED, "run the command again when instances can be listed",
                          "it can't be switched, because its zone is not known yet");
-        return false;
-    }
-    *request = (struct rest_request){ .service = GCP_COMPUTE, .method = "POST" };
-    request->path = plugin_format(objects->call, "%s/%s", json_get_string(object->outputs, "path"),
-                                  object->operation->power_on ? "start" : "stop");
-    return true;
+    return MEMORIES_OK;
 }
 
-static void take_switch(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
+int32_t objects_power(struct objects *objects)
 {
-    (void)user_data;
-    if (reply->error.code)
-        object_fail(objects, object, &reply->error);
-    else
-        object_answer_operation(objects, object, NULL, reply->document);
-}
-
-int32_t instance_power(struct objects *objects)
-{
-    static const struct errand errand = { compose_switch, take_switch };
-    return objects_run_errand(objects, &errand, NULL);
+    return objects_run_errand(objects, &(struct errand){ compose_switch, object_take_change, NULL });
 }

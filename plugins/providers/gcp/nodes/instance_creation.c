@@ -125,7 +125,7 @@ void instance_take_refusal(const struct objects *objects, const struct object *o
                  error);
 }
 
-static void take_group(struct objects *objects, const struct group *group, const struct rest_reply *reply, bool *taken)
+static void take_group(struct objects *objects, const struct group *group, const struct rest_reply *reply)
 {
     const char *path = group->count == 1 ? link_path(json_get_string(reply->document, "targetLink")) : NULL;
     for (size_t i = 0; i < group->count; i++) {
@@ -136,12 +136,12 @@ static void take_group(struct objects *objects, const struct group *group, const
             note_refused(objects, group->members[i], group->zone, &own.error);
         object_await_account(objects, group->members[i], &own.error);
         if (own.error.code == MEMORIES_CAPACITY) /* also where Google says "not found", of an image */
-            own.reason = NULL;
-        object_take_creation(objects, group->members[i], path, &own, &taken[group->members[i]->index]);
+            own.reason = REASON_NONE;
+        object_take_creation(objects, group->members[i], path, &own);
     }
 }
 
-static int32_t create_groups(struct objects *objects, struct group *groups, size_t count, bool *taken)
+static int32_t create_groups(struct objects *objects, struct group *groups, size_t count)
 {
     struct rest_request *requests = plugin_allocate(objects->call, (count + 1) * sizeof *requests);
     struct rest_reply *replies = plugin_allocate(objects->call, (count + 1) * sizeof *replies);
@@ -151,10 +151,10 @@ static int32_t create_groups(struct objects *objects, struct group *groups, size
                                      : plugin_no_memory(objects->call);
     bool sent = !code;
     if (sent)
-        code = gcp_send(&gcp_of(objects)->client, objects->call, requests, count, replies);
+        code = objects_exchange(objects, requests, count, replies);
     for (size_t i = 0; sent && i < count; i++) {
         if (!code)
-            take_group(objects, &groups[i], &replies[i], taken);
+            take_group(objects, &groups[i], &replies[i]);
         for (size_t k = 0; code && k < groups[i].count; k++)
             object_note_effect(objects, groups[i].members[k], true);
     }
@@ -162,21 +162,20 @@ static int32_t create_groups(struct objects *objects, struct group *groups, size
         json_object_put(requests[i].body);
     if (sent)
         rest_replies_clear(replies, count);
-    return code ? code : objects_adopt(objects, taken);
+    return code ? code : objects_adopt(objects);
 }
 
 int32_t instance_create(struct objects *objects)
 {
     /* Each may end up in a group of its own, and each group may be cut once. */
     struct group *groups = plugin_allocate(objects->call, (2 * objects->count + 1) * sizeof *groups);
-    bool *taken = plugin_allocate(objects->call, (objects->count + 1) * sizeof *taken);
     size_t count = 0;
-    if (!groups || !taken)
+    if (!groups)
         return plugin_no_memory(objects->call);
     for (size_t i = 0; i < objects->count; i++)
         join(groups, &count, &objects->items[i]);
     size_t described = describe(objects, groups, count);
-    int32_t code = create_groups(objects, groups, described, taken);
+    int32_t code = create_groups(objects, groups, described);
     groups_clear(groups, count);
     return code;
 }

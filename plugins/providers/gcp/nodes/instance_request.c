@@ -103,7 +103,7 @@ int32_t instance_set_metadata(const struct objects *objects, json_object *inputs
                               const char *const *names, size_t count, json_object *items)
 {
     const char *data;
-    int32_t code = user_data_render(objects->call, inputs, nodes, names, count, &data);
+    int32_t code = user_data_render(objects->call, inputs, nodes, names, count, USER_DATA_WITH_SECRETS, &data);
     if (code)
         return code;
     int failed = metadata_set(items, USER_DATA_KEY, data) |

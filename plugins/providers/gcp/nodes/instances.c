@@ -81,5 +81,4 @@ const struct kind kind_instance = {
     .take_refusal = instance_take_refusal,
     .create_all = instance_create,
     .update_all = instance_update,
-    .power_all = instance_power,
 };

@@ -65,8 +65,8 @@ static int add_redirect(struct memories_call *call, json_object *inputs, struct 
     return 0;
 }
 
-static int32_t render(struct memories_call *call, json_object *inputs, const char *const *nodes,
-                      const char *const *names, size_t count, enum user_data_form form, const char **text)
+int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *const *nodes,
+                         const char *const *names, size_t count, enum user_data_form form, const char **text)
 {
     static const struct user_data_limit limit = { "Google Cloud", BYTES_MAX, false };
     struct linux_file agent = { AGENT_CONFIGURATION, NULL, "0644" };
@@ -90,21 +90,10 @@ static int32_t render(struct memories_call *call, json_object *inputs, const cha
     return user_data_fit(call, &config, nodes[0], &limit, text, &bytes);
 }
 
-int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *const *nodes,
-                         const char *const *names, size_t count, const char **text)
-{
-    return render(call, inputs, nodes, names, count, USER_DATA_WITH_SECRETS, text);
-}
-
-int32_t user_data_render_taken(struct memories_call *call, json_object *inputs, const char *node, const char **text)
-{
-    return render(call, inputs, &node, NULL, 1, USER_DATA_WITHOUT_SECRETS, text);
-}
-
 int32_t user_data_check(struct memories_call *call, json_object *inputs, const char *node)
 {
     const char *text;
-    return render(call, inputs, &node, NULL, 1, USER_DATA_WITH_STAND_INS, &text);
+    return user_data_render(call, inputs, &node, NULL, 1, USER_DATA_WITH_STAND_INS, &text);
 }
 
 const char *user_data_fingerprint(struct memories_call *call, json_object *inputs)

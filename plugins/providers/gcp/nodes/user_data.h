@@ -6,7 +6,7 @@
 #ifndef GCP_USER_DATA_H
 #define GCP_USER_DATA_H
 
-#include "sdk/kit/plugin.h"
+#include "plugins/common/cloud/nodes/user_data.h"
 
 #define USER_DATA_KEY "user-data"
 /* A fingerprint of what the instance was last told to run. */
@@ -14,13 +14,10 @@
 /* The device name by which a node finds its data disk: /dev/disk/by-id/google-memories-data. */
 #define DATA_DEVICE "memories-data"
 
-/* For nodes of these names, all with these inputs; `names` are those of their instances, in the same order. Secrets are
- * put in. In the call's memory; failures are reported. */
+/* For nodes of these names, all with these inputs; `names` are those of their instances, in the same order. In the
+ * call's memory; failures are reported. */
 int32_t user_data_render(struct memories_call *call, json_object *inputs, const char *const *nodes,
-                         const char *const *names, size_t count, const char **text);
-
-/* The user data for a node that has stored its files: the same without secrets. */
-int32_t user_data_render_taken(struct memories_call *call, json_object *inputs, const char *node, const char **text);
+                         const char *const *names, size_t count, enum user_data_form form, const char **text);
 
 /* The preflight: whether Google takes so much, with something as long in place of the secrets. */
 int32_t user_data_check(struct memories_call *call, json_object *inputs, const char *node);

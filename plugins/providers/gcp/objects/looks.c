@@ -1,11 +1,9 @@
 /* looks.c - what Google Cloud shows of the objects of a batch, see looks.h */
 #include "plugins/providers/gcp/objects/looks.h"
 
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/gcp/api/failure.h"
+#include "common/base/text.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "sdk/kit/plugin.h"
 
@@ -29,8 +27,6 @@ int32_t kinds_list(struct gcp *gcp, struct memories_call *call, const char *proj
     const char *filter = marks_filter(call, deployment);
     for (size_t i = 0; i < count; i++) {
         const char *path = list_path(call, wanted[i], project, filter);
-        if (!path)
-            return plugin_no_memory(call);
         lists[i] = (struct rest_list){ .request = { .service = wanted[i]->service, .method = "GET", .path = path },
                                        .member = wanted[i]->member ? wanted[i]->member : "items" };
     }
@@ -51,69 +47,66 @@ static json_object *find_seen(const struct objects *objects, const struct object
     const char *name = node ? marks_instance_name(objects->call, objects->cloud->deployment, node) : NULL;
     for (size_t i = 0; i < json_count(items); i++) {
         json_object *seen = json_at(items, i);
-        const char *own = seen_path(seen);
-        if (path ? own && !strcmp(own, path) : marks_fit(seen, object, name))
+        if (path ? text_equals(seen_path(seen), path) : marks_fit(seen, object, name))
             return seen;
     }
     return NULL;
 }
 
-/* A recorded object is asked for by its name. So it is found even if its description was changed, or if a zone did not
- * answer the list. */
-static bool compose_get(struct objects *objects, struct object *object, void *user_data, struct rest_request *request)
+static int32_t compose_get(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    const struct looking *looking = user_data;
-    const char *path = json_get_string(object->outputs, "path");
-    if (!path || looking->looks[object->index].seen || !looking->is_sought(objects, object))
-        return false;
-    *request = (struct rest_request){ .service = object->kind->service, .method = "GET", .path = path };
-    return true;
+    if (object->is_sought && !object->seen && json_get_string(object->outputs, "path"))
+        *request = object_reading(objects, object);
+    return MEMORIES_OK;
 }
 
-static void take_get(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
+static void take_get(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    struct look *look = &((struct looking *)user_data)->looks[object->index];
     if (seen_complete(objects->call, object->kind, json_get_string(objects->home, "project"), reply->document))
         object_fail_for_memory(objects, object);
     else if (!reply->error.code)
-        look->seen = look->owned = json_ref(reply->document);
-    else if (!gcp_failure_is_not_found(reply->reason))
+        object->seen = json_ref(reply->document);
+    else if (reply->reason != REASON_NOT_FOUND)
         object_fail(objects, object, &reply->error);
 }
 
-int32_t objects_look_for(struct objects *objects, struct looking *looking, struct rest_list lists[KINDS_COUNT])
+static void take_list(const struct objects *objects, struct object *object, const struct rest_list *list)
 {
-    static const struct errand get = { compose_get, take_get };
+    json_object_put(object->seen);
+    object->seen = json_ref(find_seen(objects, object, list->items));
+    if (object->seen || json_get(object->outputs, "path"))
+        return;
+    if (list->error.code)
+        object_fail(objects, object, &list->error);
+    else if (json_count(list->unreachable))
+        object_fail_with(objects, object, MEMORIES_TRANSIENT, NULL, "Google Cloud could not look everywhere for it");
+}
+
+/* A recorded object that no list has is asked for by its name. So it is found even if its description was changed, or
+ * if a zone did not answer the list. */
+int32_t objects_look_for(struct objects *objects, sought_fn *is_sought)
+{
+    static const struct errand get = { compose_get, take_get, NULL };
+    struct rest_list lists[KINDS_COUNT] = { 0 };
     const struct kind *wanted[KINDS_COUNT];
+    bool is_wanted[KINDS_COUNT] = { false };
     size_t count = 0;
-    for (size_t i = 0; i < KINDS_COUNT; i++) {
-        bool any = false;
-        for (size_t k = 0; !any && k < objects->count; k++)
-            any = objects->items[k].kind == kinds[i] && looking->is_sought(objects, &objects->items[k]);
-        if (any)
-            wanted[count++] = kinds[i];
+    for (size_t i = 0; i < objects->count; i++) {
+        struct object *object = &objects->items[i];
+        object->is_sought = !object->answered && (!is_sought || is_sought(objects, object));
+        is_wanted[kind_index(object->kind)] |= object->is_sought;
     }
-    if (!count)
-        return MEMORIES_OK;
+    for (size_t k = 0; k < KINDS_COUNT; k++)
+        if (is_wanted[k])
+            wanted[count++] = kinds[k];
     int32_t code = kinds_list(gcp_of(objects), objects->call, json_get_string(objects->home, "project"),
                               objects->cloud->deployment, wanted, count, lists);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
-        for (size_t k = 0; k < count && looking->is_sought(objects, object); k++) {
-            if (wanted[k] != object->kind)
-                continue;
-            looking->looks[i].seen = find_seen(objects, object, lists[k].items);
-            bool partly = lists[k].error.code || json_count(lists[k].unreachable);
-            if (!partly || looking->looks[i].seen || json_get(object->outputs, "path"))
-                continue;
-            if (lists[k].error.code)
-                object_fail(objects, object, &lists[k].error);
-            else
-                object_fail_with(objects, object, MEMORIES_TRANSIENT, NULL,
-                                 "Google Cloud could not look everywhere for it");
-        }
-    }
-    return code ? code : objects_run_errand(objects, &get, looking);
+    for (size_t i = 0; !code && i < objects->count; i++)
+        for (size_t k = 0; k < count; k++)
+            if (objects->items[i].is_sought && objects->items[i].kind == wanted[k])
+                take_list(objects, &objects->items[i], &lists[k]);
+    rest_lists_clear(lists, count);
+    return code ? code : objects_run_errand(objects, &get);
 }
 
 /* ---- Looking ---- */
@@ -126,47 +119,34 @@ json_object *seen_outputs(const struct kind *kind, json_object *seen)
     return failed ? NULL : STEAL(outputs);
 }
 
-/* Turns what Google has shown into the observed state for the core. */
-static void observe(const struct object *object, const struct look *look, struct observed *observed)
+static int32_t answer_look(struct objects *objects, struct object *object)
 {
-    *observed = (struct observed){ .state = MEMORIES_STATE_ABSENT };
-    if (!look->seen)
-        return;
-    observed->state = MEMORIES_STATE_READY;
-    if (object->kind->judge)
-        object->kind->judge(look->seen, observed);
-    if (observed->state != MEMORIES_STATE_ABSENT)
-        observed->outputs = seen_outputs(object->kind, look->seen);
-}
-
-static int32_t answer_look(struct objects *objects, struct object *object, const struct look *look)
-{
-    struct observed observed;
+    struct observed observed = { .state = object->seen ? MEMORIES_STATE_READY : MEMORIES_STATE_ABSENT };
     const struct memories_error_detail failure = { .size = sizeof failure, .code = MEMORIES_FAILED };
     int32_t code = MEMORIES_OK;
-    if (look->seen && object->kind->advance && object->inputs && object->outputs)
-        code = object->kind->advance(objects, object, look->seen);
+    if (object->seen && object->kind->advance && object->inputs && object->outputs)
+        code = object->kind->advance(objects, object, object->seen);
     if (code || object->answered)
         return code;
-    observe(object, look, &observed);
+    if (object->seen && object->kind->judge)
+        object->kind->judge(object->seen, &observed);
+    if (observed.state != MEMORIES_STATE_ABSENT)
+        observed.outputs = seen_outputs(object->kind, object->seen);
     object_answer_observed(objects, object, &observed, &failure);
     return MEMORIES_OK;
 }
 
 /* An object whose operation has just ended need not be read, unless that would give more outputs. */
-static void answer_ended(struct objects *objects, const struct look *looks)
+static void answer_ended(struct objects *objects)
 {
     for (size_t i = 0; i < objects->count; i++) {
         struct object *object = &objects->items[i];
-        if (object->answered || !looks[i].ended || object->kind->tell || object->kind->read_all)
+        if (object->answered || !object->has_ended || object->kind->tell || object->kind->read_all)
             continue;
-        AUTO_JSON json_object *outputs = object_copy_outputs(object);
-        if (!outputs) {
-            object_fail_for_memory(objects, object);
-            continue;
-        }
-        json_object_object_del(outputs, "operation");
-        object_answer(objects, object, MEMORIES_STATE_READY, STEAL(outputs), 0);
+        json_object *outputs = object_copy_outputs(object);
+        if (outputs)
+            json_object_object_del(outputs, "operation");
+        object_answer_new(objects, object, MEMORIES_STATE_READY, outputs, 0);
     }
 }
 
@@ -184,23 +164,18 @@ static bool has_witness(const struct objects *objects, const struct object *obje
     return false;
 }
 
-static bool is_looked_for_first(const struct objects *objects, const struct object *object)
+static bool lacks_witness(const struct objects *objects, const struct object *object)
 {
-    return !object->answered && !has_witness(objects, object);
-}
-
-static bool is_looked_for_then(const struct objects *objects, const struct object *object)
-{
-    return !object->answered && has_witness(objects, object);
+    return !has_witness(objects, object);
 }
 
 /* What the seen ones refer to need not be looked for. Its own service may hide it yet, so that it was not seen. */
-static int32_t answer_referred(struct objects *objects, const struct look *looks, json_object *referred)
+static int32_t answer_referred(struct objects *objects, json_object *referred)
 {
     int failed = !referred;
     for (size_t i = 0; i < objects->count; i++)
-        if (looks[i].seen && objects->items[i].kind->refer)
-            failed |= objects->items[i].kind->refer(looks[i].seen, referred);
+        if (objects->items[i].seen && objects->items[i].kind->refer)
+            failed |= objects->items[i].kind->refer(objects->items[i].seen, referred);
     if (failed)
         return plugin_no_memory(objects->call);
     for (size_t i = 0; i < objects->count; i++) {
@@ -215,37 +190,22 @@ static int32_t answer_referred(struct objects *objects, const struct look *looks
 
 /* ---- Reading ---- */
 
-static int32_t look_at_all(struct objects *objects, struct look *looks, struct rest_list lists[2][KINDS_COUNT])
+int32_t objects_read(struct objects *objects)
 {
     AUTO_JSON json_object *referred = json_object_new_object();
-    struct looking first = { looks, is_looked_for_first }, then = { looks, is_looked_for_then };
-    int32_t code = MEMORIES_OK;
+    int32_t code = operations_wait(objects);
+    if (!code)
+        answer_ended(objects);
     for (size_t i = 0; !code && i < KINDS_COUNT; i++)
         code = kinds[i]->read_all ? kinds[i]->read_all(objects, referred) : MEMORIES_OK;
     if (!code)
-        code = objects_look_for(objects, &first, lists[0]);
+        code = objects_look_for(objects, lacks_witness);
     if (!code)
-        code = answer_referred(objects, looks, referred);
-    return code ? code : objects_look_for(objects, &then, lists[1]);
-}
-
-int32_t objects_read(struct objects *objects)
-{
-    struct rest_list lists[2][KINDS_COUNT] = { 0 };
-    struct look *looks = plugin_allocate(objects->call, (objects->count + 1) * sizeof *looks);
-    int32_t code = looks ? operations_wait(objects, looks) : plugin_no_memory(objects->call);
+        code = answer_referred(objects, referred);
     if (!code)
-        code = objects_run_errand(objects, &removal_errand, looks);
-    if (!code)
-        answer_ended(objects, looks);
-    if (!code)
-        code = look_at_all(objects, looks, lists);
-    for (size_t i = 0; looks && i < objects->count; i++) {
-        if (!code && !objects->items[i].answered)
-            code = answer_look(objects, &objects->items[i], &looks[i]);
-        json_object_put(looks[i].owned);
-    }
-    for (size_t i = 0; i < ARRAY_COUNT(lists); i++)
-        rest_lists_clear(lists[i], KINDS_COUNT);
+        code = objects_look_for(objects, has_witness);
+    for (size_t i = 0; !code && i < objects->count; i++)
+        if (!objects->items[i].answered)
+            code = answer_look(objects, &objects->items[i]);
     return code;
 }

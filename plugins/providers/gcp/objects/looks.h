@@ -8,31 +8,18 @@
 
 #include "plugins/providers/gcp/kinds/kinds.h"
 
-/* What a look at an object has found out so far. */
-struct look {
-    bool ended;         /* its operation has ended without an error */
-    bool was_in_use;    /* it could not be deleted because something used it: the deletion is requested again */
-    json_object *seen;  /* borrowed from a list, or owned when it was asked for by its path */
-    json_object *owned; /* the latter */
-};
-
 /* operations.c: waits for the operations of all objects that have one. Answers for those that go on or have failed, and
- * notes the others in their looks. */
-int32_t operations_wait(struct objects *objects, struct look *looks);
+ * requests deletions again that have failed for the moment. */
+int32_t operations_wait(struct objects *objects);
+/* operations.c: requests the deletion of all objects. */
+int32_t objects_request_removal(struct objects *objects);
 
-struct looking {
-    struct look *looks;
-    bool (*is_sought)(const struct objects *objects, const struct object *object);
-};
-
-/* Takes a list of each kind that is sought, and finds the objects in it. */
-int32_t objects_look_for(struct objects *objects, struct looking *looking, struct rest_list lists[KINDS_COUNT]);
+typedef bool sought_fn(const struct objects *objects, const struct object *object);
+/* Takes a list of each kind that is sought, and sets `seen` of the objects in it. is_sought NULL: all that have no
+ * answer are. */
+int32_t objects_look_for(struct objects *objects, sought_fn *is_sought);
 
 /* What the core keeps of an object that a look has shown. New; NULL: no memory. */
 json_object *seen_outputs(const struct kind *kind, json_object *seen);
-
-/* operations.c: requests the deletion of all objects, or (user_data: the looks) of those that could not be deleted
- * while something used them. */
-extern const struct errand removal_errand;
 
 #endif

@@ -5,8 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/objects/successors.h"
-#include "plugins/providers/gcp/api/failure.h"
+#include "common/base/text.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/objects/looks.h"
 #include "plugins/providers/gcp/objects/marks.h"
@@ -45,24 +44,16 @@ static int complete_recorded(const struct objects *objects, struct object *objec
     return path ? json_set_string(object->outputs, "path", path) : MEMORIES_NO_MEMORY;
 }
 
-int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memories_call *call,
-                     const struct memories_operation *const *operations, size_t count)
+int32_t objects_open(struct objects *objects)
 {
-    int32_t code = objects_parse(objects, cloud, call, operations, count, kind_of);
-    if (!code && !objects->home)
-        code = guess_home(objects);
+    int32_t code = objects->home ? MEMORIES_OK : guess_home(objects);
     for (size_t i = 0; !code && i < objects->count; i++) {
         if (object_was_shown(&objects->items[i]))
             object_note_seen(objects, &objects->items[i]);
         if (complete_recorded(objects, &objects->items[i]))
-            code = plugin_no_memory(call);
+            code = plugin_no_memory(objects->call);
     }
     return code;
-}
-
-const char *link_path(const char *link)
-{
-    return link ? strstr(link, "projects/") : NULL;
 }
 
 const char *seen_path(json_object *seen)
@@ -78,12 +69,6 @@ int seen_complete(struct memories_call *call, const struct kind *kind, const cha
         return 0;
     const char *path = plugin_format(call, "projects/%s/%s/%s", project, kind->collection, name);
     return path ? json_set_string(seen, "resourceName", path) : MEMORIES_NO_MEMORY;
-}
-
-const char *link_name(const char *link)
-{
-    const char *slash = link ? strrchr(link, '/') : NULL;
-    return slash ? slash + 1 : link;
 }
 
 const char *kind_collection(struct memories_call *call, const struct kind *kind, const char *project, const char *place)
@@ -105,6 +90,19 @@ const char *object_collection(const struct objects *objects, const struct object
     if (object->kind->scope == GCP_ZONAL)
         place = zone ? zone : object_text(object, "zone");
     return kind_collection(objects->call, object->kind, json_get_string(home, "project"), place);
+}
+
+struct rest_request object_reading(const struct objects *objects, const struct object *object)
+{
+    (void)objects;
+    const char *path = json_get_string(object->outputs, "path");
+    return (struct rest_request){ .service = object->kind->service, .method = "GET", .path = path };
+}
+
+struct rest_request compute_action(struct memories_call *call, const char *path, const char *verb, json_object *body)
+{
+    path = path && verb ? plugin_format(call, "%s/%s", path, verb) : NULL;
+    return (struct rest_request){ .service = GCP_COMPUTE, .method = "POST", .path = path, .body = body };
 }
 
 /* ---- Making ---- */
@@ -129,13 +127,11 @@ static const char *name_of(const struct objects *objects, const struct object *o
                                               : name;
 }
 
-static bool compose_creation(struct objects *objects, struct object *object, void *user_data,
-                             struct rest_request *request)
+static int32_t compose_creation(struct objects *objects, struct object *object, struct rest_request *request)
 {
     const struct kind *kind = object->kind;
     const char *collection = object_collection(objects, object, NULL), *parameter = kind->id_parameter;
     const char *value = name_of(objects, object);
-    (void)user_data;
     if (kind->service == GCP_COMPUTE) {
         parameter = "requestId";
         value = gcp_request_id(objects->call, object->operation->token);
@@ -143,63 +139,52 @@ static bool compose_creation(struct objects *objects, struct object *object, voi
     *request =
         (struct rest_request){ .service = kind->service, .method = "POST", .body = creation_of(objects, object) };
     if (collection && request->body)
-        request->path = !parameter ? collection
-                        : value    ? url_query(objects->call, collection, parameter, value, NULL)
-                                   : NULL;
-    return true;
+        request->path = parameter ? url_query(objects->call, collection, parameter, value, NULL) : collection;
+    return MEMORIES_OK;
 }
 
 /* Answers for an object that is ready at once, without an operation. */
 static void answer_made(const struct objects *objects, struct object *object, json_object *seen)
 {
     int failed = seen_complete(objects->call, object->kind, json_get_string(objects->home, "project"), seen);
-    json_object *outputs = failed ? NULL : seen_outputs(object->kind, seen);
-    if (outputs)
-        object_answer(objects, object, MEMORIES_STATE_READY, outputs, 0);
+    object_answer_new(objects, object, MEMORIES_STATE_READY, failed ? NULL : seen_outputs(object->kind, seen), 0);
+}
+
+static void answer_accepted(const struct objects *objects, struct object *object, const char *path, json_object *reply)
+{
+    if (object->kind->service == GCP_COMPUTE)
+        object_answer_operation(objects, object, path, reply);
     else
-        object_fail_for_memory(objects, object);
+        answer_made(objects, object, reply);
 }
 
 void object_take_creation(struct objects *objects, struct object *object, const char *path,
-                          const struct rest_reply *reply, bool *taken)
+                          const struct rest_reply *reply)
 {
-    *taken = gcp_failure_is_duplicate(reply->reason);
-    object_note_effect(objects, object, !*taken && rest_reply_may_have_effect(reply));
-    if (!reply->error.code && object->kind->service != GCP_COMPUTE)
-        answer_made(objects, object, reply->document);
-    else if (!reply->error.code)
-        object_answer_operation(objects, object, path, reply->document);
-    else if (gcp_failure_is_not_found(reply->reason)) /* what it needs was made a moment ago */
-        object_fail_unsettled(objects, object, &reply->error);
-    else if (!*taken)
-        object_fail(objects, object, &reply->error);
+    if (reply->reason != REASON_DUPLICATE && !object_creation_fails(objects, object, reply))
+        answer_accepted(objects, object, path, reply->document);
 }
 
-static void take_creation(struct objects *objects, struct object *object, void *taken, const struct rest_reply *reply)
+static void take_creation(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    const char *path = link_path(json_get_string(reply->document, "targetLink"));
-    object_take_creation(objects, object, path, reply, &((bool *)taken)[object->index]);
+    object_take_creation(objects, object, link_path(json_get_string(reply->document, "targetLink")), reply);
 }
 
-static bool compose_question(struct objects *objects, struct object *object, void *taken, struct rest_request *request)
+static int32_t compose_question(struct objects *objects, struct object *object, struct rest_request *request)
 {
     const char *collection = object_collection(objects, object, NULL), *name = name_of(objects, object);
-    if (!((const bool *)taken)[object->index])
-        return false;
     if (name && object->kind->last_part)
         name = object->kind->last_part(objects->call, json_get_string(objects->home, "project"), name);
     *request = (struct rest_request){ .service = object->kind->service, .method = "GET" };
     request->path = collection && name ? plugin_format(objects->call, "%s/%s", collection, name) : NULL;
-    return true;
+    return MEMORIES_OK;
 }
 
 /* Answers by whose the existing object is. One of this deployment with another token is being deleted. */
-static void take_question(struct objects *objects, struct object *object, void *taken, const struct rest_reply *reply)
+static void take_question(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
     const char *name = json_get_string(object->inputs, "name"), *noun = object->kind->collection;
     const char *deployment = marks_get(objects->call, reply->document, MARK_DEPLOYMENT);
-    bool is_ours = deployment && !strcmp(deployment, objects->cloud->deployment);
-    (void)taken;
     if (reply->error.code) {
         object_fail_unsettled(objects, object, &reply->error);
     } else if (marks_fit(reply->document, object, json_get_string(object->inputs, "name"))) {
@@ -209,7 +194,7 @@ static void take_question(struct objects *objects, struct object *object, void *
             object_fail_for_memory(objects, object);
         else
             object_answer(objects, object, MEMORIES_STATE_PENDING, STEAL(outputs), DOUBTS_LOOK_MS);
-    } else if (is_ours) {
+    } else if (text_equals(deployment, objects->cloud->deployment)) {
         object_fail_with(objects, object, MEMORIES_TRANSIENT, NULL, "an earlier one of the name %s is still there",
                          name);
     } else {
@@ -219,53 +204,39 @@ static void take_question(struct objects *objects, struct object *object, void *
     }
 }
 
-int32_t objects_adopt(struct objects *objects, const bool *taken)
+int32_t objects_adopt(struct objects *objects)
 {
-    static const struct errand question = { compose_question, take_question };
-    return objects_run_errand(objects, &question, (void *)(uintptr_t)taken);
-}
-
-static bool is_made_in_doubt(const struct objects *objects, const struct object *object)
-{
-    return !object->answered && object_is_in_doubt(objects, object);
+    return objects_run_errand(objects, &(struct errand){ compose_question, take_question, NULL });
 }
 
 /* What Google names would be made twice: it is looked for, as long as it may be hidden. */
 static int32_t find_doubtful(struct objects *objects)
 {
-    struct rest_list lists[KINDS_COUNT] = { 0 };
-    struct look *looks = plugin_allocate(objects->call, (objects->count + 1) * sizeof *looks);
-    struct looking looking = { looks, is_made_in_doubt };
-    int32_t code = looks ? objects_look_for(objects, &looking, lists) : plugin_no_memory(objects->call);
+    int32_t code = objects_look_for(objects, object_is_in_doubt);
     for (size_t i = 0; !code && i < objects->count; i++) {
         struct object *object = &objects->items[i];
-        if (!is_made_in_doubt(objects, object))
+        if (object->answered || !object->is_sought)
             continue;
-        if (looks[i].seen) {
+        if (object->seen) {
             object_note_seen(objects, object);
-            answer_made(objects, object, looks[i].seen);
+            answer_made(objects, object, object->seen);
         } else {
             object_waits_or_is_replaced(objects, object);
         }
     }
-    rest_lists_clear(lists, KINDS_COUNT);
     return code;
 }
 
 int32_t objects_create(struct objects *objects)
 {
-    static const struct errand creation = { compose_creation, take_creation };
+    static const struct errand creation = { compose_creation, take_creation, NULL };
     const struct kind *kind = objects->items[0].kind;
-    bool *taken = plugin_allocate(objects->call, (objects->count + 1) * sizeof *taken);
-    objects_forget_outputs(objects);
-    if (!taken)
-        return plugin_no_memory(objects->call);
     if (kind->create_all)
         return kind->create_all(objects);
     int32_t code = kind->is_nameless ? find_doubtful(objects) : MEMORIES_OK;
     if (!code)
-        code = objects_run_errand(objects, &creation, taken);
-    return code ? code : objects_adopt(objects, taken);
+        code = objects_run_errand(objects, &creation);
+    return code ? code : objects_adopt(objects);
 }
 
 /* ---- Generations ---- */
@@ -276,51 +247,40 @@ static int32_t list_machines(struct objects *objects, struct rest_list *list)
                       objects->cloud->deployment, &objects->items[0].kind, 1, list);
 }
 
-static struct rest_request get_machine(const struct objects *objects, const struct object *object)
-{
-    (void)objects;
-    const char *path = json_get_string(object->outputs, "path");
-    return (struct rest_request){ .service = GCP_COMPUTE, .method = "GET", .path = path };
-}
-
 static const char *machine_id(json_object *seen)
 {
     return json_get_string(seen, "id");
 }
 
-static const struct machine_lookup machine_lookup = { list_machines, get_machine, machine_id };
+const struct machine_lookup machine_lookup = { list_machines, object_reading, machine_id };
 
 /* ---- Removing ---- */
 
-static bool is_unanswered(const struct objects *objects, const struct object *object)
+static bool lacks_path(const struct objects *objects, const struct object *object)
 {
     (void)objects;
-    return !object->answered && !json_get(object->outputs, "path");
+    return !json_get(object->outputs, "path");
 }
 
 /* What never gave outputs is looked for by its marks, as long as Google may hide it. */
 static int32_t find_unanswered(struct objects *objects)
 {
-    struct rest_list lists[KINDS_COUNT] = { 0 };
-    struct look *looks = plugin_allocate(objects->call, (objects->count + 1) * sizeof *looks);
-    struct looking looking = { looks, is_unanswered };
-    int32_t code = looks ? objects_look_for(objects, &looking, lists) : plugin_no_memory(objects->call);
+    int32_t code = objects_look_for(objects, lacks_path);
     for (size_t i = 0; !code && i < objects->count; i++) {
         struct object *object = &objects->items[i];
-        if (!is_unanswered(objects, object))
+        if (object->answered || !object->is_sought)
             continue;
         /* The request was accepted, and its operation may still be at work. */
-        if (!looks[i].seen && object->outputs && object_may_be_hidden(objects, object))
+        if (!object->seen && object->outputs && object_may_be_hidden(objects, object))
             continue;
         json_object_put(object->outputs);
-        object->outputs = looks[i].seen ? seen_outputs(object->kind, looks[i].seen) : NULL;
+        object->outputs = object->seen ? seen_outputs(object->kind, object->seen) : NULL;
         object->is_found = object->outputs;
         if (object->is_found)
             object_note_seen(objects, object);
         else if (!object->inputs || !object_waits_for_doubt(objects, object))
             object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
     }
-    rest_lists_clear(lists, KINDS_COUNT);
     return code;
 }
 
@@ -335,85 +295,61 @@ int32_t objects_destroy(struct objects *objects)
             doubts_is_not_made(objects->cloud->doubts, object->operation->token))
             object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
     }
-    int32_t code = objects_spare_successors(objects, &machine_lookup);
-    if (!code)
-        code = find_unanswered(objects);
-    return code ? code : objects_run_errand(objects, &removal_errand, NULL);
+    int32_t code = find_unanswered(objects);
+    return code ? code : objects_request_removal(objects);
 }
 
 /* ---- The rest ---- */
 
-static bool compose_reading(struct objects *objects, struct object *object, void *fingerprints,
-                            struct rest_request *request)
+static int32_t compose_reading(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    (void)objects;
-    (void)fingerprints;
-    *request = (struct rest_request){ .service = object->kind->service,
-                                      .method = "GET",
-                                      .path = json_get_string(object->outputs, "path") };
-    return object->kind->has_fingerprint;
+    if (object->kind->has_fingerprint)
+        *request = object_reading(objects, object);
+    return MEMORIES_OK;
 }
 
-static void take_fingerprint(struct objects *objects, struct object *object, void *fingerprints,
-                             const struct rest_reply *reply)
+static void take_reading(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
     if (reply->error.code)
         object_fail(objects, object, &reply->error);
     else
-        ((const char **)fingerprints)[object->index] =
-            plugin_copy(objects->call, json_get_string(reply->document, "fingerprint"));
+        object->seen = json_ref(reply->document);
 }
 
-static bool compose_change(struct objects *objects, struct object *object, void *fingerprints,
-                           struct rest_request *request)
+static int32_t compose_change(struct objects *objects, struct object *object, struct rest_request *request)
 {
     AUTO_JSON json_object *body = json_object_new_object();
-    const char *fingerprint = ((const char **)fingerprints)[object->index];
+    const char *fingerprint = json_get_string(object->seen, "fingerprint");
     if (!object->kind->fill_change) {
         object_answer(objects, object, MEMORIES_STATE_READY, NULL, 0);
-        return false;
+        return MEMORIES_OK;
     }
     const char *path = json_get_string(object->outputs, "path");
-    if (path && object->kind->changes)
+    if (object->kind->changes)
         path = url_query(objects->call, path, "updateMask", object->kind->changes, NULL);
     bool filled = body && !object->kind->fill_change(objects, object, body) &&
                   !(fingerprint && json_set_string(body, "fingerprint", fingerprint));
     *request = (struct rest_request){
         .service = object->kind->service, .method = "PATCH", .path = filled ? path : NULL, .body = STEAL(body)
     };
-    return true;
+    return MEMORIES_OK;
 }
 
-static void take_change(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
+void object_take_change(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    (void)user_data;
     if (reply->error.code)
         object_fail(objects, object, &reply->error);
-    else if (object->kind->service != GCP_COMPUTE)
-        answer_made(objects, object, reply->document);
     else
-        object_answer_operation(objects, object, NULL, reply->document);
+        answer_accepted(objects, object, NULL, reply->document);
 }
 
 int32_t objects_update(struct objects *objects)
 {
-    static const struct errand reading = { compose_reading, take_fingerprint };
-    static const struct errand change = { compose_change, take_change };
+    static const struct errand reading = { compose_reading, take_reading, NULL };
+    static const struct errand change = { compose_change, object_take_change, NULL };
     const struct kind *kind = objects->items[0].kind;
     if (kind->update_all)
         return kind->update_all(objects);
-    const char **fingerprints = plugin_allocate(objects->call, objects->count * sizeof *fingerprints);
-    int32_t code = fingerprints ? objects_run_errand(objects, &reading, fingerprints) : plugin_no_memory(objects->call);
-    return code ? code : objects_run_errand(objects, &change, fingerprints);
-}
-
-int32_t objects_power(struct objects *objects)
-{
-    const struct kind *kind = objects->items[0].kind;
-    if (kind->power_all) {
-        int32_t code = objects_spare_successors(objects, &machine_lookup);
-        return code ? code : kind->power_all(objects);
-    }
-    return plugin_fail(objects->call, MEMORIES_UNSUPPORTED, objects->items[0].operation->key, NULL,
-                       "a %s can't be switched on or off", kind->type);
+    int32_t code = objects_run_errand(objects, &reading);
+    return code ? code : objects_run_errand(objects, &change);
 }

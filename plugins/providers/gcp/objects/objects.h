@@ -11,7 +11,7 @@
 #ifndef GCP_OBJECTS_H
 #define GCP_OBJECTS_H
 
-#include "plugins/common/cloud/objects/errand.h"
+#include "plugins/common/cloud/objects/successors.h"
 #include "plugins/providers/gcp/gcp.h"
 
 /* The provider that a batch is of. */
@@ -73,21 +73,19 @@ struct kind {
     int32_t (*create_all)(struct objects *objects);
     int32_t (*update_all)(struct objects *objects);
     int32_t (*destroy_all)(struct objects *objects);
-    int32_t (*power_all)(struct objects *objects);
 };
 
 /* ---- Batches ---- */
 
-/* Parses the operations. Call objects_clear afterwards, also after a failure. */
-int32_t objects_open(struct objects *objects, struct cloud *cloud, struct memories_call *call,
-                     const struct memories_operation *const *operations, size_t count);
-
+/* For struct cloud_ops. */
+int32_t objects_open(struct objects *objects);
 int32_t objects_create(struct objects *objects);
 int32_t objects_read(struct objects *objects);
 int32_t objects_update(struct objects *objects);
 int32_t objects_destroy(struct objects *objects);
+extern const struct machine_lookup machine_lookup;
+/* In nodes/. */
 int32_t objects_power(struct objects *objects);
-/* nodes/forget.c: of nodes. */
 int32_t objects_forget(struct objects *objects);
 
 /* ---- Paths, in the call's memory; NULL: no memory ---- */
@@ -98,26 +96,27 @@ const char *kind_collection(struct memories_call *call, const struct kind *kind,
 /* The same of an object: "projects/P/global/networks", "projects/P/zones/Z/instances"; zone NULL: that of the object.
  */
 const char *object_collection(const struct objects *objects, const struct object *object, const char *zone);
-/* "projects/P/global/networks/NAME" out of a link; NULL: it is none. Borrowed. */
-const char *link_path(const char *link);
 /* The path of an object in a reply: "projects/P/alertPolicies/123". Borrowed. */
 const char *seen_path(json_object *seen);
 /* A sink may tell its bare name only: adds what seen_path needs. 0, or MEMORIES_NO_MEMORY. */
 int seen_complete(struct memories_call *call, const struct kind *kind, const char *project, json_object *seen);
-/* The last part of a link. Borrowed. */
-const char *link_name(const char *link);
 
 /* ---- For kinds with ways of their own ---- */
 
-/* Whether the last creating request was refused because the name is taken: objects_adopt then finds out by whom. */
+/* The GET of an object on record. */
+struct rest_request object_reading(const struct objects *objects, const struct object *object);
+/* The POST of "PATH/VERB" to Compute Engine. */
+struct rest_request compute_action(struct memories_call *call, const char *path, const char *verb, json_object *body);
+/* Answers after a request that changes an object on record. */
+take_fn object_take_change;
+/* The same for one that creates it, unless its name is taken: objects_adopt then finds out by whom, and answers. */
 void object_take_creation(struct objects *objects, struct object *object, const char *path,
-                          const struct rest_reply *reply, bool *taken);
+                          const struct rest_reply *reply);
+int32_t objects_adopt(struct objects *objects);
 /* Compute Engine learns of a new service account late. If an instance was refused for the deployment's own account, the
  * error becomes one after which the core tries again, until the instance's time is up. */
 void object_await_account(const struct objects *objects, const struct object *object,
                           struct memories_error_detail *error);
-/* taken[index of the object]. Answers for those that are. */
-int32_t objects_adopt(struct objects *objects, const bool *taken);
 /* PENDING, as long as this operation of Google's goes on. path: the object's; NULL: that on record. */
 void object_answer_operation(const struct objects *objects, struct object *object, const char *path,
                              json_object *operation);

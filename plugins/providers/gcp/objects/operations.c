@@ -1,6 +1,4 @@
 /* operations.c - how a batch waits for Google's operations, and requests deletions, see looks.h */
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/gcp/api/failure.h"
@@ -33,26 +31,27 @@ void object_answer_operation(const struct objects *objects, struct object *objec
         object_answer_pending(objects, object, STEAL(outputs), operation);
 }
 
-static bool compose_wait(struct objects *objects, struct object *object, void *user_data, struct rest_request *request)
+/* One request may have created several objects. */
+static const char *operation_of(const struct objects *objects, const struct object *object)
 {
-    const char *operation = json_get_string(object->outputs, "operation");
-    (void)user_data;
-    *request = (struct rest_request){ .service = GCP_COMPUTE,
-                                      .method = "POST",
-                                      .path = plugin_format(objects->call, "%s/wait", operation) };
-    return true;
+    (void)objects;
+    return json_get_string(object->outputs, "operation");
+}
+
+static int32_t compose_wait(struct objects *objects, struct object *object, struct rest_request *request)
+{
+    *request = compute_action(objects->call, operation_of(objects, object), "wait", NULL);
+    return MEMORIES_OK;
 }
 
 static bool removes(json_object *operation)
 {
-    const char *type = json_get_string(operation, "operationType");
-    return type && !strcmp(type, "delete");
+    return json_says(operation, "operationType", "delete");
 }
 
 static bool makes(json_object *operation)
 {
-    const char *type = json_get_string(operation, "operationType");
-    return type && (!strcmp(type, "insert") || !strcmp(type, "bulkInsert"));
+    return json_says(operation, "operationType", "insert") || json_says(operation, "operationType", "bulkInsert");
 }
 
 /* Only an object that does not exist yet can be made elsewhere, or from another image. */
@@ -68,24 +67,22 @@ static void fail_change(const struct objects *objects, struct object *object, bo
 }
 
 /* An operation is known for an hour at least; afterwards the object itself tells what became of it. */
-static void take_wait(struct objects *objects, struct object *object, void *user_data, const struct rest_reply *reply)
+static void take_wait(struct objects *objects, struct object *object, const struct rest_reply *reply)
 {
-    struct look *look = &((struct look *)user_data)[object->index];
     json_object *operation = reply->document;
-    const char *status = json_get_string(operation, "status"), *reason = NULL;
     /* The operation's error matters only to a run that waits for it. A plain refresh reports the object's state. */
     bool under_way = object->operation->generation;
-    if (gcp_failure_is_not_found(reply->reason) || (!under_way && reply->error.code == MEMORIES_DENIED))
+    if (reply->reason == REASON_NOT_FOUND || (!under_way && reply->error.code == MEMORIES_DENIED))
         return;
     if (reply->error.code) {
         object_fail(objects, object, &reply->error);
         return;
     }
-    if (!status || strcmp(status, "DONE") != 0) {
+    if (!json_says(operation, "status", "DONE")) {
         object_answer(objects, object, MEMORIES_STATE_PENDING, NULL, OPERATION_POLL_MS);
         return;
     }
-    struct memories_error_detail error = gcp_operation_error(objects->call, operation, object->operation->key, &reason);
+    struct memories_error_detail error = gcp_operation_error(objects->call, operation);
     if (error.code || !makes(operation)) /* what was just made may be hidden yet */
         object_note_seen(objects, object);
     if (makes(operation))
@@ -95,7 +92,7 @@ static void take_wait(struct objects *objects, struct object *object, void *user
     if (may_pass)
         error.effect = MEMORIES_EFFECT_HIDDEN;
     if (may_pass && under_way && removes(operation))
-        look->was_in_use = true;
+        object->error = error;
     else if (error.code && under_way)
         fail_change(objects, object, makes(operation), &error);
     else if (error.code)
@@ -103,48 +100,43 @@ static void take_wait(struct objects *objects, struct object *object, void *user
     else if (removes(operation))
         object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
     else
-        look->ended = true;
-}
-
-int32_t operations_wait(struct objects *objects, struct look *looks)
-{
-    static const struct errand wait = { compose_wait, take_wait };
-    return objects_run_shared_errand(objects, &wait, looks, "operation"); /* one request may have created several */
+        object->has_ended = true;
 }
 
 /* ---- Removing ---- */
 
-static bool compose_removal(struct objects *objects, struct object *object, void *user_data,
-                            struct rest_request *request)
+static int32_t compose_removal(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    const struct look *looks = user_data;
     const char *path = json_get_string(object->outputs, "path");
-    if (looks && !looks[object->index].was_in_use)
-        return false;
-    if (path && object->kind->is_forced)
+    if (object->kind->is_forced)
         path = url_query(objects->call, path, "force", "true", NULL);
     *request = (struct rest_request){ .service = object->kind->service, .method = "DELETE", .path = path };
-    return true;
+    return MEMORIES_OK;
 }
 
-static void take_removal(struct objects *objects, struct object *object, void *user_data,
-                         const struct rest_reply *reply)
+static int32_t compose_another_removal(struct objects *objects, struct object *object, struct rest_request *request)
 {
-    (void)user_data;
-    if (gcp_failure_is_not_found(reply->reason)) {
-        if (!object_may_be_hidden(objects, object))
-            object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
-    } else if (gcp_failure_is_in_use(reply->reason)) {
-        object_fail_in_use(objects, object, &reply->error, IN_USE_POLL_MS);
-    } else if (reply->error.code) {
-        object_fail(objects, object, &reply->error);
-    } else {
-        object_note_seen(objects, object);
-        if (object->kind->service == GCP_COMPUTE)
-            object_answer_operation(objects, object, NULL, reply->document);
-        else
-            object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
-    }
+    return object->error.code ? compose_removal(objects, object, request) : MEMORIES_OK;
 }
 
-const struct errand removal_errand = { compose_removal, take_removal };
+static void take_removal(struct objects *objects, struct object *object, const struct rest_reply *reply)
+{
+    if (object_removal_fails(objects, object, reply, IN_USE_POLL_MS))
+        return;
+    object_note_seen(objects, object);
+    if (object->kind->service == GCP_COMPUTE)
+        object_answer_operation(objects, object, NULL, reply->document);
+    else
+        object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
+}
+
+int32_t objects_request_removal(struct objects *objects)
+{
+    return objects_run_errand(objects, &(struct errand){ compose_removal, take_removal, NULL });
+}
+
+int32_t operations_wait(struct objects *objects)
+{
+    int32_t code = objects_run_errand(objects, &(struct errand){ compose_wait, take_wait, operation_of });
+    return code ? code : objects_run_errand(objects, &(struct errand){ compose_another_removal, take_removal, NULL });
+}

@@ -11,7 +11,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/objects/objects.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
@@ -36,15 +35,14 @@ static const char *asked_image(const struct preparation *preparation, size_t whi
 static bool is_withdrawn(const struct question *question)
 {
     const char *state = json_get_string(json_get_object(question->answer, "deprecated"), "state");
-    return gcp_failure_is_not_found(question->reason) || text_equals(state, "OBSOLETE") ||
-           text_equals(state, "DELETED");
+    return question->reason == REASON_NOT_FOUND || text_equals(state, "OBSOLETE") || text_equals(state, "DELETED");
 }
 
 static int32_t take_image(struct preparation *preparation, size_t which, const struct question *question)
 {
     const char *asked = asked_image(preparation, which), *size = json_get_string(question->answer, "diskSizeGb");
     const char *architecture = json_get_string(question->answer, "architecture");
-    if (gcp_failure_is_not_found(question->reason))
+    if (question->reason == REASON_NOT_FOUND)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
                            "correct it, or leave it out for Ubuntu 24.04", "there is no image %s", asked);
     if (question->error.code)
@@ -125,7 +123,7 @@ static int32_t choose_again(struct preparation *preparation, bool chosen[ARCHITE
     }
     int32_t code = count ? preparation_ask(preparation, questions, count) : MEMORIES_OK;
     for (size_t i = 0; !code && i < count; i++) {
-        if (questions[i].error.code && !gcp_failure_is_not_found(questions[i].reason))
+        if (questions[i].error.code && questions[i].reason != REASON_NOT_FOUND)
             code = plugin_host->fail(preparation->call, &questions[i].error);
         if (code || !is_withdrawn(&questions[i]))
             continue;

@@ -6,7 +6,6 @@
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/common/cloud/prepare/subnets.h"
-#include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/objects/objects.h"
 #include "plugins/providers/gcp/prepare/disks.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
@@ -104,7 +103,7 @@ static int32_t ask_named(struct preparation *preparation, struct question *quest
 {
     *count = network_ask_ahead(preparation, questions);
     int32_t code = preparation_ask(preparation, questions, *count);
-    if (code || !gcp_failure_is_not_found(questions[0].reason))
+    if (code || questions[0].reason != REASON_NOT_FOUND)
         return code ? code : answers_check(preparation, questions, *count);
     bool is_network = !strcmp(questions[0].action, "networks.get");
     return plugin_fail(preparation->call, MEMORIES_INVALID, is_network ? "config.vpc_network" : "config.subnetwork",

@@ -8,7 +8,6 @@
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/prepare/logins.h"
 #include "plugins/common/cloud/prepare/operators.h"
-#include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/lower/lower.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "plugins/providers/gcp/objects/objects.h"
@@ -105,7 +104,7 @@ static int32_t judge_region(struct preparation *preparation, const struct questi
 {
     if (!question->error.code)
         return MEMORIES_OK;
-    if (!gcp_failure_is_not_found(question->reason))
+    if (question->reason != REASON_NOT_FOUND)
         return plugin_host->fail(preparation->call, &question->error);
     return plugin_fail(preparation->call, MEMORIES_INVALID, "config.region", REGION_HINT,
                        "Google Cloud has no region %s", preparation->region);
@@ -208,7 +207,7 @@ static int32_t check_services(struct preparation *preparation)
     preparation->failed |=
         calls_note(&gcp->cloud, "serviceAccounts.list", 1) | calls_note(&gcp->cloud, "projects.get", 1);
     for (size_t i = 0; !code && i < ARRAY_COUNT(replies); i++)
-        if (gcp_failure_is_api_off(replies[i].reason))
+        if (replies[i].reason == REASON_SERVICE_OFF)
             code = plugin_host->fail(preparation->call, &replies[i].error);
     rest_replies_clear(replies, ARRAY_COUNT(replies));
     return code;

@@ -4,7 +4,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/lower/lower.h"
 #include "plugins/providers/gcp/prepare/disks.h"
 #include "plugins/providers/gcp/prepare/gpus.h"
@@ -284,7 +283,7 @@ int32_t quotas_examine(struct doctor *doctor, struct gcp_client *client, const c
     };
     struct rest_reply replies[ARRAY_COUNT(requests)];
     int32_t code = gcp_send(client, call, requests, ARRAY_COUNT(requests), replies);
-    if (!code && gcp_failure_is_not_found(replies[0].reason) && !gcp_failure_is_not_found(replies[1].reason)) {
+    if (!code && replies[0].reason == REASON_NOT_FOUND && replies[1].reason != REASON_NOT_FOUND) {
         doctor_refuse_region(doctor, "Google Cloud", region, REGION_HINT);
     } else if (!code && replies[0].error.code) {
         doctor_add_error(doctor, "quota", "warning", &replies[0].error, NULL);

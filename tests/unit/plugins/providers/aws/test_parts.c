@@ -82,7 +82,7 @@ START_TEST(the_data_disk_is_known_by_the_name_it_was_attached_as)
     AUTO_JSON json_object *inputs = parsed("{'home':{'region':'us-west-2'},'volumes':{'data':{}},'bootstrap':{}}");
     const char *node = "node1", *data = NULL;
     char command[32768];
-    ck_assert_int_eq(user_data_render(call, inputs, &node, 1, &data), 0);
+    ck_assert_int_eq(user_data_render(call, inputs, &node, 1, USER_DATA_WITH_SECRETS, &data), 0);
     snprintf(
         command, sizeof command,
         "cd \"$HOME\" && echo %s | base64 -d | sed 1d |\n"
@@ -155,7 +155,7 @@ START_TEST(the_agent_is_installed_when_amazon_has_signed_it)
                                            "'agent':{'memory':true},'bootstrap':{}}");
     const char *node = "node1", *data = NULL;
     char command[32768];
-    ck_assert_int_eq(user_data_render(call, inputs, &node, 1, &data), 0);
+    ck_assert_int_eq(user_data_render(call, inputs, &node, 1, USER_DATA_WITH_SECRETS, &data), 0);
     snprintf(command, sizeof command,
              "cd \"$HOME\" && export GNUPGHOME=$PWD/gnupg && mkdir -m 700 bin gnupg && {\n"
              "gpg --batch --passphrase '' --quick-generate-key tester ed25519 sign never && echo package >deb &&\n"

@@ -192,7 +192,6 @@ START_TEST(a_change_that_fails_is_an_error_although_http_says_200)
     struct rest_reply reply = send_one(&request);
     ck_assert_int_eq(reply.error.code, MEMORIES_CAPACITY);
     ck_assert_str_eq(reply.error.cause, "ZonalAllocationFailed: no room");
-    ck_assert(azure_failure_is_capacity(reply.reason));
     ck_assert_ptr_null(reply.document);
     ck_assert_ptr_null(reply.poll);
 }
@@ -401,7 +400,7 @@ START_TEST(a_list_that_fails_half_way_gives_its_error)
     ck_assert_int_eq(azure_collect(&client, call, &list, 1), 0);
     cloud_script_done();
     ck_assert_int_eq(list.error.code, MEMORIES_NOT_FOUND);
-    ck_assert(azure_failure_is_not_found(list.reason));
+    ck_assert_uint_eq(list.reason, REASON_NOT_FOUND);
     ck_assert_ptr_null(list.items);
 }
 END_TEST

@@ -8,8 +8,6 @@
 
 static const struct azure_failure_place place = { "PUT /a was refused", AZURE_S "/resourceGroups/g?api-version=1" };
 
-typedef bool question_fn(const char *reason);
-
 #define ERROR(code, message) "{\"error\": {\"code\": \"" code "\", \"message\": \"" message "\"}}"
 #define WITH(code, details) \
     "{\"error\": {\"code\": \"" code "\", \"message\": \"see the details\", \"details\": [" details "]}}"
@@ -20,94 +18,80 @@ static const struct {
     const char *body;
     int32_t code;
     const char *cause, *hint; /* what stands there; hint NULL: there is none */
-    question_fn *question;    /* that is answered with yes; NULL: none is */
+    unsigned reason;          /* of those that all clouds share */
 } replies[] = {
     /* No room */
     { 409, ERROR("SkuNotAvailable", "The requested VM size is not available"), MEMORIES_CAPACITY,
-      "SkuNotAvailable: The requested", "another zone or vm_size", azure_failure_is_capacity },
-    { 200, ERROR("OverconstrainedZonalAllocationRequest", "no"), MEMORIES_CAPACITY, "no", "another zone",
-      azure_failure_is_capacity },
+      "SkuNotAvailable: The requested", "another zone or vm_size", 0 },
+    { 200, ERROR("OverconstrainedZonalAllocationRequest", "no"), MEMORIES_CAPACITY, "no", "another zone", 0 },
     /* Quotas */
     { 409,
       ERROR("OperationNotAllowed", "Operation could not be completed as it results in exceeding approved standardDSv3"
                                    "Family Cores quota. Location: eastus, Current Limit: 10"),
       MEMORIES_QUOTA, "Current Limit: 10",
-      "az vm list-usage --subscription 5a0f3c1e-0000-4000-8000-000000000001 --output table", NULL },
+      "az vm list-usage --subscription 5a0f3c1e-0000-4000-8000-000000000001 --output table", 0 },
     { 400, ERROR("PublicIPCountLimitReached", "Cannot create more than 10"), MEMORIES_QUOTA, "more than 10",
-      "az network list-usages", NULL },
+      "az network list-usages", 0 },
     /* 429 of both meanings, and the same code as above */
-    { 429, ERROR("SubscriptionRequestsThrottled", "slower"), MEMORIES_THROTTLED, "slower", NULL, NULL },
+    { 429, ERROR("SubscriptionRequestsThrottled", "slower"), MEMORIES_THROTTLED, "slower", NULL, 0 },
     { 429, ERROR("OperationNotAllowed", "The server rejected the request because too many requests"),
-      MEMORIES_THROTTLED, "too many", NULL, NULL },
+      MEMORIES_THROTTLED, "too many", NULL, 0 },
     { 429, ERROR("RetryableErrorDueToAnotherOperation", "another one"), MEMORIES_TRANSIENT, "another one", NULL,
-      azure_failure_is_busy },
-    { 409, ERROR("OperationNotAllowed", "the VM is being deallocated"), MEMORIES_CONFLICT, "deallocated", NULL, NULL },
+      REASON_BUSY },
+    { 409, ERROR("OperationNotAllowed", "the VM is being deallocated"), MEMORIES_CONFLICT, "deallocated", NULL, 0 },
     /* Busy, locked */
-    { 409, ERROR("AnotherOperationInProgress", "wait"), MEMORIES_TRANSIENT, "wait", NULL, azure_failure_is_busy },
-    { 409, ERROR("ResourceGroupBeingDeleted", "wait"), MEMORIES_TRANSIENT, "wait", NULL, azure_failure_is_busy },
+    { 409, ERROR("AnotherOperationInProgress", "wait"), MEMORIES_TRANSIENT, "wait", NULL, REASON_BUSY },
+    { 409, ERROR("ResourceGroupBeingDeleted", "wait"), MEMORIES_TRANSIENT, "wait", NULL, REASON_BUSY },
     { 409, ERROR("Conflict", "The request was preempted by a more recent operation"), MEMORIES_TRANSIENT, "preempted",
-      NULL, NULL },
+      NULL, 0 },
     { 409, ERROR("ScopeLocked", "The scope is locked"), MEMORIES_DENIED, "is locked", "az lock list --subscription 5a",
-      NULL },
+      0 },
     { 400, ERROR("InUseSubnetCannotBeDeleted", "Subnet a is in use by b"), MEMORIES_TRANSIENT, "in use by b", NULL,
-      azure_failure_is_in_use },
-    { 400, ERROR("PublicIPAddressCannotBeDeleted", "a"), MEMORIES_TRANSIENT, "a", NULL, azure_failure_is_in_use },
+      REASON_IN_USE },
+    { 400, ERROR("PublicIPAddressCannotBeDeleted", "a"), MEMORIES_TRANSIENT, "a", NULL, REASON_IN_USE },
     /* There, gone */
-    { 412, ERROR("ConditionNotMet", "it exists"), MEMORIES_CONFLICT, "it exists", NULL, azure_failure_is_duplicate },
+    { 412, ERROR("ConditionNotMet", "it exists"), MEMORIES_CONFLICT, "it exists", NULL, REASON_STALE },
     { 404, ERROR("ResourceNotFound", "The Resource was not found"), MEMORIES_NOT_FOUND, "was not found", NULL,
-      azure_failure_is_not_found },
+      REASON_NOT_FOUND },
     { 404, "{\"code\": \"NotFound\", \"message\": \"without an outer error\"}", MEMORIES_NOT_FOUND, "outer", NULL,
-      azure_failure_is_not_found },
-    { 404, NULL, MEMORIES_NOT_FOUND, "HTTP status 404", NULL, NULL },
-    { 400, ERROR("PrivateIPAddressIsAllocated", "IP configuration b"), MEMORIES_CONFLICT, "b", NULL,
-      azure_failure_is_taken },
+      REASON_NOT_FOUND },
+    { 404, NULL, MEMORIES_NOT_FOUND, "HTTP status 404", NULL, 0 },
+    { 400, ERROR("PrivateIPAddressIsAllocated", "IP configuration b"), MEMORIES_CONFLICT, "b", NULL, REASON_TAKEN },
     /* Not allowed */
     { 409,
       ERROR("MissingSubscriptionRegistration",
             "The subscription is not registered to use namespace 'Microsoft.Insights'. See https://aka.ms/rps"),
       MEMORIES_DENIED, "not registered",
       "az provider register --namespace Microsoft.Insights --subscription 5a0f3c1e-0000-4000-8000-000000000001",
-      azure_failure_is_unregistered },
+      REASON_SERVICE_OFF },
     { 403,
       ERROR("AuthorizationFailed", "The client 'a' with object id 'b' does not have authorization to perform action "
                                    "'Microsoft.Compute/disks/write' over scope '/c'"),
-      MEMORIES_DENIED, "AuthorizationFailed", "needs the action Microsoft.Compute/disks/write",
-      azure_failure_is_permission },
-    { 403, ERROR("RequestDisallowedByPolicy", "tags"), MEMORIES_DENIED, "tags", "a policy forbids it", NULL },
-    { 404, ERROR("SubscriptionNotFound", "5a"), MEMORIES_DENIED, "5a", "az account list", NULL },
-    { 401, ERROR("InvalidAuthenticationToken", "a"), MEMORIES_DENIED, "a", "memories doctor azure", NULL },
+      MEMORIES_DENIED, "AuthorizationFailed", "needs the action Microsoft.Compute/disks/write", REASON_PERMISSION },
+    { 403, ERROR("RequestDisallowedByPolicy", "tags"), MEMORIES_DENIED, "tags", "a policy forbids it", 0 },
+    { 404, ERROR("SubscriptionNotFound", "5a"), MEMORIES_DENIED, "5a", "az account list", 0 },
+    { 401, ERROR("InvalidAuthenticationToken", "a"), MEMORIES_DENIED, "a", "memories doctor azure",
+      REASON_CREDENTIALS },
     /* What nobody here knows */
-    { 400, ERROR("InvalidParameter", "bad"), MEMORIES_INVALID, "InvalidParameter: bad", NULL, NULL },
-    { 503, ERROR("Strange", "bad"), MEMORIES_TRANSIENT, "Strange: bad", NULL, NULL },
+    { 400, ERROR("InvalidParameter", "bad"), MEMORIES_INVALID, "InvalidParameter: bad", NULL, 0 },
+    { 503, ERROR("Strange", "bad"), MEMORIES_TRANSIENT, "Strange: bad", NULL, 0 },
     /* The details say more: any number of them, within each other, and as text */
     { 400, WITH("InvalidTemplateDeployment", DETAIL("SkuNotAvailable", "no size")), MEMORIES_CAPACITY,
-      "SkuNotAvailable: no size", "another zone", azure_failure_is_capacity },
+      "SkuNotAvailable: no size", "another zone", 0 },
     { 409,
       WITH("DeploymentFailed",
            DETAIL("Conflict", "{\\r\\n  \\\"status\\\": \\\"Failed\\\",\\r\\n  \\\"error\\\": {\\r\\n    \\\"code\\\": "
                               "\\\"ResourceDeploymentFailure\\\", \\\"message\\\": \\\"x\\\", \\\"details\\\": "
                               "[{\\\"code\\\": \\\"QuotaExceeded\\\", \\\"message\\\": \\\"at last\\\"}]}}")),
-      MEMORIES_QUOTA, "QuotaExceeded: at last", "az vm list-usage", NULL },
+      MEMORIES_QUOTA, "QuotaExceeded: at last", "az vm list-usage", 0 },
     { 400, WITH("BadRequest", DETAIL("Unheard", "first") "," DETAIL("Unseen", "second")), MEMORIES_INVALID,
-      "Unheard: first", NULL, NULL },
+      "Unheard: first", NULL, 0 },
 };
-
-static void check_questions(const char *reason, question_fn *yes)
-{
-    static question_fn *const questions[] = { azure_failure_is_not_found,  azure_failure_is_duplicate,
-                                              azure_failure_is_in_use,     azure_failure_is_taken,
-                                              azure_failure_is_busy,       azure_failure_is_unregistered,
-                                              azure_failure_is_permission, azure_failure_is_capacity };
-    for (size_t i = 0; i < ARRAY_COUNT(questions); i++) {
-        ck_assert_msg(questions[i](reason) == (questions[i] == yes), "question %zu about %s", i, reason);
-        ck_assert(!questions[i](NULL));
-    }
-}
 
 START_TEST(replies_are_judged_by_what_tells_most)
 {
     AUTO_JSON json_object *body = replies[_i].body ? json_tokener_parse(replies[_i].body) : NULL;
-    const char *reason;
+    unsigned reason;
     struct memories_error_detail error = azure_failure_of_reply(call, &place, body, replies[_i].status, &reason);
     ck_assert_msg(error.code == replies[_i].code, "%s is %d", error.cause, error.code);
     ck_assert_str_eq(error.message, "PUT /a was refused");
@@ -116,14 +100,14 @@ START_TEST(replies_are_judged_by_what_tells_most)
         ck_assert_msg(error.hint && strstr(error.hint, replies[_i].hint), "hint: %s", error.hint);
     else
         ck_assert_ptr_null(error.hint);
-    check_questions(reason, replies[_i].question);
+    ck_assert_uint_eq(reason < REASON_OWN ? reason : REASON_NONE, replies[_i].reason);
 }
 END_TEST
 
 START_TEST(a_reserved_interface_is_waited_for)
 {
     AUTO_JSON json_object *body = json_tokener_parse(ERROR("NicReservedForAnotherVm", "for 180 seconds"));
-    const char *reason;
+    unsigned reason;
     struct memories_error_detail error = azure_failure_of_reply(call, &place, body, 400, &reason);
     ck_assert_int_eq(error.code, MEMORIES_TRANSIENT);
     ck_assert_uint_eq(error.retry_after_ms, 180000);
@@ -155,13 +139,13 @@ static const struct {
 START_TEST(operations_say_why_they_failed)
 {
     AUTO_JSON json_object *document = json_tokener_parse(operations[_i].document);
-    struct memories_error_detail error = azure_operation_error(call, document, "node/n1", NULL);
+    unsigned reason;
+    struct memories_error_detail error = azure_operation_error(call, document, &reason);
     ck_assert_int_eq(error.code, operations[_i].code);
     if (!error.code)
         return;
     ck_assert_str_eq(error.message, operations[_i].message);
     ck_assert_str_eq(error.cause, operations[_i].cause);
-    ck_assert_str_eq(error.where, "node/n1");
 }
 END_TEST
 
@@ -174,7 +158,7 @@ START_TEST(errors_within_errors_come_to_an_end)
         json_add(json_set_new_array(outer, "details"), error);
         error = outer;
     }
-    const char *reason;
+    unsigned reason;
     ck_assert_int_eq(azure_failure_of_reply(call, &place, error, 409, &reason).code, MEMORIES_CONFLICT);
 }
 END_TEST

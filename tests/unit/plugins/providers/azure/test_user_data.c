@@ -23,7 +23,7 @@ START_TEST(an_nvme_disk_is_found_without_links)
 {
     AUTO_JSON json_object *inputs = json_tokener_parse("{\"disks\": {\"data\": {}}, \"bootstrap\": {}}");
     const char *data = NULL;
-    ck_assert_int_eq(user_data_render(call, inputs, "node1", &data), 0);
+    ck_assert_int_eq(user_data_render(call, inputs, "node1", USER_DATA_WITH_SECRETS, &data), 0);
     setenv("DATA", data, true);
     ck_assert_int_eq(system(machine), 0);
 }

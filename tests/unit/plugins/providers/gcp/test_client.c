@@ -246,7 +246,7 @@ START_TEST(a_list_that_fails_half_way_gives_its_error)
     ck_assert_int_eq(gcp_collect(&client, call, &list, 1), 0);
     cloud_script_done();
     ck_assert_int_eq(list.error.code, MEMORIES_NOT_FOUND);
-    ck_assert(gcp_failure_is_not_found(list.reason));
+    ck_assert_uint_eq(list.reason, REASON_NOT_FOUND);
     ck_assert_ptr_null(list.items);
     rest_lists_clear(&list, 1);
 }
@@ -262,14 +262,11 @@ START_TEST(a_done_operation_can_hide_an_error)
         "{\"status\": \"DONE\", \"operationType\": \"insert\", \"httpErrorStatusCode\": 503,"
         " \"targetLink\": \"https://www.googleapis.com/compute/v1/projects/p1/zones/z/instances/n1\","
         " \"error\": {\"errors\": [{\"code\": \"ZONE_RESOURCE_POOL_EXHAUSTED\", \"message\": \"no room in z\"}]}}");
-    const char *reason;
-    ck_assert_int_eq(gcp_operation_error(call, good, "node/n1", &reason).code, 0);
-    struct memories_error_detail error = gcp_operation_error(call, bad, "node/n1", &reason);
+    ck_assert_int_eq(gcp_operation_error(call, good).code, 0);
+    struct memories_error_detail error = gcp_operation_error(call, bad);
     ck_assert_int_eq(error.code, MEMORIES_CAPACITY);
     ck_assert_str_eq(error.message, "insert of projects/p1/zones/z/instances/n1 failed");
     ck_assert_str_eq(error.cause, "ZONE_RESOURCE_POOL_EXHAUSTED: no room in z");
-    ck_assert_str_eq(error.where, "node/n1");
-    ck_assert_str_eq(reason, "ZONE_RESOURCE_POOL_EXHAUSTED");
 }
 END_TEST
 
