@@ -17,6 +17,7 @@
 #include <json-c/json.h>
 #include <pthread.h>
 
+#include "plugins/common/cloud/inspect/console.h"
 #include "plugins/common/cloud/objects/objects.h"
 #include "plugins/providers/aws/api/client.h"
 
@@ -91,5 +92,8 @@ bool public_access_is_blocked(json_object *network);
 const char *aws_region_of_zone(struct memories_call *call, const char *zone);
 /* Reports a zone in place of a region, and what to write instead. */
 int32_t aws_check_region(struct memories_call *call, const char *region);
+
+/* inspect/console.c; its client is a struct aws_client. */
+console_reader aws_read_console;
 
 #endif

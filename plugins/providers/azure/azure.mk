@@ -33,7 +33,6 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/credentials/sources.h \
 	plugins/providers/azure/inspect/access.c \
 	plugins/providers/azure/inspect/console.c \
-	plugins/providers/azure/inspect/console.h \
 	plugins/providers/azure/inspect/discover.c \
 	plugins/providers/azure/inspect/doctor.c \
 	plugins/providers/azure/inspect/doctor.h \

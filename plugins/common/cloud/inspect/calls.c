@@ -42,8 +42,7 @@ int calls_add(json_object *calls, const char *step, const char *action, size_t c
 
 bool operation_is(json_object *operation, const char *name)
 {
-    const char *own = json_get_string(operation, "operation");
-    return own && !strcmp(own, name);
+    return json_says(operation, "operation", name);
 }
 
 size_t operations_count(json_object *operations, const char *name)
@@ -59,11 +58,9 @@ static json_object *operations_of_type(json_object *operations, const char *type
 {
     AUTO_JSON json_object *chosen = json_object_new_array();
     int failed = !chosen;
-    for (size_t i = 0; !failed && i < json_count(operations); i++) {
-        const char *own = json_get_string(json_at(operations, i), "type");
-        if (own && !strcmp(own, type))
+    for (size_t i = 0; !failed && i < json_count(operations); i++)
+        if (json_says(json_at(operations, i), "type", type))
             failed = json_add(chosen, json_ref(json_at(operations, i)));
-    }
     return failed ? NULL : STEAL(chosen);
 }
 

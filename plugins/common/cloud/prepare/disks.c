@@ -9,7 +9,7 @@
 const struct disk_type *disk_type_find(const struct disk_types *types, const char *name)
 {
     for (size_t i = 0; name && i < types->count; i++)
-        if (!strcasecmp(types->items[i].name, name))
+        if (!(types->is_exact ? strcmp : strcasecmp)(types->items[i].name, name))
             return &types->items[i];
     return NULL;
 }
@@ -32,6 +32,13 @@ static int64_t at_least(int64_t value, int64_t least)
     return value > least ? value : least;
 }
 
+/* A speed counts together with a disk type of this cloud, or if the usual type takes one. Otherwise it was written for
+ * another cloud. */
+static bool counts_speed(const struct disk_types *types, json_object *asked)
+{
+    return disk_type_find(types, json_get_string(asked, "type")) || types->items[0].iops_most;
+}
+
 static json_object *disk_of(const struct disk_types *types, json_object *asked, int64_t size, int64_t least)
 {
     const struct disk_type *type = disk_type_find(types, json_get_string(asked, "type"));
@@ -41,11 +48,9 @@ static json_object *disk_of(const struct disk_types *types, json_object *asked, 
     int failed =
         json_set_int(disk, "size", at_least(at_least(json_get_int(asked, "size", size), least), type->size_least)) |
         json_set_string(disk, "type", type->name);
-    /* A speed counts only together with a disk type of this cloud; otherwise it was written for another one. */
-    bool own = disk_type_find(types, json_get_string(asked, "type"));
-    if (own && type->iops_most && iops)
+    if (counts_speed(types, asked) && type->iops_most && (iops || type->needs_iops))
         failed |= json_set_int(disk, "iops", at_least(iops, type->iops_least));
-    if (own && type->throughput_most && throughput)
+    if (counts_speed(types, asked) && type->throughput_most && throughput)
         failed |= json_set_int(disk, "throughput", at_least(throughput, type->throughput_least));
     return failed ? NULL : STEAL(disk);
 }
@@ -63,17 +68,17 @@ json_object *disks_of(const struct disk_types *types, json_object *node, int64_t
 
 /* ---- Checking ---- */
 
-static int32_t check_number(struct preparation *preparation, const struct disk_types *types, const char *where,
-                            json_object *asked, const char *key, const struct disk_type *type, int64_t least,
-                            int64_t most)
+static int32_t check_number(struct preparation *preparation, const char *where, json_object *asked, const char *key,
+                            const struct disk_type *type, int64_t least, int64_t most)
 {
     int64_t value = json_get_int(asked, key, 0);
     if (!value)
         return MEMORIES_OK;
     if (!most)
-        return plugin_fail(preparation->call, MEMORIES_INVALID, where,
-                           plugin_format(preparation->call, "leave it out, or choose the type %s", types->fast),
-                           "a disk of type %s takes no %s", type->name, key);
+        return plugin_fail(
+            preparation->call, MEMORIES_INVALID, where,
+            plugin_format(preparation->call, "leave it out, or choose the type %s", preparation->terms->disks->fast),
+            "a disk of type %s takes no %s", type->name, key);
     if (value <= most)
         return MEMORIES_OK;
     return plugin_fail(preparation->call, MEMORIES_INVALID, where, "ask for less, or choose another type",
@@ -81,51 +86,40 @@ static int32_t check_number(struct preparation *preparation, const struct disk_t
                        (long long)most, (long long)value);
 }
 
-/* The speed that goes with another cloud's disk type can't be checked: it is only recorded. */
-static int32_t check_foreign(struct preparation *preparation, const struct disk_types *types, const char *where,
-                             json_object *asked)
+static int32_t check_disk(struct preparation *preparation, const char *where, json_object *asked, bool boots)
 {
-    const struct disk_type *usual = &types->items[0];
+    const struct disk_types *types = preparation->terms->disks;
     const char *name = json_get_string(asked, "type");
-    bool fast = json_get_int(asked, "iops", 0) || json_get_int(asked, "throughput", 0);
-    if (name)
+    const struct disk_type *own = disk_type_find(types, name), *type = own ? own : &types->items[0];
+    if (name && !own)
         preparation_note(preparation, where, "the disk type %s is recorded, not honoured: on %s it is %s", name,
-                         preparation->cloud->name, usual->name);
-    if (fast)
+                         preparation->cloud->name, type->name);
+    if (!counts_speed(types, asked) && (json_get_int(asked, "iops", 0) || json_get_int(asked, "throughput", 0)))
         preparation_note(preparation, where,
                          "iops and throughput are recorded, not honoured: a disk of type %s has what its size gives",
-                         usual->name);
-    return check_number(preparation, types, where, asked, "size", usual, usual->size_least, usual->size_most);
-}
-
-static int32_t check_disk(struct preparation *preparation, const struct disk_types *types, const char *where,
-                          json_object *asked, bool boots)
-{
-    const struct disk_type *type = disk_type_find(types, json_get_string(asked, "type"));
-    if (!type)
-        return check_foreign(preparation, types, where, asked);
+                         type->name);
     if (boots && !type->boots)
         return plugin_fail(preparation->call, MEMORIES_INVALID, where,
                            plugin_format(preparation->call, "choose %s for the first disk", types->items[0].name),
                            "a machine can't boot from a disk of type %s", type->name);
-    int32_t code = check_number(preparation, types, where, asked, "size", type, type->size_least, type->size_most);
-    if (!code)
-        code = check_number(preparation, types, where, asked, "iops", type, type->iops_least, type->iops_most);
-    if (!code)
-        code = check_number(preparation, types, where, asked, "throughput", type, type->throughput_least,
-                            type->throughput_most);
-    return code;
+    int32_t code = check_number(preparation, where, asked, "size", type, type->size_least, type->size_most);
+    if (code || !counts_speed(types, asked))
+        return code;
+    code = check_number(preparation, where, asked, "iops", type, type->iops_least, type->iops_most);
+    return code ? code
+                : check_number(preparation, where, asked, "throughput", type, type->throughput_least,
+                               type->throughput_most);
 }
 
-int32_t disks_check_types(struct preparation *preparation, const struct disk_types *types)
+int32_t disks_check(struct preparation *preparation)
 {
     int32_t code = MEMORIES_OK;
     for (size_t i = 0; !code && i < preparation->count; i++) {
         const struct demand *demand = &preparation->demands[i];
-        code = check_disk(preparation, types, plugin_format(preparation->call, "node %s: first disk", demand->name),
+        code = check_disk(preparation, plugin_format(preparation->call, "node %s: first disk", demand->name),
                           disk_asked_root(demand->node), true);
         if (!code)
-            code = check_disk(preparation, types, plugin_format(preparation->call, "node %s: data disk", demand->name),
+            code = check_disk(preparation, plugin_format(preparation->call, "node %s: data disk", demand->name),
                               disk_asked_data(demand->node), false);
     }
     return code;

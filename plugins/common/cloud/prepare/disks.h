@@ -10,6 +10,8 @@ struct disk_type {
     /* 0: the type takes none */
     int64_t iops_least, iops_most, throughput_least, throughput_most;
     bool boots;
+    bool needs_iops;     /* a request has to name them */
+    int64_t iops_per_gb; /* the most, above iops_least; 0: they don't depend on the size */
 };
 
 /* The usual one comes first: it is also taken where another cloud's type is asked for. */
@@ -19,6 +21,7 @@ struct disk_types {
     const char *fast;              /* one that takes iops and throughput, for hints */
     int64_t root_gb, data_gb;      /* when no size is given */
     const struct disk_type *usual; /* for disks_of, in place of the first; or NULL */
+    bool is_exact;                 /* a name in other capitals is not that of a type */
 };
 
 /* NULL: the cloud has no such type. */
@@ -33,7 +36,7 @@ json_object *disk_asked_data(json_object *node);
  * no memory. */
 json_object *disks_of(const struct disk_types *types, json_object *node, int64_t least_root_gb);
 
-/* A part of the preflight: checks that the cloud offers the configured disks. */
-int32_t disks_check_types(struct preparation *preparation, const struct disk_types *types);
+/* A step of the preflight: checks that the cloud offers the configured disks (`disks` of its terms). */
+int32_t disks_check(struct preparation *preparation);
 
 #endif

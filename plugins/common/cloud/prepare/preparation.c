@@ -10,7 +10,6 @@
 #include "plugins/common/cloud/names.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/operators.h"
-#include "plugins/common/cloud/prepare/question.h"
 #include "sdk/kit/text.h"
 
 int preparation_begin(struct preparation *preparation, const struct preparation_terms *terms, struct cloud *cloud,
@@ -27,8 +26,9 @@ int preparation_begin(struct preparation *preparation, const struct preparation_
         .reason = json_get_string(request, "reason"),
         .choices = json_set_new_object(result, "choices"),
         .notes = json_set_new_array(result, "notes"),
-        .addressed = json_object_new_object(),
+        .kept = json_object_new_array(),
     };
+    preparation->addressed = preparation_keep(preparation, json_object_new_object());
     if (!preparation->choices || !preparation->notes || !preparation->addressed)
         return MEMORIES_NO_MEMORY;
     return json_set_bool(preparation->choices, "accounts", true); /* cloud_config.h */
@@ -36,8 +36,14 @@ int preparation_begin(struct preparation *preparation, const struct preparation_
 
 void preparation_clear(struct preparation *preparation)
 {
-    answers_clear(preparation->ahead, preparation->ahead_count);
-    json_object_put(preparation->addressed);
+    json_object_put(preparation->kept);
+}
+
+json_object *preparation_keep(struct preparation *preparation, json_object *document)
+{
+    int failed = document ? json_add(preparation->kept, document) : MEMORIES_NO_MEMORY;
+    preparation->failed |= failed;
+    return failed ? NULL : document;
 }
 
 /* A node that names no subnet is in the first one. */
@@ -106,11 +112,7 @@ const char *preparation_where(struct preparation *preparation, const struct dema
 
 bool preparation_has_public_nodes(const struct preparation *preparation)
 {
-    json_object *nodes = json_get_array(preparation->spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (json_get_bool(json_at(nodes, i), "public_ip", false))
-            return true;
-    return false;
+    return json_find_true(json_get_array(preparation->spec, "nodes"), "public_ip");
 }
 
 /* ---- Where ---- */
@@ -124,7 +126,8 @@ static const char *asked_region(struct preparation *preparation)
         json_object *machine = json_get_object(json_at(nodes, i), "machine");
         const char *zone = json_get_string(machine, "zone");
         region = json_get_string(machine, "region");
-        region = region || !zone ? region : preparation->terms->region_of_zone(preparation->call, zone);
+        if (!region && zone && preparation->terms->region_of_zone)
+            region = preparation->terms->region_of_zone(preparation->call, zone);
     }
     return region;
 }
@@ -182,10 +185,8 @@ static void find_addressed(struct preparation *preparation, json_object *value, 
     if (json_object_is_type(value, json_type_string))
         note_addressed(preparation, json_object_get_string(value), node);
     if (json_object_is_type(value, json_type_object)) {
-        json_object_object_foreach(value, name, inner) {
-            (void)name;
+        json_each_member(value, name, inner)
             find_addressed(preparation, inner, node);
-        }
     }
     for (size_t i = 0; i < json_count(value); i++)
         find_addressed(preparation, json_at(value, i), node);

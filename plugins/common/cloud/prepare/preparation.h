@@ -26,6 +26,7 @@ struct demand {
 
 struct preparation;
 struct question;
+struct disk_types;
 
 struct preparation_terms {
     const char *type_key;        /* of a machine in the configuration, and in the choices: "instance_type" */
@@ -35,11 +36,12 @@ struct preparation_terms {
     const char *firewall_key;    /* the same for firewalls; NULL: each deployment has its own */
     unsigned block_bits_least, block_bits_most; /* of a network's block: 16 and 28 for /16 to /28 */
     unsigned hosts_kept_first, hosts_kept_last; /* of a subnet's addresses, by the cloud for itself */
+    const struct disk_types *disks;             /* disks.h */
     const char *image_key;                      /* of an image in the choices: what a machine is made from */
     bool is_regional;        /* a subnet is in all zones; else it moves to another with all its nodes, or not at all */
     const char *region_hint; /* what to do when no region is given */
     const char *region_missing; /* where one was looked for */
-    /* "us-west-2" of "us-west-2a"; NULL for what looks like no zone. In the call's memory. */
+    /* "us-west-2" of "us-west-2a"; NULL for what looks like no zone. In the call's memory. NULL: zones don't tell. */
     const char *(*region_of_zone)(struct memories_call *call, const char *zone);
     /* Reports a zone in place of a region. */
     int32_t (*check_region)(struct memories_call *call, const char *region);
@@ -61,7 +63,8 @@ struct preparation {
     const char *reason;   /* of the request: "update", …, or NULL */
     json_object *choices; /* being made */
     json_object *notes;
-    json_object *addressed; /* {node: true}: its address must be known before it is made; owned */
+    json_object *addressed; /* {node: true}: its address must be known before it is made */
+    json_object *kept;      /* [document], see preparation_keep; owned */
     const char *region;
     struct demand *demands;
     size_t count;
@@ -83,6 +86,9 @@ void preparation_clear(struct preparation *preparation);
 typedef int32_t preparation_step(struct preparation *preparation);
 int32_t preparation_run(struct preparation *preparation, const struct preparation_terms *terms, struct cloud *cloud,
                         struct memories_call *call, const char *request, preparation_step *const *steps, size_t count);
+
+/* Takes over a document, which then lives as long as the preparation. NULL: no memory, which is noted. */
+json_object *preparation_keep(struct preparation *preparation, json_object *document);
 
 /* A line that deploy and plan print. */
 void preparation_note(struct preparation *preparation, const char *where, const char *format, ...) PRINTF_LIKE(3, 4);

@@ -14,7 +14,7 @@ static bool take_ready(const struct preparation *preparation, struct question *q
         const struct question *ready = &preparation->ahead[i];
         if (strcmp(ready->path, question->path) != 0)
             continue;
-        question->answer = json_ref(ready->answer);
+        question->answer = ready->answer;
         question->reason = ready->reason;
         question->error = ready->error;
         return true;
@@ -33,12 +33,13 @@ static int32_t send_questions(struct preparation *preparation, struct question *
     int32_t code = rest_collect(preparation->cloud->client, preparation->call, lists, count);
     for (size_t i = 0; !code && i < count; i++) {
         preparation->failed |= calls_note(preparation->cloud, questions[i]->action, lists[i].pages);
-        questions[i]->answer = json_ref(questions[i]->member ? lists[i].items : json_at(lists[i].items, 0));
+        json_object *answer = questions[i]->member ? lists[i].items : json_at(lists[i].items, 0);
+        questions[i]->answer = answer ? preparation_keep(preparation, json_ref(answer)) : NULL;
         questions[i]->reason = lists[i].reason;
         questions[i]->error = lists[i].error;
     }
     rest_lists_clear(lists, count);
-    return code;
+    return code || !preparation->failed ? code : plugin_no_memory(preparation->call);
 }
 
 int32_t preparation_ask(struct preparation *preparation, struct question *questions, size_t count)
@@ -56,6 +57,15 @@ int32_t preparation_ask(struct preparation *preparation, struct question *questi
     return open_count ? send_questions(preparation, open, open_count) : MEMORIES_OK;
 }
 
+int32_t preparation_find(struct preparation *preparation, struct question *questions, size_t count)
+{
+    int32_t code = preparation_ask(preparation, questions, count);
+    for (size_t i = 0; !code && i < count; i++)
+        if (questions[i].reason != REASON_NOT_FOUND)
+            code = answers_check(preparation, &questions[i], 1);
+    return code;
+}
+
 int32_t preparation_ask_ahead(struct preparation *preparation, questions_of_step *const *steps, size_t count)
 {
     struct question *questions =
@@ -69,12 +79,6 @@ int32_t preparation_ask_ahead(struct preparation *preparation, questions_of_step
     preparation->ahead = questions;
     preparation->ahead_count = asked;
     return code;
-}
-
-void answers_clear(struct question *questions, size_t count)
-{
-    for (size_t i = 0; i < count; i++)
-        json_object_put(questions[i].answer);
 }
 
 int32_t answers_check(const struct preparation *preparation, const struct question *questions, size_t count)

@@ -14,7 +14,7 @@ struct question {
     const char *action;  /* "regions.get", for the estimate */
     const char *path;    /* with its query, at the service 0 (rest.h); NULL: no memory was left for it */
     const char *member;  /* of the reply that holds a list; NULL: the answer is one object */
-    json_object *answer; /* out, owned: the list, or the object; NULL when there was an error */
+    json_object *answer; /* out: the list, or the object, which the preparation keeps; NULL after an error */
     unsigned reason;
     struct memories_error_detail error;
 };
@@ -28,9 +28,10 @@ int32_t preparation_ask_ahead(struct preparation *preparation, questions_of_step
 
 /* Answers the questions: those that were not asked ahead are sent at the same time, by the cloud's client. A
  * code is returned, and the reason reported, when nothing could be asked; the error of a single question is left to the
- * caller. Call answers_clear afterwards, also after a failure. */
+ * caller. */
 int32_t preparation_ask(struct preparation *preparation, struct question *questions, size_t count);
-void answers_clear(struct question *questions, size_t count);
+/* The same, but the first error is reported, unless it says that there is no such object: then there is no answer. */
+int32_t preparation_find(struct preparation *preparation, struct question *questions, size_t count);
 
 /* Reports the first error among them. */
 int32_t answers_check(const struct preparation *preparation, const struct question *questions, size_t count);

@@ -1,6 +1,4 @@
 /* console.c - the last 64 KB of an instance's serial console, by GetConsoleOutput */
-#include "plugins/providers/aws/inspect/console.h"
-
 #include <string.h>
 
 #include "common/base/base64.h"

@@ -10,7 +10,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/follow.h"
 #include "plugins/providers/aws/aws.h"
-#include "plugins/providers/aws/inspect/console.h"
 #include "sdk/kit/plugin.h"
 
 /* The agent sends what was written after some seconds. */

@@ -82,7 +82,7 @@ static void lower_node(struct lowering *lowering, const struct placed_node *node
     resources_set_text(&lowering->resources, inputs, "architecture", architecture);
     resources_set_text(&lowering->resources, inputs, "image", json_get_string(node->image, "id"));
     resources_set_text(&lowering->resources, inputs, "root_device", json_get_string(node->image, "root_device"));
-    json_object *volumes = volumes_of(node->spec, json_get_int(node->image, "size", 1));
+    json_object *volumes = disks_of(&aws_disks, node->spec, json_get_int(node->image, "size", 1));
     json_object *others = json_get_array(node->image, "volumes");
     lowering->resources.failed |=
         json_set_new(inputs, "volumes", volumes) | (others ? json_set(volumes, "others", json_ref(others)) : 0);

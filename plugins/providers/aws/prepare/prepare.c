@@ -12,6 +12,7 @@
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/prepare/operators.h"
 #include "plugins/providers/aws/lower/firewall.h"
+#include "plugins/providers/aws/prepare/volumes.h"
 #include "sdk/kit/plugin.h"
 
 /* ---- Where ---- */
@@ -61,6 +62,7 @@ static const struct preparation_terms terms = {
     .hosts_kept_last = AWS_HOSTS_KEPT_LAST,
     .region_hint = "add `region: us-west-2` or another to the configuration, or set AWS_REGION",
     .region_missing = "neither in the configuration, nor as AWS_REGION, nor in the profile",
+    .disks = &aws_disks,
     .region_of_zone = aws_region_of_zone,
     .check_region = aws_check_region,
     .usual_region = usual_region,
@@ -220,7 +222,7 @@ static preparation_step *const steps[] = {
     preparation_choose_region,
     preparation_read_demands,
     operators_ask,
-    volumes_check,
+    disks_check,
     ask,
     judge_caller,
     judge_marks,

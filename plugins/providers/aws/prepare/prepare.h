@@ -92,8 +92,7 @@ int32_t images_choose(struct preparation *preparation);
 int32_t images_check(struct preparation *preparation);
 int32_t images_keep(struct preparation *preparation);
 
-/* volumes.c: these check that AWS offers the configured disks. The second one needs the images to be chosen. */
-int32_t volumes_check(struct preparation *preparation);
+/* volumes.c: checks that the disks are large enough for their speed, when the images are chosen. */
 int32_t volumes_check_speed(struct preparation *preparation);
 
 /* zones.c: a zone for each node, out of those that there are. */

@@ -4,10 +4,8 @@
  * Azure answers with the URL of a blob. Its signature lets anybody read the log, so the URL is in no message, and
  * expires soon. The blob's host gets no access token.
  */
-#include "plugins/providers/azure/inspect/console.h"
-
 #include "common/base/json.h"
-#include "plugins/providers/azure/api/client.h"
+#include "plugins/providers/azure/inspect/telemetry.h"
 #include "plugins/providers/azure/nodes/machines.h"
 
 #define ACTION "retrieveBootDiagnosticsData?api-version=" COMPUTE_VERSION "&sasUriExpirationTimeInMinutes=5"
@@ -42,12 +40,9 @@ int32_t azure_read_console(void *client, struct memories_call *call, json_object
     if (!machine)
         return MEMORIES_OK;
     const struct rest_request request = { .method = "POST", .path = plugin_format(call, "%s/" ACTION, machine) };
-    struct rest_reply reply = { 0 };
-    int32_t code = request.path ? azure_send(client, call, &request, 1, &reply) : plugin_no_memory(call);
+    AUTO_REPLY struct rest_reply reply = { 0 };
+    int32_t code = azure_send(client, call, &request, 1, &reply);
     const char *url = json_get_string(reply.document, "serialConsoleLogBlobUri");
     console->error = reply.error;
-    if (!code && url)
-        code = read_blob(call, url, console);
-    rest_replies_clear(&reply, 1);
-    return code;
+    return code || !url ? code : read_blob(call, url, console);
 }

@@ -6,7 +6,6 @@
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/follow.h"
-#include "plugins/providers/azure/inspect/console.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 
 /* Lines can be searched some minutes after they were written. */

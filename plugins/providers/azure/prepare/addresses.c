@@ -15,20 +15,14 @@ static int32_t ask_never_reserved(struct preparation *preparation, const struct 
 {
     struct memories_call *call = preparation->call;
     const char *machine = azure_machine_name(call, preparation->cloud->deployment, demand->name);
-    const char *group = group_id(call, json_get_object(preparation->choices, "home"));
-    if (!machine || !group)
+    if (!machine)
         return plugin_no_memory(call);
     const char *own = plugin_format(call, "%s" OWN_ADDRESS_ENDING, machine);
     const char *reserved = plugin_format(call, "%s" RESERVED_ADDRESS_ENDING, machine);
-    const char *list = plugin_format(call, "%s/providers/%s", group, kind_address.provider);
-    struct question question = { .action = "publicIPAddresses.list",
-                                 .member = "value",
-                                 .path = kind_path(call, &kind_address, list, NULL) };
-    int32_t code = own && reserved ? preparation_ask(preparation, &question, 1) : plugin_no_memory(call);
-    if (!code && question.reason != REASON_NOT_FOUND)
-        code = answers_check(preparation, &question, 1);
+    struct question question;
+    int32_t code = own && reserved ? preparation_list(preparation, &kind_address, "publicIPAddresses.list", &question)
+                                   : plugin_no_memory(call);
     *never = !code && address_find(question.answer, own) && !address_find(question.answer, reserved);
-    answers_clear(&question, 1);
     return code;
 }
 

@@ -5,11 +5,11 @@
 
 /* learn.microsoft.com/azure/virtual-machines/disks-types */
 static const struct disk_type types[] = {
-    { "Premium_LRS", 1, 32767, 0, 0, 0, 0, true },
-    { "StandardSSD_LRS", 1, 32767, 0, 0, 0, 0, true },
-    { "Standard_LRS", 1, 32767, 0, 0, 0, 0, true },
-    { "PremiumV2_LRS", 1, 65536, 3000, 80000, 125, 1200, false },
-    { "UltraSSD_LRS", 4, 65536, 100, 400000, 1, 10000, false },
+    { "Premium_LRS", 1, 32767, 0, 0, 0, 0, .boots = true },
+    { "StandardSSD_LRS", 1, 32767, 0, 0, 0, 0, .boots = true },
+    { "Standard_LRS", 1, 32767, 0, 0, 0, 0, .boots = true },
+    { "PremiumV2_LRS", 1, 65536, 3000, 80000, 125, 1200, .boots = false },
+    { "UltraSSD_LRS", 4, 65536, 100, 400000, 1, 10000, .boots = false },
 };
 
 const struct disk_types azure_disks = {

@@ -60,7 +60,6 @@ int32_t firewall_choose(struct preparation *preparation)
         struct question question;
         code = preparation_list(preparation, &kind_firewall, "networkSecurityGroups.list", &question);
         key = key_among(preparation, question.answer, name, &is_renamed);
-        answers_clear(&question, 1);
     }
     json_object *choice = json_set_new_object(preparation->choices, "firewall");
     preparation->failed |= !key || json_set_string(choice, "name", name) | json_set_string(choice, "key", key);

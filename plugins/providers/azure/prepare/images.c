@@ -46,9 +46,8 @@ static const char *versions_path(struct preparation *preparation, const char *co
                       "/subscriptions/%s/providers/Microsoft.Compute/locations/%s/publishers/%s/"
                       "artifacttypes/vmimage/offers/%s/skus/%s/versions",
                       azure_preparing(preparation)->subscription, preparation->region, parts[0], parts[1], parts[2]);
-    return path ? url_query(preparation->call, path, "api-version", COMPUTE_VERSION, "$top", "1", "$orderby",
-                            "name desc", NULL)
-                : NULL;
+    return url_query(preparation->call, path, "api-version", COMPUTE_VERSION, "$top", "1", "$orderby", "name desc",
+                     NULL);
 }
 
 static struct question ask_versions(struct preparation *preparation, const char *const parts[4])
@@ -115,17 +114,14 @@ static int32_t choose_image(struct preparation *preparation, size_t which)
         return MEMORIES_OK;
     }
     struct question question = ask_versions(preparation, parts);
-    int32_t code = preparation_ask(preparation, &question, 1);
+    int32_t code = preparation_find(preparation, &question, 1);
     const char *version = json_get_string(json_at(question.answer, 0), "name");
-    if (!code && question.error.code && question.reason != REASON_NOT_FOUND)
-        code = plugin_host->fail(preparation->call, &question.error);
-    else if (!code && !version)
+    if (!code && !version)
         code = plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
                            "choose one that this prints: az vm image list --all --offer ubuntu-24_04-lts",
                            "there is no image %s in %s", asked, preparation->region);
     else if (!code)
         preparation->failed |= set_choice(preparation, which, parts, version);
-    answers_clear(&question, 1);
     return code;
 }
 

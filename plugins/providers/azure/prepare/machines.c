@@ -83,14 +83,8 @@ static const char *shortcoming(struct memories_call *call, json_object *size, js
 /* Whether the subscription may use the size in the region. */
 static bool is_allowed(json_object *size)
 {
-    json_object *restrictions = json_get_array(size, "restrictions");
-    const char *type = json_get_string(size, "resourceType");
-    for (size_t i = 0; i < json_count(restrictions); i++) {
-        const char *of = json_get_string(json_at(restrictions, i), "type");
-        if (of && !strcmp(of, "Location"))
-            return false;
-    }
-    return type && !strcmp(type, "virtualMachines");
+    return json_says(size, "resourceType", "virtualMachines") &&
+           !json_find(json_get_array(size, "restrictions"), "type", "Location");
 }
 
 bool size_is_default(json_object *size)
@@ -167,19 +161,18 @@ static int32_t ask(struct preparation *preparation)
     struct question questions[3];
     size_t count = machines_ask_ahead(preparation, questions);
     int32_t code = preparation_ask(preparation, questions, count);
-    own->sizes = json_object_new_array();
+    own->sizes = preparation_keep(preparation, json_object_new_array());
     if (!code)
         code = answers_check(preparation, questions, 2);
     if (!code)
         code = take_feature(preparation, &questions[2], &own->can_encrypt);
-    preparation->failed |= !(own->barred = json_object_new_object());
+    own->barred = preparation_keep(preparation, json_object_new_object());
     for (size_t i = 0; !code && i < json_count(questions[0].answer); i++) {
         json_object *size = json_at(questions[0].answer, i);
         preparation->failed |= is_allowed(size) ? json_add(own->sizes, json_ref(size))
                                                 : json_set(own->barred, name_of(size), json_ref(size));
     }
-    own->usages = json_ref(questions[1].answer);
-    answers_clear(questions, ARRAY_COUNT(questions));
+    own->usages = questions[1].answer;
     return code;
 }
 
@@ -187,11 +180,7 @@ static int32_t ask(struct preparation *preparation)
 
 json_object *size_find(const struct preparation *preparation, const char *name)
 {
-    json_object *sizes = azure_preparing(preparation)->sizes;
-    for (size_t i = 0; i < json_count(sizes); i++)
-        if (name && !strcasecmp(name_of(json_at(sizes, i)), name))
-            return json_at(sizes, i);
-    return NULL;
+    return id_find(azure_preparing(preparation)->sizes, "name", name);
 }
 
 static json_object *zones_of(json_object *size)
@@ -515,10 +504,7 @@ int32_t machines_choose(struct preparation *preparation)
 
 static size_t add_zone(const char *zones[ZONES_MAX], size_t count, const char *zone)
 {
-    for (size_t i = 0; i < count; i++)
-        if (!strcmp(zones[i], zone))
-            return count;
-    if (count < ZONES_MAX)
+    if (count < ZONES_MAX && !text_is_among(zone, zones, count))
         zones[count++] = zone;
     return count;
 }

@@ -38,23 +38,21 @@ static int32_t take_existing(struct preparation *preparation, const char *id, js
 {
     struct question question;
     network_ask_ahead(preparation, &question);
-    int32_t code = preparation_ask(preparation, &question, 1);
-    if (!code && question.reason == REASON_NOT_FOUND)
-        code = plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnet_id",
+    int32_t code = preparation_find(preparation, &question, 1);
+    if (code)
+        return code;
+    if (!question.answer)
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnet_id",
                            "choose one that this prints: az network vnet subnet list", "there is no subnet %s", id);
-    else if (!code)
-        code = answers_check(preparation, &question, 1);
     json_object *properties = json_get_object(question.answer, "properties");
     json_object *prefixes = json_get_array(properties, "addressPrefixes");
     const char *cidr = json_get_string(properties, "addressPrefix");
-    json_object *chosen = code ? NULL : json_add_new_object(json_set_new_array(preparation->choices, "subnets"));
-    if (!code)
-        preparation->failed |= json_set_bool(json_set_new_object(preparation->choices, "network"), "existing", true) |
-                               json_set_string(chosen, "key", EXISTING_SUBNET_KEY) | json_set_string(chosen, "id", id) |
-                               json_set_string(chosen, "cidr", cidr ? cidr : json_string_at(prefixes, 0)) |
-                               take_neighbours(question.answer, taken);
-    answers_clear(&question, 1);
-    return code;
+    json_object *chosen = json_add_new_object(json_set_new_array(preparation->choices, "subnets"));
+    preparation->failed |= json_set_bool(json_set_new_object(preparation->choices, "network"), "existing", true) |
+                           json_set_string(chosen, "key", EXISTING_SUBNET_KEY) | json_set_string(chosen, "id", id) |
+                           json_set_string(chosen, "cidr", cidr ? cidr : json_string_at(prefixes, 0)) |
+                           take_neighbours(question.answer, taken);
+    return MEMORIES_OK;
 }
 
 /* ---- Nodes ---- */

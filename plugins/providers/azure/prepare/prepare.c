@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/lower/resources.h"
 #include "plugins/common/cloud/prepare/operators.h"
@@ -15,14 +16,6 @@
 #define RESOURCES_VERSION "2022-09-01"
 
 /* ---- Where ---- */
-
-/* Azure's zones are numbers, the same in each region, so that a zone does not tell the region. */
-static const char *region_of_zone(struct memories_call *call, const char *zone)
-{
-    (void)call;
-    (void)zone;
-    return NULL;
-}
 
 static int32_t check_region(struct memories_call *call, const char *region)
 {
@@ -59,12 +52,12 @@ int32_t preparation_list(struct preparation *preparation, const struct kind *kin
     const char *list = group ? plugin_format(preparation->call, "%s/providers/%s", group, kind->provider) : NULL;
     *question = (struct question){ .action = action, .member = "value" };
     question->path = kind_path(preparation->call, kind, list, NULL);
-    int32_t code = preparation_ask(preparation, question, 1);
-    return code || question->reason == REASON_NOT_FOUND ? code : answers_check(preparation, question, 1);
+    return preparation_find(preparation, question, 1);
 }
 
 /* ---- The words and rules of Azure ---- */
 
+/* Its zones are numbers, the same in each region, so that a zone does not tell the region. */
 static const struct preparation_terms terms = {
     .type_key = "vm_size",
     .foreign_keys = { "instance_type", "machine_type" },
@@ -74,12 +67,12 @@ static const struct preparation_terms terms = {
     .block_bits_most = AZURE_BLOCK_BITS_MOST,
     .hosts_kept_first = AZURE_HOSTS_KEPT_FIRST,
     .hosts_kept_last = AZURE_HOSTS_KEPT_LAST,
+    .disks = &azure_disks,
     .is_regional = true,
     .image_key = "reference",
     .region_hint =
         "add `region: westus2` or another to the configuration, or run: az config set defaults.location=westus2",
     .region_missing = "neither in the configuration, nor in az's",
-    .region_of_zone = region_of_zone,
     .check_region = check_region,
     .usual_region = usual_region,
     .is_in_internet = is_in_internet,
@@ -110,11 +103,7 @@ static int32_t judge_group(struct preparation *preparation, const struct questio
 {
     const char *owner = json_get_string(json_get_object(question->answer, "tags"), TAG_DEPLOYMENT);
     const char *region = json_get_string(question->answer, "location"), *deployment = preparation->cloud->deployment;
-    if (question->reason == REASON_NOT_FOUND)
-        return MEMORIES_OK;
-    if (question->error.code)
-        return plugin_host->fail(preparation->call, &question->error);
-    if (!asked || (owner && deployment && !strcmp(owner, deployment)))
+    if (!asked || text_equals(owner, deployment))
         return plugin_fail(preparation->call, MEMORIES_CONFLICT, deployment,
                            "run the command again: the new deployment gets another id",
                            "there is a resource group %s in this subscription already, made elsewhere",
@@ -170,19 +159,11 @@ static int32_t choose_group(struct preparation *preparation)
     if (before)
         return MEMORIES_OK;
     struct question question = ask_group(preparation, group);
-    int32_t code = preparation_ask(preparation, &question, 1);
-    if (!code)
-        code = judge_group(preparation, &question, asked, home);
-    answers_clear(&question, 1);
-    return code;
+    int32_t code = preparation_find(preparation, &question, 1);
+    return code || !question.answer ? code : judge_group(preparation, &question, asked, home);
 }
 
 /* ---- The slot ---- */
-
-static int32_t check_disks(struct preparation *preparation)
-{
-    return disks_check_types(preparation, &azure_disks);
-}
 
 /* A rule for another protocol would have to let in all protocols. */
 static int32_t check_protocols(struct preparation *preparation)
@@ -212,7 +193,7 @@ static preparation_step *const steps[] = {
     preparation_read_demands,
     addresses_demand_interfaces,
     operators_ask,
-    check_disks,
+    disks_check,
     check_protocols,
     keys_choose,
     choose_subscription,
@@ -233,11 +214,5 @@ static preparation_step *const steps[] = {
 int32_t azure_prepare(void *instance, struct memories_call *call, const char *request)
 {
     struct azure_preparation preparation = { 0 };
-    int32_t code = preparation_run(&preparation.common, &terms, instance, call, request, steps, ARRAY_COUNT(steps));
-    json_object_put(preparation.sizes);
-    json_object_put(preparation.barred);
-    json_object_put(preparation.usages);
-    json_object_put(preparation.network_usages);
-    json_object_put(preparation.machines);
-    return code;
+    return preparation_run(&preparation.common, &terms, instance, call, request, steps, ARRAY_COUNT(steps));
 }

@@ -36,11 +36,11 @@
 struct azure_preparation {
     struct preparation common; /* first: the steps know it by this */
     const char *subscription;
-    json_object *sizes;  /* [sizes that the subscription may use in the region], as in Azure's list of SKUs; owned */
-    json_object *barred; /* {name: size} of the others; owned */
-    json_object *usages; /* [how much of a quota is in use]; owned */
-    json_object *network_usages; /* the same of the network; owned. NULL: not known */
-    json_object *machines;       /* [those of the resource group], if one is to be resized; owned */
+    json_object *sizes;          /* [sizes that the subscription may use in the region], as in Azure's list of SKUs */
+    json_object *barred;         /* {name: size} of the others */
+    json_object *usages;         /* [how much of a quota is in use] */
+    json_object *network_usages; /* the same of the network. NULL: not known */
+    json_object *machines;       /* [those of the resource group], if one is to be resized */
     bool can_encrypt;            /* the subscription has encryption at host */
 };
 
@@ -52,8 +52,7 @@ static inline struct azure_preparation *azure_preparing(const struct preparation
 /* Questions of the steps below that are asked before them, all at once. */
 questions_of_step machines_ask_ahead, images_ask_ahead, network_ask_ahead, quotas_ask_ahead;
 
-/* prepare.c: asks for the objects of a kind in the deployment's group. Failures are reported. Call answers_clear
- * afterwards, also after a failure. */
+/* prepare.c: asks for the objects of a kind in the deployment's group. Failures are reported. */
 int32_t preparation_list(struct preparation *preparation, const struct kind *kind, const char *action,
                          struct question *question);
 

@@ -87,7 +87,7 @@ static int32_t check_resize(struct preparation *preparation, const struct demand
     if (!own->machines) {
         struct question question;
         int32_t code = preparation_list(preparation, &kind_machine, "virtualMachines.list", &question);
-        own->machines = question.answer ? question.answer : json_object_new_array();
+        own->machines = question.answer ? question.answer : preparation_keep(preparation, json_object_new_array());
         if (code)
             return code;
     }

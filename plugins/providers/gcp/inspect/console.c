@@ -1,8 +1,6 @@
 /* console.c - the last megabyte of an instance's first serial port, by instances.getSerialPortOutput */
-#include "plugins/providers/gcp/inspect/console.h"
-
 #include "common/base/json.h"
-#include "plugins/providers/gcp/api/client.h"
+#include "plugins/providers/gcp/inspect/telemetry.h"
 
 int32_t gcp_read_console(void *client, struct memories_call *call, json_object *outputs, struct console *console)
 {
@@ -12,12 +10,11 @@ int32_t gcp_read_console(void *client, struct memories_call *call, json_object *
     const struct rest_request request = { .service = GCP_COMPUTE,
                                           .method = "GET",
                                           .path = plugin_format(call, "%s/serialPort", instance) };
-    struct rest_reply reply = { 0 };
-    int32_t code = request.path ? gcp_send(client, call, &request, 1, &reply) : plugin_no_memory(call);
+    AUTO_REPLY struct rest_reply reply = { 0 };
+    int32_t code = gcp_send(client, call, &request, 1, &reply);
     json_object *text = json_get(reply.document, "contents"); /* may have NULs */
     console->error = reply.error;
     if (json_object_is_type(text, json_type_string))
         buffer_add_bytes(&console->bytes, json_object_get_string(text), (size_t)json_object_get_string_len(text));
-    rest_replies_clear(&reply, 1);
     return code;
 }

@@ -22,21 +22,11 @@ static int add_requests(struct memories_call *call, const struct kind *kind, siz
            calls_add(calls, "wait", list, lists);
 }
 
-/* The number of requests that create these instances; 0: no memory. */
-static size_t count_instances(struct memories_call *call, json_object *operations)
-{
-    size_t count = json_count(operations);
-    json_object **inputs = plugin_allocate(call, (count + 1) * sizeof(json_object *));
-    for (size_t i = 0; inputs && i < count; i++)
-        inputs[i] = json_get_object(json_at(operations, i), "inputs");
-    return inputs ? instances_request_count(call, inputs, count) : 0;
-}
-
 static int add_kind(struct memories_call *call, const struct kind *kind, json_object *operations, json_object *calls)
 {
     if (kind->count_calls)
         return kind->count_calls(call, operations, calls);
-    size_t requests = kind == &kind_instance ? count_instances(call, operations) : json_count(operations);
+    size_t requests = kind == &kind_instance ? instances_request_count(call, operations) : json_count(operations);
     return requests ? add_requests(call, kind, requests, calls) : MEMORIES_NO_MEMORY;
 }
 

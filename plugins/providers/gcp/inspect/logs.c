@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/follow.h"
-#include "plugins/providers/gcp/inspect/console.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
 #include "plugins/providers/gcp/nodes/agent.h"
 

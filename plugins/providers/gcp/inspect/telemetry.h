@@ -7,6 +7,7 @@
 #ifndef GCP_TELEMETRY_H
 #define GCP_TELEMETRY_H
 
+#include "plugins/common/cloud/inspect/console.h"
 #include "plugins/providers/gcp/api/client.h"
 
 /* The slot `metrics`. Of a node's outputs are read: "instance_id", "machine_type", and "project" of "home". */
@@ -15,5 +16,7 @@ int32_t gcp_metrics(struct gcp_client *client, struct memories_call *call, const
 /* The slot `logs`. The bucket is the resource of this type; its output "path" is projects/P/locations/L/buckets/B. */
 #define GCP_LOG_BUCKET "gcp.log_bucket"
 int32_t gcp_logs(struct gcp_client *client, struct memories_call *call, const char *request);
+/* console.c; its client is a struct gcp_client. */
+console_reader gcp_read_console;
 
 #endif

@@ -22,8 +22,8 @@ const char *instance_status(json_object *seen);
 int32_t instance_create(struct objects *objects);
 void instance_take_refusal(const struct objects *objects, const struct object *object,
                            struct memories_error_detail *error);
-/* How many requests create nodes with these inputs (as `lower` gives them); 0: no memory. */
-size_t instances_request_count(struct memories_call *call, json_object *const *inputs, size_t count);
+/* How many requests create the nodes of these planned operations; 0: no memory. */
+size_t instances_request_count(struct memories_call *call, json_object *operations);
 
 /* instance_request.c: sets the group's zone, and fills in the request, whose body the caller owns. Failures are
  * reported. */

@@ -50,13 +50,14 @@ static void groups_clear(struct group *groups, size_t count)
         free(groups[i].likeness);
 }
 
-size_t instances_request_count(struct memories_call *call, json_object *const *inputs, size_t count)
+size_t instances_request_count(struct memories_call *call, json_object *operations)
 {
+    size_t count = json_count(operations);
     struct object *objects = plugin_allocate(call, (count + 1) * sizeof *objects);
     struct group *groups = plugin_allocate(call, (count + 1) * sizeof *groups);
     size_t group_count = 0;
     for (size_t i = 0; objects && groups && i < count; i++) {
-        objects[i].inputs = inputs[i];
+        objects[i].inputs = json_get_object(json_at(operations, i), "inputs");
         join(groups, &group_count, &objects[i]);
     }
     if (groups)

@@ -7,13 +7,13 @@
 
 /* cloud.google.com/compute/docs/disks: persistent disks, hyperdisks */
 static const struct disk_type types[] = {
-    { "pd-balanced", 10, 65536, 0, 0, 0, 0, true },
-    { "pd-ssd", 10, 65536, 0, 0, 0, 0, true },
-    { "pd-standard", 10, 65536, 0, 0, 0, 0, true },
-    { "pd-extreme", 500, 65536, 10000, 120000, 0, 0, true },
-    { "hyperdisk-balanced", 4, 65536, 3000, 160000, 140, 2400, true },
-    { "hyperdisk-extreme", 64, 65536, 2, 350000, 0, 0, false },
-    { "hyperdisk-throughput", 2048, 32768, 0, 0, 10, 600, false },
+    { "pd-balanced", 10, 65536, 0, 0, 0, 0, .boots = true },
+    { "pd-ssd", 10, 65536, 0, 0, 0, 0, .boots = true },
+    { "pd-standard", 10, 65536, 0, 0, 0, 0, .boots = true },
+    { "pd-extreme", 500, 65536, 10000, 120000, 0, 0, .boots = true },
+    { "hyperdisk-balanced", 4, 65536, 3000, 160000, 140, 2400, .boots = true },
+    { "hyperdisk-extreme", 64, 65536, 2, 350000, 0, 0, .boots = false },
+    { "hyperdisk-throughput", 2048, 32768, 0, 0, 10, 600, .boots = false },
 };
 
 const struct disk_types gcp_disks = {

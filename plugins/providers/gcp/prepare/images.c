@@ -121,17 +121,14 @@ static int32_t choose_again(struct preparation *preparation, bool chosen[ARCHITE
         which[count] = i;
         questions[count++] = ask_recorded(preparation, i);
     }
-    int32_t code = count ? preparation_ask(preparation, questions, count) : MEMORIES_OK;
+    int32_t code = preparation_find(preparation, questions, count);
     for (size_t i = 0; !code && i < count; i++) {
-        if (questions[i].error.code && questions[i].reason != REASON_NOT_FOUND)
-            code = plugin_host->fail(preparation->call, &questions[i].error);
-        if (code || !is_withdrawn(&questions[i]))
+        if (!is_withdrawn(&questions[i]))
             continue;
         chosen[which[i]] = false;
         preparation_note(preparation, "image", "%s can't be had any more: new nodes get the newest one of its kind",
                          questions[i].path);
     }
-    answers_clear(questions, count);
     return code;
 }
 
@@ -149,10 +146,9 @@ int32_t images_choose(struct preparation *preparation)
         which[count] = i;
         questions[count++] = ask_configured(preparation, i);
     }
-    if (!code && count)
+    if (!code)
         code = preparation_ask(preparation, questions, count);
     for (size_t i = 0; !code && i < count; i++)
         code = take_image(preparation, which[i], &questions[i]);
-    answers_clear(questions, count);
     return code;
 }

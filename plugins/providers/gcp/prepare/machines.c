@@ -169,18 +169,16 @@ size_t machines_ask_ahead(struct preparation *preparation, struct question *ques
     guess_architectures(preparation);
     if (!names || *names) {
         const char *path = plugin_format(preparation->call, "projects/%s/aggregated/machineTypes", project);
-        questions[count++] = (struct question){ .action = "machineTypes.aggregatedList",
-                                                .path = names && path ? url_query(preparation->call, path, "filter",
-                                                                                  names, "maxResults", "500", NULL)
-                                                                      : NULL,
-                                                .member = "items" };
+        questions[count++] =
+            (struct question){ .action = "machineTypes.aggregatedList",
+                               .path = url_query(preparation->call, path, "filter", names, "maxResults", "500", NULL),
+                               .member = "items" };
     }
     if (wants_gpu(preparation)) {
         const char *path = plugin_format(preparation->call, "projects/%s/aggregated/acceleratorTypes", project);
-        questions[count++] =
-            (struct question){ .action = "acceleratorTypes.aggregatedList",
-                               .path = path ? url_query(preparation->call, path, "maxResults", "500", NULL) : NULL,
-                               .member = "items" };
+        questions[count++] = (struct question){ .action = "acceleratorTypes.aggregatedList",
+                                                .path = url_query(preparation->call, path, "maxResults", "500", NULL),
+                                                .member = "items" };
     }
     return count;
 }
@@ -207,7 +205,6 @@ static int32_t ask_custom(struct preparation *preparation, const char *type)
         else if (problem != MEMORIES_NOT_FOUND && problem != MEMORIES_INVALID)
             code = plugin_host->fail(preparation->call, &questions[i].error);
     }
-    answers_clear(questions, count);
     return code;
 }
 
@@ -229,9 +226,7 @@ static int32_t ask(struct preparation *preparation, bool with_named, const char 
                                                 .member = "items" };
     }
     int32_t code = preparation_ask(preparation, questions, count);
-    code = code ? code : take_answers(preparation, questions, count);
-    answers_clear(questions, count);
-    return code;
+    return code ? code : take_answers(preparation, questions, count);
 }
 
 /* ---- Offers ---- */
@@ -276,11 +271,7 @@ static const char *zones_with(struct preparation *preparation, const char *type,
 
 json_object *machine_find_type(const struct preparation *preparation, const char *name)
 {
-    json_object *types = gcp_preparing(preparation)->types;
-    for (size_t i = 0; i < json_count(types); i++)
-        if (!strcmp(name_of(json_at(types, i)), name))
-            return json_at(types, i);
-    return NULL;
+    return json_find(gcp_preparing(preparation)->types, "name", name);
 }
 
 /* The default, a general series, fewest processors, the cheaper series, least memory, no GPUs that nobody asked for,
@@ -374,8 +365,8 @@ static bool is_alike(const struct demand *one, const struct demand *other)
 int32_t machines_choose(struct preparation *preparation)
 {
     struct gcp_preparation *own = gcp_preparing(preparation);
-    own->types = json_object_new_array();
-    own->accelerators = json_object_new_array();
+    own->types = preparation_keep(preparation, json_object_new_array());
+    own->accelerators = preparation_keep(preparation, json_object_new_array());
     if (!own->types || !own->accelerators)
         return plugin_no_memory(preparation->call);
     int32_t code = ask(preparation, true, processors_wanted(preparation));

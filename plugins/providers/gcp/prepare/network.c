@@ -3,6 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/common/cloud/prepare/subnets.h"
@@ -47,7 +48,6 @@ static int32_t ask_mtu(struct preparation *preparation, const char *network)
     struct question question = { .action = "networks.get", .path = network };
     int32_t code = preparation_ask(preparation, &question, 1);
     take_mtu(preparation, "config.subnetwork", &question);
-    answers_clear(&question, 1);
     return code;
 }
 
@@ -69,7 +69,7 @@ static struct question ask_everywhere(const struct preparation *preparation, con
         plugin_format(preparation->call, "projects/%s/aggregated/%s", gcp_preparing(preparation)->project, collection);
     return (struct question){
         .action = action,
-        .path = path ? url_query(preparation->call, path, "fields", fields, "maxResults", "500", NULL) : NULL,
+        .path = url_query(preparation->call, path, "fields", fields, "maxResults", "500", NULL),
         .member = "items",
     };
 }
@@ -118,12 +118,10 @@ static int32_t ask_existing(struct preparation *preparation)
     struct question questions[QUESTIONS_AHEAD_MAX];
     size_t count;
     int32_t code = ask_named(preparation, questions, &count);
-    own->neighbours = json_object_new_array();
+    own->neighbours = preparation_keep(preparation, json_object_new_array());
     for (size_t i = 1; !code && i < count; i++)
-        for (size_t k = 0; k < json_count(questions[i].answer); k++)
-            preparation->failed |= json_add(own->neighbours, json_ref(json_at(questions[i].answer, k)));
-    own->subnetwork = json_ref(questions[0].answer);
-    answers_clear(questions, count);
+        preparation->failed |= json_add_all(own->neighbours, questions[i].answer);
+    own->subnetwork = questions[0].answer;
     return code;
 }
 
@@ -160,14 +158,12 @@ static int32_t ask_network(struct preparation *preparation, const char *path)
                            "the network %s is of the old kind, which has no subnets", path);
     if (!code)
         take_mtu(preparation, "config.vpc_network", &questions[0]);
-    own->foreign = json_object_new_array();
+    own->foreign = preparation_keep(preparation, json_object_new_array());
     for (size_t i = 0; !code && i < json_count(questions[1].answer); i++) {
         json_object *subnet = json_at(questions[1].answer, i);
-        const char *network = link_path(json_get_string(subnet, "network"));
-        if (network && !strcmp(network, path))
+        if (text_equals(link_path(json_get_string(subnet, "network")), path))
             preparation->failed |= json_add(own->foreign, json_ref(subnet));
     }
-    answers_clear(questions, count);
     return code;
 }
 

@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/common/cloud/prepare/logins.h"
 #include "plugins/common/cloud/prepare/operators.h"
@@ -60,6 +61,7 @@ static const struct preparation_terms terms = {
     .block_bits_most = GCP_BLOCK_BITS_MOST,
     .hosts_kept_first = GCP_HOSTS_KEPT,
     .hosts_kept_last = GCP_HOSTS_KEPT,
+    .disks = &gcp_disks,
     .is_regional = true,
     .image_key = "id",
     .region_hint = "add `region: us-west1` or another to the configuration, or set GOOGLE_REGION",
@@ -100,33 +102,21 @@ static int32_t choose_project(struct preparation *preparation)
     return calls_forget(preparation->cloud) ? plugin_no_memory(preparation->call) : MEMORIES_OK;
 }
 
-static int32_t judge_region(struct preparation *preparation, const struct question *question)
-{
-    if (!question->error.code)
-        return MEMORIES_OK;
-    if (question->reason != REASON_NOT_FOUND)
-        return plugin_host->fail(preparation->call, &question->error);
-    return plugin_fail(preparation->call, MEMORIES_INVALID, "config.region", REGION_HINT,
-                       "Google Cloud has no region %s", preparation->region);
-}
-
 /* What bears the marks of the same id was made elsewhere, or the network's name is taken. */
 static int32_t judge_networks(struct preparation *preparation, const struct question *question, const char *name)
 {
     const char *deployment = preparation->cloud->deployment;
-    if (question->error.code)
-        return plugin_host->fail(preparation->call, &question->error);
     for (size_t i = 0; i < json_count(question->answer); i++) {
         json_object *network = json_at(question->answer, i);
         const char *own = json_get_string(network, "name");
         const char *of = marks_get(preparation->call, network, MARK_DEPLOYMENT);
-        if (of && deployment && !strcmp(of, deployment))
+        if (text_equals(of, deployment))
             return plugin_fail(preparation->call, MEMORIES_CONFLICT, deployment,
                                "run the command again: the new deployment gets another id",
                                "there is a deployment %s in this project already, made elsewhere: the network %s has "
                                "its mark",
                                deployment, own);
-        if (name && own && !strcmp(own, name))
+        if (text_equals(own, name))
             return plugin_fail(preparation->call, MEMORIES_CONFLICT, "config.network.vpc_name",
                                "choose another name, or leave it out; to put nodes into a network that is there "
                                "already, give config.subnetwork or config.vpc_network",
@@ -164,13 +154,12 @@ static int32_t ask_place(struct preparation *preparation)
     struct question questions[2];
     size_t count = place_ask_ahead(preparation, questions);
     int32_t code = preparation_ask(preparation, questions, count);
-    if (!code)
-        code = judge_region(preparation, &questions[0]);
-    if (!code && count == 2)
-        code = judge_networks(preparation, &questions[1], new_network_name(preparation));
-    gcp_preparing(preparation)->region = json_ref(questions[0].answer);
-    answers_clear(questions, count);
-    return code;
+    gcp_preparing(preparation)->region = questions[0].answer;
+    if (!code && questions[0].reason == REASON_NOT_FOUND)
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.region", REGION_HINT,
+                           "Google Cloud has no region %s", preparation->region);
+    code = code ? code : answers_check(preparation, questions, count);
+    return code || count == 1 ? code : judge_networks(preparation, &questions[1], new_network_name(preparation));
 }
 
 static int32_t choose_zones(struct preparation *preparation)
@@ -215,11 +204,6 @@ static int32_t check_services(struct preparation *preparation)
 
 /* ---- The slot ---- */
 
-static int32_t check_disks(struct preparation *preparation)
-{
-    return disks_check_types(preparation, &gcp_disks);
-}
-
 static int32_t ask_ahead(struct preparation *preparation)
 {
     static questions_of_step *const askers[] = {
@@ -237,7 +221,7 @@ static preparation_step *const steps[] = {
     preparation_choose_region,
     preparation_read_demands,
     operators_ask,
-    check_disks,
+    disks_check,
     choose_logins,
     choose_project,
     ask_ahead,
@@ -255,13 +239,5 @@ static preparation_step *const steps[] = {
 int32_t gcp_prepare(void *instance, struct memories_call *call, const char *request)
 {
     struct gcp_preparation preparation = { 0 };
-    int32_t code = preparation_run(&preparation.common, &terms, instance, call, request, steps, ARRAY_COUNT(steps));
-    json_object_put(preparation.region);
-    json_object_put(preparation.totals);
-    json_object_put(preparation.types);
-    json_object_put(preparation.accelerators);
-    json_object_put(preparation.subnetwork);
-    json_object_put(preparation.neighbours);
-    json_object_put(preparation.foreign);
-    return code;
+    return preparation_run(&preparation.common, &terms, instance, call, request, steps, ARRAY_COUNT(steps));
 }

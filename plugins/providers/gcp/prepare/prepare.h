@@ -41,7 +41,7 @@
 struct gcp_preparation {
     struct preparation common; /* first: the steps know it by this */
     const char *project;
-    json_object *region;       /* as Google tells it, with its zones and quotas; owned, as are the others */
+    json_object *region;       /* as Google tells it, with its zones and quotas; kept by `common`, as are the others */
     json_object *totals;       /* the project, with its quotas for all regions; NULL: not known */
     json_object *types;        /* [machine type in a zone of the region]: those that may be chosen */
     json_object *accelerators; /* [accelerator type in a zone] that can be attached; NULL: not asked for */

@@ -251,8 +251,7 @@ static int32_t ask_totals(struct preparation *preparation)
     if (!quotas_ask_ahead(preparation, &question))
         return MEMORIES_OK;
     int32_t code = preparation_ask(preparation, &question, 1);
-    gcp_preparing(preparation)->totals = json_ref(question.answer);
-    answers_clear(&question, 1);
+    gcp_preparing(preparation)->totals = question.answer;
     return code;
 }
 

@@ -251,9 +251,9 @@ END_TEST
 
 /* ---- Disks ---- */
 
-static const struct disk_type types[] = { { "plain", 10, 1000, 0, 0, 0, 0, true },
-                                          { "fast", 4, 1000, 3000, 9000, 125, 500, false } };
-static const struct disk_types disk_types = { types, 2, "fast", 20, 100, NULL };
+static const struct disk_type types[] = { { "plain", 10, 1000, 0, 0, 0, 0, .boots = true },
+                                          { "fast", 4, 1000, 3000, 9000, 125, 500, .boots = false } };
+static const struct disk_types disk_types = { types, 2, "fast", 20, 100, NULL, false };
 
 static const struct {
     const char *node, *disks;
