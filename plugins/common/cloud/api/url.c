@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "sdk/kit/plugin.h"
 #include "sdk/kit/text.h"
 
 #define PORT_DIGITS "0123456789"
@@ -69,4 +70,13 @@ const char *url_query(struct memories_call *call, const char *path, ...)
     }
     va_end(pairs);
     return buffer_text(&text);
+}
+
+int32_t url_fetch(struct memories_call *call, struct memories_http_request request,
+                  const struct memories_http_response **response)
+{
+    const struct memories_http_request *list[] = { &request };
+    request.size = sizeof request;
+    request.body_bytes = request.body ? (uint32_t)strlen(request.body) : 0;
+    return plugin_http(call, list, 1, response);
 }

@@ -31,4 +31,8 @@ bool url_is_loopback(const char *url);
  * there is none. */
 const char *url_query(struct memories_call *call, const char *path, ...) __attribute__((sentinel));
 
+/* As plugin_http for one request, whose size is filled in, and the length of its body, which is text. */
+int32_t url_fetch(struct memories_call *call, struct memories_http_request request,
+                  const struct memories_http_response **response);
+
 #endif

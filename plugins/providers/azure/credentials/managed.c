@@ -103,10 +103,9 @@ static int32_t ask(struct memories_call *call, const char *url, const char *cons
                    const struct memories_http_response **response)
 {
     const struct memories_http_request request = {
-        .size = sizeof request, .timeout_ms = TIMEOUT_MS, .method = "GET", .url = url, .headers = headers
+        .timeout_ms = TIMEOUT_MS, .method = "GET", .url = url, .headers = headers
     };
-    const struct memories_http_request *list[] = { &request };
-    return plugin_http(call, list, 1, response);
+    return url_fetch(call, request, response);
 }
 
 /* The file that the agent names in "Basic realm=/var/opt/azcmagent/tokens/NAME.key". NULL: it is not one of the agent's

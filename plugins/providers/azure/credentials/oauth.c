@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/api/url.h"
 #include "plugins/providers/azure/api/request.h"
 #include "sdk/kit/header.h"
 #include "sdk/kit/plugin.h"
@@ -48,19 +49,10 @@ const char *azure_oauth_scope(const struct azure_search *search)
     return plugin_format(search->call, "%s/.default", search->cloud->services[search->service].audience);
 }
 
-static bool find_error(json_object *document, int number)
-{
-    json_object *numbers = json_get_array(document, "error_codes");
-    for (size_t i = 0; i < json_count(numbers); i++)
-        if (json_object_get_int(json_at(numbers, i)) == number)
-            return true;
-    return false;
-}
-
 static const char *find_hint(json_object *document)
 {
     for (size_t i = 0; i < ARRAY_COUNT(hints); i++)
-        if (find_error(document, hints[i].number))
+        if (json_has_int(json_get_array(document, "error_codes"), hints[i].number))
             return hints[i].hint;
     return "look at the credentials with: memories doctor azure";
 }
@@ -114,20 +106,15 @@ int32_t azure_oauth_exchange(const struct azure_search *search, const struct azu
     const char *form = url ? write_form(search, application) : NULL;
     if (!form)
         return url ? plugin_no_memory(call) : MEMORIES_INVALID; /* the second has been reported */
-    const struct memories_http_request request = { .size = sizeof request,
-                                                   .timeout_ms = TIMEOUT_MS,
-                                                   .method = "POST",
-                                                   .url = url,
-                                                   .headers = headers,
-                                                   .body = form,
-                                                   .body_bytes = (uint32_t)strlen(form) };
-    const struct memories_http_request *list[] = { &request };
-    int32_t code = plugin_http(call, list, 1, &response);
+    const struct memories_http_request request = {
+        .timeout_ms = TIMEOUT_MS, .method = "POST", .url = url, .headers = headers, .body = form
+    };
+    int32_t code = url_fetch(call, request, &response);
     if (code)
         return code;
     AUTO_JSON json_object *document = response->status ? json_tokener_parse(response->body) : NULL;
     const char *token = response->status == 200 ? json_get_string(document, "access_token") : NULL;
-    if (!token && clock_offset_ms && find_error(document, WRONG_TIME))
+    if (!token && clock_offset_ms && json_has_int(json_get_array(document, "error_codes"), WRONG_TIME))
         *clock_offset_ms = header_clock_offset_ms(call, response);
     if (!token && clock_offset_ms && *clock_offset_ms)
         return MEMORIES_OK;

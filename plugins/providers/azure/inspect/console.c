@@ -5,6 +5,7 @@
  * expires soon. The blob's host gets no access token.
  */
 #include "common/base/json.h"
+#include "plugins/common/cloud/api/url.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 #include "plugins/providers/azure/nodes/machines.h"
 
@@ -14,10 +15,9 @@ static int32_t read_blob(struct memories_call *call, const char *url, struct con
 {
     if (!url_read(url).is_https && !url_is_loopback(url))
         return plugin_fail(call, MEMORIES_FAILED, NULL, NULL, "Azure's URL of the serial log is not one of HTTPS");
-    const struct memories_http_request request = { .size = sizeof request, .method = "GET", .url = url };
-    const struct memories_http_request *requests[] = { &request };
+    const struct memories_http_request request = { .method = "GET", .url = url };
     const struct memories_http_response *response;
-    int32_t code = plugin_http(call, requests, 1, &response);
+    int32_t code = url_fetch(call, request, &response);
     if (code || response->status == 404) /* nothing is written yet */
         return code;
     if (response->status == 200)

@@ -8,6 +8,7 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/reason.h"
 #include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/url.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "sdk/kit/header.h"
 #include "sdk/kit/plugin.h"
@@ -41,15 +42,10 @@ static int32_t post(struct memories_call *call, const char *url, const char *typ
     const char *const headers[] = { type, header, NULL };
     if (!url || !body || (authorization && !header))
         return plugin_no_memory(call);
-    const struct memories_http_request request = { .size = sizeof request,
-                                                   .timeout_ms = TIMEOUT_MS,
-                                                   .method = "POST",
-                                                   .url = url,
-                                                   .headers = headers,
-                                                   .body = body,
-                                                   .body_bytes = (uint32_t)strlen(body) };
-    const struct memories_http_request *list[] = { &request };
-    return plugin_http(call, list, 1, response);
+    const struct memories_http_request request = {
+        .timeout_ms = TIMEOUT_MS, .method = "POST", .url = url, .headers = headers, .body = body
+    };
+    return url_fetch(call, request, response);
 }
 
 /* Reports why there is no token: what the transport, or the endpoint, said. */
@@ -106,10 +102,9 @@ int32_t oauth_exchange(struct memories_call *call, const struct oauth_request *r
 
 /* ---- Impersonation ---- */
 
-/* "https://…/serviceAccounts/a@p.iam.gserviceaccount.com:generateAccessToken" -> "a@p.iam.gserviceaccount.com" */
-static const char *principal_of(struct memories_call *call, const char *url)
+const char *oauth_impersonated(struct memories_call *call, const char *url)
 {
-    const char *slash = strrchr(url, '/');
+    const char *slash = url ? strrchr(url, '/') : NULL;
     return slash ? plugin_format(call, "%.*s", (int)strcspn(slash + 1, ":"), slash + 1) : NULL;
 }
 
@@ -143,7 +138,7 @@ int32_t oauth_impersonate(struct memories_call *call, const char *url, json_obje
             "whoever impersonates a service account needs the role roles/iam.serviceAccountTokenCreator on it");
     found->text = plugin_format(call, "%s", token);
     found->expires_ms = rfc3339_parse(json_get_string(document, "expireTime"));
-    found->principal = principal_of(call, url);
+    found->principal = oauth_impersonated(call, url);
     found->source =
         found->principal ? plugin_format(call, "%s, impersonated with %s", found->principal, found->source) : NULL;
     return found->text && found->source ? MEMORIES_OK : plugin_no_memory(call);

@@ -36,4 +36,7 @@ int32_t oauth_impersonate(struct memories_call *call, const char *url, json_obje
 /* "Basic …" for the client of an OAuth application; NULL without an id, or without memory (*failed). */
 const char *oauth_basic(struct memories_call *call, const char *id, const char *secret, bool *failed);
 
+/* "https://…/serviceAccounts/a@p.iam.gserviceaccount.com:generateAccessToken" -> "a@p.iam.gserviceaccount.com" */
+const char *oauth_impersonated(struct memories_call *call, const char *url);
+
 #endif

@@ -3,6 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 #include "plugins/providers/gcp/credentials/url.h"
@@ -24,14 +25,13 @@ static int32_t ask(const struct credential_search *search, const char *method, c
     const char *const headers[] = { header, NULL };
     const struct memories_http_response *response;
     const struct memories_http_request request = {
-        .size = sizeof request, .timeout_ms = TIMEOUT_MS, .method = method, .url = url, .headers = headers
+        .timeout_ms = TIMEOUT_MS, .method = method, .url = url, .headers = headers
     };
-    const struct memories_http_request *list[] = { &request };
     if (!url)
         return plugin_no_memory(search->call);
     if (!gcp_url_is_metadata(url))
         return credential_wrong_url(search, "credential_source", url, "http://169.254.169.254/…");
-    int32_t code = plugin_http(search->call, list, 1, &response);
+    int32_t code = url_fetch(search->call, request, &response);
     if (code)
         return code;
     if (response->status != 200)

@@ -4,8 +4,10 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/credentials/command.h"
 #include "plugins/common/cloud/credentials/file.h"
+#include "plugins/providers/gcp/credentials/oauth.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 #include "plugins/providers/gcp/credentials/url.h"
 #include "sdk/kit/plugin.h"
@@ -73,12 +75,11 @@ static int32_t from_url(const struct credential_search *search, json_object *sou
         return credential_wrong_url(search, "credential_source.url", url,
                                     "https://…, or a metadata server of this machine");
     const struct memories_http_request request = {
-        .size = sizeof request, .timeout_ms = URL_TIMEOUT_MS, .method = "GET", .url = url, .headers = headers
+        .timeout_ms = URL_TIMEOUT_MS, .method = "GET", .url = url, .headers = headers
     };
-    const struct memories_http_request *list[] = { &request };
     int32_t code = headers_of(search, source, headers);
     if (!code)
-        code = plugin_http(search->call, list, 1, &response);
+        code = url_fetch(search->call, request, &response);
     if (code || response->status == 200)
         return code ? code : take(search, source, response->body, url, subject);
     struct memories_error_detail error = {
@@ -128,13 +129,6 @@ static void add_variable(struct buffer *line, const char *name, const char *valu
     buffer_add(line, " ");
 }
 
-/* The account to be impersonated: …/serviceAccounts/ACCOUNT:generateAccessToken */
-static const char *account_of(struct memories_call *call, const char *url)
-{
-    const char *slash = url ? strrchr(url, '/') : NULL;
-    return slash ? plugin_format(call, "%.*s", (int)strcspn(slash + 1, ":"), slash + 1) : NULL;
-}
-
 /* Google's libraries run the words of the command as they are: no shell reads them. */
 static const char *line_of(const struct credential_search *search, json_object *document, json_object *program)
 {
@@ -146,7 +140,7 @@ static const char *line_of(const struct credential_search *search, json_object *
     add_variable(&line, "GOOGLE_EXTERNAL_ACCOUNT_INTERACTIVE", "0");
     add_variable(&line, "GOOGLE_EXTERNAL_ACCOUNT_REVOKE", "0");
     add_variable(&line, "GOOGLE_EXTERNAL_ACCOUNT_IMPERSONATED_EMAIL",
-                 account_of(search->call, json_get_string(document, "service_account_impersonation_url")));
+                 oauth_impersonated(search->call, json_get_string(document, "service_account_impersonation_url")));
     add_variable(&line, "GOOGLE_EXTERNAL_ACCOUNT_OUTPUT_FILE", json_get_string(program, "output_file"));
     for (const char *word = command; *(word += strspn(word, " \t\n")); word += strcspn(word, " \t\n")) {
         const char *copy = plugin_format(search->call, "%.*s", (int)strcspn(word, " \t\n"), word);
