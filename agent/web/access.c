@@ -12,7 +12,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
 #include "common/service/program/text_file.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 
 #define PAGE_TOKEN_FILE "page.token"
 #define METRICS_TOKEN_FILE "metrics.token"

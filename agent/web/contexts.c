@@ -8,7 +8,6 @@
 #include "agent/base/text.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/service/support/failure.h"
 
 /* For each use. */
 #define LENT_MAX 6

@@ -17,7 +17,7 @@
 #include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 
 /* The last lines of each log: of one node, and at least if there are many. */
 #define LINES_MOST 200

@@ -17,7 +17,7 @@
 #include "common/base/cleanup.h"
 #include "common/service/http/service.h"
 #include "common/service/program/sockets.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 
 #define DEFAULT_HOST "127.0.0.1"
 /* For a request to arrive. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/init/project.h"
+#include "common/product/packages.h"
 
 #define MANIFEST "package.json"
 /* Lists of requirements may include each other. */
@@ -18,9 +19,7 @@ static void add_database(struct project *project, const char *file)
 
 static void add_package(struct project *project, const char *name, const char *command)
 {
-    json_object *package = json_add_new_object(json_ensure_array(project->workload, "packages"));
-    project->no_memory |= json_set_string(package, "name", name) ||
-                          (command && json_add_string(json_set_new_array(package, "commands"), command));
+    project->no_memory |= !packages_add(project->workload, name, command);
 }
 
 /* ---- Python ---- */

@@ -14,9 +14,13 @@ bool json_has_int(json_object *array, int64_t number);
 /* The first element that has this member, or in which it is true; NULL if there is none. Borrowed. */
 json_object *json_find_having(json_object *array, const char *key);
 json_object *json_find_true(json_object *array, const char *key);
+/* As json_find, for a member that is a number. */
+json_object *json_find_int(json_object *array, const char *key, int64_t number);
 
 /* Gives `target` a reference to each member of `source`, which may be NULL. 0 or MEMORIES_NO_MEMORY. */
 int json_set_all(json_object *target, json_object *source);
+/* As json_add_all, for the elements that the array does not have yet. */
+int json_add_missing(json_object *array, json_object *elements);
 
 /* Like json_object_object_foreach, but `object` may be NULL, and neither variable has to be used. */
 #define json_each_member(object, key, value)                   \

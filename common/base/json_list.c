@@ -27,6 +27,22 @@ json_object *json_find_having(json_object *array, const char *key)
     return NULL;
 }
 
+json_object *json_find_int(json_object *array, const char *key, int64_t number)
+{
+    for (size_t i = 0; i < json_count(array); i++)
+        if (json_get_int(json_at(array, i), key, 0) == number)
+            return json_at(array, i);
+    return NULL;
+}
+
+int json_add_missing(json_object *array, json_object *elements)
+{
+    for (size_t i = 0; i < json_count(elements); i++)
+        if (!json_has(array, json_at(elements, i)) && json_add(array, json_ref(json_at(elements, i))))
+            return MEMORIES_NO_MEMORY;
+    return 0;
+}
+
 static const char *name_at(json_object *array, size_t index, const char *key)
 {
     return key ? json_get_string(json_at(array, index), key) : json_string_at(array, index);

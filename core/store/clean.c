@@ -11,14 +11,6 @@
 
 #define HIDDEN "(secret)"
 
-/* keys: as for store_open. */
-static bool is_harmless_key(const char *const *keys, const char *name)
-{
-    while (keys && *keys && strcmp(*keys, name) != 0)
-        keys++;
-    return keys && *keys;
-}
-
 /* Whether a member of a workload or service is never a secret. */
 static bool is_harmless_member(const char *name)
 {
@@ -46,7 +38,7 @@ static void clean_config(const struct store *store, json_object *config)
     if (!json_object_is_type(config, json_type_object))
         return;
     json_each_member(config, name, value) {
-        if (!is_harmless_key(store->harmless_keys, name))
+        if (!text_is_listed(name, store->harmless_keys))
             hide_texts(value);
     }
 }

@@ -126,9 +126,8 @@ static char *advise_choice(const struct node *node, json_object *value)
 
 static bool check_choices(struct checker *checker, const struct node *node, json_object *value)
 {
-    for (size_t i = 0; i < json_count(node->choices); i++)
-        if (json_equal(value, json_object_array_get_idx(node->choices, i)))
-            return true;
+    if (json_has(node->choices, value))
+        return true;
     if (checker_wants_message(checker)) {
         struct buffer expected = { 0 };
         describe_choices(&expected, node->choices);

@@ -8,7 +8,7 @@
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "node/acme/peer_report.h"
 #include "node/acme/renewer.h"
 

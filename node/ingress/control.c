@@ -12,8 +12,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "common/service/support/failure.h"
 #include "common/service/support/local_socket.h"
+#include "common/service/support/problem.h"
 #include "node/ingress/log.h"
 
 #define CHECK_WAIT_MS 10000

@@ -7,7 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "node/ingress/reconcile.h"
 #include "node/ingress/routes.h"
 #include "node/ingress/runtime.h"

@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/product/shipped_version.h"
-#include "common/service/support/failure.h"
 #include "node/ingress/control.h"
 #include "node/ingress/log.h"
 #include "node/ingress/status.h"

@@ -10,7 +10,7 @@
 #include "common/base/fnv.h"
 #include "common/service/gateway/haproxy.h"
 #include "common/service/program/scratch.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "node/ingress/runtime.h"
 #include "node/ingress/site_rules.h"
 

@@ -9,8 +9,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/service/support/failure.h"
 #include "common/service/support/local_socket.h"
+#include "common/service/support/problem.h"
 #include "node/ingress/runtime.h"
 
 #define SERVER_SOCKET "placeholder.sock"

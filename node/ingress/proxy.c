@@ -8,7 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/program/sockets.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "node/ingress/log.h"
 #include "node/ingress/reconcile.h"
 #include "node/ingress/routes.h"

@@ -6,7 +6,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/product/haproxy_cli.h"
-#include "common/service/support/failure.h"
 
 #define ANSWER_TIMEOUT_S 20
 

@@ -9,7 +9,6 @@
 #include "common/base/fnv.h"
 #include "common/service/json/json_members.h"
 #include "common/service/program/text_file.h"
-#include "common/service/support/failure.h"
 #include "node/ingress/routes.h"
 
 #define DEFAULT_HOLD_S 90

@@ -16,10 +16,7 @@
 static json_object *find_source(json_object *set)
 {
     json_object *copies = json_get_array(set, "copies"), *best = lineage_best(set, copies);
-    for (size_t i = 0; !best && i < json_count(copies); i++)
-        if (json_get_bool(json_at(copies, i), "current", false))
-            return json_at(copies, i);
-    return best;
+    return best ? best : json_find_true(copies, "current");
 }
 
 /* Whether a backup of this copy has all that the last one of the set had. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/text.h"
+#include "common/product/packages.h"
 #include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -105,16 +106,6 @@ static int add_files(json_object *files, const char *node)
            add_file(files, SHIPMENT_PRIVATE "node.key", "secret", key, "0600");
 }
 
-static int add_python(json_object *bootstrap)
-{
-    json_object *packages = json_ensure_array(bootstrap, "packages");
-    if (json_find(packages, "name", "python3"))
-        return 0;
-    json_object *package = json_object_new_object();
-    return json_add(packages, package) || json_set_string(package, "name", "python3") ||
-           json_add_string(json_set_new_array(package, "commands"), "python3");
-}
-
 static int set_receiver_command(json_object *receiver, json_object *shipment, const char *address,
                                 const char *advertised)
 {
@@ -136,7 +127,8 @@ static int add_receiver(json_object *services, json_object *shipment)
 static int bring_receiver(json_object *node)
 {
     json_object *bootstrap = json_get_object(node, "bootstrap");
-    return add_files(json_ensure_array(bootstrap, "files"), json_get_string(node, "name")) || add_python(bootstrap) ||
+    return add_files(json_ensure_array(bootstrap, "files"), json_get_string(node, "name")) ||
+           packages_require(bootstrap, "python3", "python3") ||
            add_receiver(json_ensure_array(bootstrap, "services"), shipment_of(node));
 }
 

@@ -62,11 +62,8 @@ static int put_sites(struct session *session, json_object *sites, json_object *h
         warn_of_records(session, "create", records, former);
         warn_of_records(session, "remove", former, records);
     }
-    json_object *others = json_get_array(result, "endpoints");
-    for (size_t i = 0; i < json_count(others); i++)
-        if (!json_has(urls, json_at(others, i)) && json_add(urls, json_ref(json_at(others, i))))
-            return MEMORIES_NO_MEMORY;
-    return json_set_new(result, "endpoints", STEAL(urls)) || json_set_new(result, "dns_records", STEAL(records));
+    return json_add_missing(urls, json_get_array(result, "endpoints")) ||
+           json_set_new(result, "endpoints", STEAL(urls)) || json_set_new(result, "dns_records", STEAL(records));
 }
 
 /* Without a balancer nothing else leads clients to another gateway. */

@@ -48,8 +48,6 @@ struct log_read {
     struct log_position head;
     enum log_end end;
     uint32_t oldest_key; /* of the objects that were read */
-    int64_t now_ms;      /* the clock of the place */
-    int64_t *written_ms; /* for log_age_ms */
     bool has_sound_lock; /* that test has passed */
 };
 
@@ -57,15 +55,12 @@ struct log_read {
  * before, which saves one. It fails if the place does; otherwise look at the error of each read. */
 int log_read(struct log_read *reads, size_t count, const struct place_request *preview, struct place_limits limits,
              memories_error **error);
-/* The same by two GETs for each log, for at most one new entry and without times. A read with an error tells nothing:
+/* The same by two GETs for each log, for at most one new entry. A read with an error tells nothing:
  * the log may merely have been compacted. `from` has to be a position in it. */
 int log_poll(struct log_read *reads, size_t count, struct place_limits limits, memories_error **error);
 /* How far a log goes that may be damaged; 0: it is empty. What a failed log_replace has left does not count. */
 int log_last_number(const struct log *log, int64_t *number, struct place_limits limits, memories_error **error);
 void log_reads_clear(struct log_read *reads, size_t count);
-/* How old an entry up to the head was at the read, by the clock of the place, which may count whole seconds. One before
- * the snapshot has the age of the snapshot's entry. */
-int64_t log_age_ms(const struct log_read *read, int64_t number);
 
 /* ---- Writing ---- */
 

@@ -44,7 +44,6 @@ void log_reads_clear(struct log_read *reads, size_t count)
     for (size_t i = 0; i < count; i++) {
         drop_entries(&reads[i]);
         free(reads[i].entries);
-        free(reads[i].written_ms);
         memories_error_free(reads[i].error);
         reads[i] = (struct log_read){ .log = reads[i].log, .from = reads[i].from, .tests_lock = reads[i].tests_lock };
     }
@@ -53,14 +52,6 @@ void log_reads_clear(struct log_read *reads, size_t count)
 static int64_t oldest_entry(const struct log_read *read)
 {
     return read->head.snapshot ? read->head.snapshot : 1;
-}
-
-int64_t log_age_ms(const struct log_read *read, int64_t number)
-{
-    if (!read->written_ms || number > read->head.number)
-        return 0;
-    int64_t written_ms = read->written_ms[number > oldest_entry(read) ? number - oldest_entry(read) : 0];
-    return read->now_ms > written_ms ? read->now_ms - written_ms : 0;
 }
 
 /* ---- What the listing tells ---- */
@@ -86,14 +77,12 @@ static int name_gap(const struct reading *reading, const char *folder, int64_t g
     return object_missing(place, either ? either : entry.text, &read->error);
 }
 
-static int note_times(struct reading *reading, const char *folder)
+static int check_sizes(struct reading *reading, const char *folder)
 {
     struct log_read *read = reading->read;
     size_t count = (size_t)(reading->last - oldest_entry(read)) + 1;
-    read->now_ms = reading->listing->now_ms;
-    read->written_ms = calloc(count, sizeof *read->written_ms);
     read->entries = calloc(count, sizeof *read->entries);
-    if (!read->written_ms || !read->entries)
+    if (!read->entries)
         return error_no_memory(&read->error);
     int64_t room = READ_BYTES_MAX;
     for (size_t i = 0; i < reading->listing->object_count; i++) {
@@ -101,7 +90,6 @@ static int note_times(struct reading *reading, const char *folder)
         int64_t number = layout_number(object->name, folder, LAYOUT_ENTRY);
         if (number < oldest_entry(read) || number > reading->last)
             continue;
-        read->written_ms[number - oldest_entry(read)] = object->modified_ms;
         if (object->bytes > (int64_t)PLACE_CONTENT_MAX || object->bytes > room)
             return object_damaged(read->log.team->place, object->name, "is too large", &read->error);
         room -= object->bytes;
@@ -128,7 +116,7 @@ static int plan(struct reading *reading, struct object_batch *gets)
     if (reading->first > reading->last)
         return object_set_back(log->team->place, layout_record(log, reading->first, LAYOUT_ENTRY).text, "is missing",
                                &read->error);
-    int code = note_times(reading, folder.text);
+    int code = check_sizes(reading, folder.text);
     if (code)
         return code;
     reading->request = gets->count;

@@ -137,12 +137,6 @@ uint32_t team_key_count(struct team *team)
     return team->catalog.key_count;
 }
 
-bool team_is_rekeying(struct team *team)
-{
-    HOLD(team);
-    return team->catalog.oldest_key < team->catalog.key_count;
-}
-
 bool team_key(struct team *team, uint32_t number, struct key *key)
 {
     HOLD(team);

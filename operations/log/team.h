@@ -87,7 +87,6 @@ int team_backup_secret_of(const char *passphrase, char secret[TEAM_SECRET_BYTES]
  * 3. team_rekey_end removes the logs that have ended. From then on objects with former keys are refused.
  *    MEMORIES_BUSY: a log has not had step 2. */
 int team_rekey_begin(struct team *team, const char *passphrase, struct place_limits limits, memories_error **error);
-bool team_is_rekeying(struct team *team);
 int team_rekey_end(struct team *team, struct place_limits limits, memories_error **error);
 
 #endif

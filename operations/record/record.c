@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -12,10 +13,7 @@ bool record_is_under_way(const char *status)
 {
     static const char *const under_way[] = { "deploying", "updating", "scaling",   "healing",  "resuming",
                                              "stopping",  "deleting", "restoring", "rotating", "restarting" };
-    for (size_t i = 0; i < ARRAY_COUNT(under_way); i++)
-        if (!strcmp(status, under_way[i]))
-            return true;
-    return false;
+    return text_is_among(status, under_way, ARRAY_COUNT(under_way));
 }
 
 bool record_is_interrupted(json_object *record)

@@ -356,10 +356,8 @@ void session_free(struct session *session)
 
 static int note_changes(struct session *session, json_object *changes, memories_error **error)
 {
-    json_each_member(changes, key, value) {
-        if (json_set(session->record, key, json_ref(value)))
-            return error_no_memory(error);
-    }
+    if (json_set_all(session->record, changes))
+        return error_no_memory(error);
     if (record_choices(changes))
         admission_learn(&session->admission, session->record);
     return 0;

@@ -6,6 +6,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/product/notes.h"
+#include "common/product/packages.h"
 #include "plugins/common/server.h"
 #include "plugins/common/worker.h"
 
@@ -213,9 +214,7 @@ void server_add_gateway_options(const struct server_plan *plan, json_object *com
 
 void server_add_bare(struct spec *spec, json_object *bootstrap, const char *role)
 {
-    json_object *package = json_add_new_object(json_ensure_array(bootstrap, "packages"));
-    spec->failed |= json_set_string(package, "name", SERVICE);
-    spec->failed |= json_add_string(json_set_new_array(package, "commands"), SERVICE);
+    spec->failed |= !packages_add(bootstrap, SERVICE, SERVICE);
     json_object *service = json_add_new_object(json_ensure_array(bootstrap, "services"));
     spec->failed |= json_set_string(service, "name", SERVICE);
     SPEC_ADD_WORDS(spec, json_set_new_array(service, "command"), SERVICE, "--listen", "%a", "--port",

@@ -2,23 +2,12 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/product/packages.h"
 #include "common/product/sites.h"
 #include "sdk/kit/balancer.h"
 
 #define PROXY "haproxy"
 #define PEERS_MAX 16 /* every gateway asks each of them */
-
-/* Other nodes install it when they get the gateway. On this machine memories installs nothing. */
-static void require(struct spec *spec, json_object *bootstrap, const char *program)
-{
-    json_object *packages = json_ensure_array(bootstrap, "packages");
-    for (size_t i = 0; i < json_count(packages); i++)
-        if (text_equals(json_get_string(json_at(packages, i), "name"), program))
-            return;
-    json_object *package = json_add_new_object(packages);
-    spec->failed |= json_set_string(package, "name", program);
-    SPEC_ADD_WORDS(spec, json_set_new_array(package, "commands"), program);
-}
 
 void balancer_add_to_node(const struct balancer_setup *plan, struct spec *spec, json_object *bootstrap)
 {
@@ -32,11 +21,12 @@ void balancer_add_to_node(const struct balancer_setup *plan, struct spec *spec, 
         spec->failed |= json_set_string(file, "path", plan->files[i].path);
         spec->failed |= json_set_string(file, plan->files[i].is_source ? "source" : "content", plan->files[i].content);
     }
+    /* Other nodes install these when they get the gateway. On this machine memories installs nothing. */
     if (!json_get_bool(spec->request, "on_this_machine", false))
         return;
-    require(spec, bootstrap, PROXY);
+    spec->failed |= packages_require(bootstrap, PROXY, PROXY);
     if (json_get(json_get(spec->document, "load_balancer"), "acme"))
-        require(spec, bootstrap, SITES_ACME_CLIENT);
+        spec->failed |= packages_require(bootstrap, SITES_ACME_CLIENT, SITES_ACME_CLIENT);
 }
 
 /* Returns whether the node has a gateway. */

@@ -116,14 +116,6 @@ const struct balancer_offer *balancer_find_offer(const struct balancer_options *
     return NULL;
 }
 
-static bool has_port(json_object *ports, const char *key, int port)
-{
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_get_int(json_at(ports, i), key, 0) == port)
-            return true;
-    return false;
-}
-
 int32_t balancer_refuse_port(struct memories_call *call, const struct balancer_options *options, const char *where,
                              int port)
 {
@@ -181,7 +173,7 @@ static int32_t check_port(const struct planner *planner, json_object *asked, con
                            "port %d belongs to %s", port, sites_where(planner->spec));
     if (!offer)
         return balancer_refuse_port(call, planner->options, where, inner_port(asked));
-    if (has_port(planner->ports, "port", port))
+    if (json_find_int(planner->ports, "port", port))
         return plugin_fail(call, MEMORIES_INVALID, where, "list each port once", "port %d is listed twice", port);
     int first =
         spec_inner_port(planner->spec, balancer_is_direct(planner->spec) ? SERVER_ASIDE_PORT : RESERVED_PORT_FIRST);
@@ -210,7 +202,7 @@ static int choose_node_port(const struct planner *planner, int port)
     if (!planner->options->shares_ports || (is_free && balancer_is_direct(planner->spec)))
         return port;
     int chosen = GATEWAY_PORT_BASE + port % GATEWAY_PORT_SPAN;
-    while (balancer_find_offer(planner->options, chosen) || has_port(planner->ports, "node_port", chosen) ||
+    while (balancer_find_offer(planner->options, chosen) || json_find_int(planner->ports, "node_port", chosen) ||
            (json_get(asked_of(planner->spec), "ports") && balancer_displaces(planner->spec, chosen)))
         chosen++;
     return chosen;
@@ -388,7 +380,7 @@ static int32_t choose_routed_port(struct planner *planner, int port, int *chosen
 {
     struct spec *spec = planner->spec;
     *chosen = spec_use_inner_port(spec, port == SITE_HTTPS_PORT ? ROUTED_HTTPS_PORT : ROUTED_HTTP_PORT);
-    if (balancer_find_offer(planner->options, *chosen) || has_port(planner->ports, "port", *chosen))
+    if (balancer_find_offer(planner->options, *chosen) || json_find_int(planner->ports, "port", *chosen))
         return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec), "choose another port in its place",
                            "sites need port %d, but the deployment uses it", *chosen);
     spec->failed |= json_set_bool(json_get(spec->document, "load_balancer"), "shared", true) ||
@@ -439,8 +431,8 @@ static int32_t add_unlisted_port(struct planner *planner, const struct balancer_
 {
     struct spec *spec = planner->spec;
     bool has_site = sites_lead_to(spec, offer->port);
-    bool is_needed =
-        has_site && offer->is_server && !planner->options->shares_ports && !has_port(planner->ports, "to", offer->port);
+    bool is_needed = has_site && offer->is_server && !planner->options->shares_ports &&
+                     !json_find_int(planner->ports, "to", offer->port);
     if (!is_needed && !is_implied(spec, offer->port))
         return MEMORIES_OK;
     if (has_site && !offer->is_server)

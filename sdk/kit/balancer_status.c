@@ -20,11 +20,8 @@ json_object *balancer_port_to(json_object *spec, int port)
 
 int balancer_bypass(json_object *spec, int port)
 {
-    json_object *redirects = json_get_array(spec, "redirects");
-    for (size_t i = 0; i < json_count(redirects); i++)
-        if (json_get_int(json_at(redirects, i), "to", 0) == port)
-            return (int)json_get_int(json_at(redirects, i), "port", 0);
-    return port;
+    json_object *redirect = json_find_int(json_get_array(spec, "redirects"), "to", port);
+    return (int)json_get_int(redirect, "port", port);
 }
 
 static json_object *planned(json_object *request, const char *member)

@@ -17,11 +17,8 @@ static const char *host_of(struct spec *spec, json_object *site)
 
 const char *sites_host_of(struct spec *spec, int port)
 {
-    json_object *sites = sites_of(spec->document);
-    for (size_t i = 0; i < json_count(sites); i++)
-        if (json_get_int(json_at(sites, i), "to", 0) == port)
-            return host_of(spec, json_at(sites, i));
-    return NULL;
+    json_object *site = json_find_int(sites_of(spec->document), "to", port);
+    return site ? host_of(spec, site) : NULL;
 }
 
 static void fill_route(struct spec *spec, json_object *route, json_object *site, const struct balancer_offer *offer)

@@ -60,10 +60,8 @@ static int compare_blocks(const void *one, const void *other)
 static int add_blocks(json_object *all, json_object *team)
 {
     json_each_member(team, name, machine) {
-        json_object *blocks = json_get_array(machine, "blocks");
-        for (size_t i = 0; i < json_count(blocks); i++)
-            if (!json_has_string(all, json_string_at(blocks, i)) && json_add_string(all, json_string_at(blocks, i)))
-                return -1;
+        if (json_add_missing(all, json_get_array(machine, "blocks")))
+            return -1;
     }
     json_object_array_sort(all, compare_blocks);
     return 0;

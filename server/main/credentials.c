@@ -4,7 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "common/service/program/text_file.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 
 int credentials_read_tokens(const struct options *options, struct tokens *tokens, struct problem *problem)
 {

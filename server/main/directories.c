@@ -11,7 +11,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "server/store/files.h"
 
 #define ORDER_FILE "notes.begin"

@@ -7,7 +7,7 @@
 #include "common/product/notes.h"
 #include "common/product/wrap.h"
 #include "common/service/program/sockets.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "server/main/directories.h"
 #include "server/main/serve.h"
 

@@ -10,7 +10,6 @@
 #include "common/product/shipped_version.h"
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
-#include "common/service/support/failure.h"
 #include "server/api/api.h"
 #include "server/main/credentials.h"
 #include "server/main/directories.h"

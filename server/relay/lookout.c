@@ -8,7 +8,7 @@
 
 #include "common/base/clock.h"
 #include "common/service/http/relayed.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "server/relay/refusal.h"
 
 #define PAUSE_MS 1000

@@ -30,14 +30,4 @@ static inline float context_share(const struct view *view, const struct entry *l
                                               : shares[CONTEXT_NOTES + offset] * cohesion->of_all;
 }
 
-static inline size_t context_begin(size_t position)
-{
-    return position > CONTEXT_NOTES ? position - CONTEXT_NOTES : 0;
-}
-
-static inline size_t context_end(const struct view *view, size_t position)
-{
-    return position + CONTEXT_NOTES < view->count ? position + CONTEXT_NOTES + 1 : view->count;
-}
-
 #endif

@@ -11,7 +11,7 @@
 #include "common/base/fs.h"
 #include "common/base/io.h"
 #include "common/service/gateway/configuration.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 
 #define NAME_BYTES 64
 #define PEM_BYTES_MAX (1 << 20)

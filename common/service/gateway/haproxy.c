@@ -15,7 +15,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/io.h"
-#include "common/service/support/failure.h"
 #include "common/service/support/local_socket.h"
 
 #define READY_FILE "ready.cfg"

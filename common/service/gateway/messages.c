@@ -7,8 +7,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "common/service/support/failure.h"
-
 static void *pass_on(void *context)
 {
     struct messages *messages = context;

@@ -11,7 +11,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/service/support/failure.h"
 #include "common/service/support/local_socket.h"
 
 #define PIECE_BYTES (16 << 10)

@@ -10,7 +10,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
-#include "common/service/support/failure.h"
 
 #define SCRATCH_PREFIX "memories-server-tmp."
 #define SCRATCH_ATTEMPTS 5

@@ -10,7 +10,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/tcp.h"
-#include "common/service/support/failure.h"
 
 #define CHECK_TIMEOUT_S 3
 /* Otherwise the kernel keeps megabytes for each client that does not read. Connections inherit it from the listener. */

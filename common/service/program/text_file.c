@@ -8,7 +8,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/encoding.h"
 #include "common/base/fs.h"
-#include "common/service/support/failure.h"
 
 #define FILE_BYTES_MAX ((size_t)2 << 20)
 

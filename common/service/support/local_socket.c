@@ -6,8 +6,6 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "common/service/support/failure.h"
-
 static int open_socket(const char *directory, const char *name, struct sockaddr_un *address, int *fd,
                        struct problem *problem)
 {

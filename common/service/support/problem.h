@@ -22,5 +22,7 @@ int problem_invalid(struct problem *problem, const char *where, const char *form
 /* Puts the place of the enclosing value before `where`: "memories[3]" and "time" give "memories[3].time". */
 int problem_within(struct problem *problem, const char *format, ...) __attribute__((format(printf, 2, 3)));
 int problem_no_memory(struct problem *problem);
+/* A problem that ends the program, so that only its message counts. */
+#define FAIL(problem, ...) problem_set(problem, 500, "internal_error", __VA_ARGS__)
 
 #endif

@@ -37,11 +37,7 @@ static const char *status_under_way(const struct change *change, json_object *re
 
 static int refuse_undelete(struct session *session, const struct change *change, memories_error **error)
 {
-    if (!change->goal || !strcmp(change->goal, "deleted") || strcmp(record_goal(session->record), "deleted") != 0)
-        return 0;
-    error_set(error, MEMORIES_CONFLICT, "%s is being deleted", session->id);
-    error_hint(error, "finish with: memories delete %s", session->id);
-    return MEMORIES_CONFLICT;
+    return change->goal && strcmp(change->goal, "deleted") ? session_refuse_deleted(session, error) : 0;
 }
 
 static int require_power(struct session *session, const struct change *change, memories_error **error)

@@ -40,13 +40,7 @@ static json_object *choose_nodes(struct session *session, const char *const *giv
 static int add_pending(const struct session *session, json_object *names)
 {
     json_object *pending = pending_get(session->record, PENDING_RESTART);
-    json_object *nodes = json_get(pending, "service") ? NULL : json_get_array(pending, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *name = json_string_at(nodes, i);
-        if (!json_has_string(names, name) && json_add_string(names, name))
-            return MEMORIES_NO_MEMORY;
-    }
-    return 0;
+    return json_get(pending, "service") ? 0 : json_add_missing(names, json_get_array(pending, "nodes"));
 }
 
 static int record_turns(struct session *session, const char *const *nodes, memories_error **error)

@@ -22,14 +22,14 @@
 /* loader.py */
 extern const char script_loader[];
 
-struct restoration {
+struct restore {
     struct memories_call *call;
     const char *dump;       /* the path of the seed; NULL for a node that gets none */
     const char *etcd_flags; /* the content of ETCD_FLAGS */
 };
 
 /* Returns 0, or an errno value. */
-typedef int fill_function(const struct restoration *restoration, int directory);
+typedef int fill_function(const struct restore *restore, int directory);
 
 static int create_file(int directory, const char *name)
 {
@@ -54,12 +54,12 @@ static int write_file(int directory, const char *name, const char *text)
     return file < 0 ? errno : finish(file, dprintf(file, "%s\n", text) < 0 ? errno : 0);
 }
 
-static int fill_etcd(const struct restoration *restoration, int directory)
+static int fill_etcd(const struct restore *restore, int directory)
 {
     if (mkdirat(directory, "member", 0700) || mkdirat(directory, "member/wal", 0700) ||
         mkdirat(directory, SPEC_ETCD_PERMIT, 0700))
         return errno;
-    return write_file(directory, ETCD_FLAGS, restoration->etcd_flags);
+    return write_file(directory, ETCD_FLAGS, restore->etcd_flags);
 }
 
 static int copy(struct memories_call *call, int from, int to)
@@ -73,24 +73,24 @@ static int copy(struct memories_call *call, int from, int to)
     return 0;
 }
 
-static int add_seed(const struct restoration *restoration, int directory)
+static int add_seed(const struct restore *restore, int directory)
 {
     int number = write_file(directory, LOADER, script_loader);
     if (number)
         return number;
-    int dump = open(restoration->dump, O_RDONLY | O_CLOEXEC);
+    int dump = open(restore->dump, O_RDONLY | O_CLOEXEC);
     if (dump < 0)
         return errno;
     int seed = create_file(directory, SEED);
-    number = finish(dump, seed < 0 ? errno : finish(seed, copy(restoration->call, dump, seed)));
+    number = finish(dump, seed < 0 ? errno : finish(seed, copy(restore->call, dump, seed)));
     if (!number)
         number = share(directory, LOADER, 0660);
     return number ? number : share(directory, SEED, 0660);
 }
 
-static int fill_postgres(const struct restoration *restoration, int directory)
+static int fill_postgres(const struct restore *restore, int directory)
 {
-    int number = restoration->dump ? add_seed(restoration, directory) : 0;
+    int number = restore->dump ? add_seed(restore, directory) : 0;
     return number ? number : share(directory, ".", 0770);
 }
 
@@ -100,35 +100,35 @@ static bool is_private(int directory)
     return !fstat(directory, &info) && info.st_uid == geteuid() && !(info.st_mode & (S_IWGRP | S_IWOTH));
 }
 
-static int32_t make_target(const struct restoration *restoration, const char *path, fill_function *fill)
+static int32_t make_target(const struct restore *restore, const char *path, fill_function *fill)
 {
     if (!path)
-        return plugin_fail(restoration->call, MEMORIES_INTERNAL, NULL, NULL, "the request of restore lacks a target");
+        return plugin_fail(restore->call, MEMORIES_INTERNAL, NULL, NULL, "the request of restore lacks a target");
     int target = mkdir(path, 0700) ? -1 : open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    int number = target < 0 ? errno : finish(target, is_private(target) ? fill(restoration, target) : EEXIST);
+    int number = target < 0 ? errno : finish(target, is_private(target) ? fill(restore, target) : EEXIST);
     if (number == ECANCELED)
         return MEMORIES_CANCELLED;
-    return number ? plugin_fail_errno(restoration->call, number, NULL, NULL, "can't create %s", path) : MEMORIES_OK;
+    return number ? plugin_fail_errno(restore->call, number, NULL, NULL, "can't create %s", path) : MEMORIES_OK;
 }
 
 /* The members' own flags tell how they once came together, which may have been with nodes that have left. */
-static int32_t found_etcd(struct restoration *restoration, json_object *request)
+static int32_t found_etcd(struct restore *restore, json_object *request)
 {
     json_object *nodes = json_get_array(request, "nodes");
     int port = postgres_port(json_get(json_get(request, "spec"), "postgres"), PORT_ETCD_PEER);
-    struct buffer flags = plugin_buffer(restoration->call);
+    struct buffer flags = plugin_buffer(restore->call);
     buffer_printf(&flags, "--initial-cluster-state=new --initial-cluster-token=%s --initial-cluster",
                   json_get_string(request, "token"));
     for (size_t i = 0; i < json_count(nodes); i++) {
         const char *name = json_get_string(json_at(nodes, i), "name");
         const char *address = json_get_string(json_get(json_at(nodes, i), "outputs"), "private_address");
         if (!name || !address)
-            return plugin_fail(restoration->call, MEMORIES_CONFLICT, name, "replace it first: memories heal",
+            return plugin_fail(restore->call, MEMORIES_CONFLICT, name, "replace it first: memories heal",
                                "the node has no address");
         buffer_printf(&flags, "%c%s=https://%s:%d", i ? ',' : '=', name, address, port);
     }
-    restoration->etcd_flags = buffer_text(&flags);
-    return restoration->etcd_flags ? MEMORIES_OK : plugin_no_memory(restoration->call);
+    restore->etcd_flags = buffer_text(&flags);
+    return restore->etcd_flags ? MEMORIES_OK : plugin_no_memory(restore->call);
 }
 
 /* An empty seed would begin an empty database. */
@@ -148,19 +148,19 @@ int32_t postgres_restore(struct memories_call *call, const char *text)
     AUTO_JSON json_object *request = plugin_parse(call, text, "request of restore");
     if (!request)
         return MEMORIES_INTERNAL;
-    struct restoration restoration = { .call = call, .dump = json_get_string(request, "file") };
-    if (!restoration.dump || !json_get_string(request, "token"))
+    struct restore restore = { .call = call, .dump = json_get_string(request, "file") };
+    if (!restore.dump || !json_get_string(request, "token"))
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request of restore has no file or token");
-    int32_t code = check_dump(call, restoration.dump);
+    int32_t code = check_dump(call, restore.dump);
     if (!code)
-        code = found_etcd(&restoration, request);
+        code = found_etcd(&restore, request);
     json_object *nodes = json_get_array(request, "nodes");
     for (size_t i = 0; !code && i < json_count(nodes); i++) {
         json_object *targets = json_get(json_get(request, "targets"), json_get_string(json_at(nodes, i), "name"));
-        code = make_target(&restoration, json_get_string(targets, "%d/etcd"), fill_etcd);
+        code = make_target(&restore, json_get_string(targets, "%d/etcd"), fill_etcd);
         if (!code)
-            code = make_target(&restoration, json_get_string(targets, "%d/postgres"), fill_postgres);
-        restoration.dump = NULL;
+            code = make_target(&restore, json_get_string(targets, "%d/postgres"), fill_postgres);
+        restore.dump = NULL;
     }
     return code ? code : plugin_result(call, json_object_new_object());
 }

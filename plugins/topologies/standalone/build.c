@@ -6,6 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/product/packages.h"
 #include "common/product/specifiers.h"
 
 #define KEY "config.workload.build"
@@ -19,18 +20,6 @@ static const struct {
     { "node", "nodejs", "node" },
     { "node", "npm", "npm" },
 };
-
-/* The list is copied, since a bootstrap shares it with the configuration. */
-int package_require(json_object *holder, const char *name, const char *command)
-{
-    AUTO_JSON json_object *others = json_ref(json_get_array(holder, "packages"));
-    if (json_find(others, "name", name))
-        return 0;
-    json_object *packages = json_set_new_array(holder, "packages");
-    json_object *package = json_add_all(packages, others) ? NULL : json_add_new_object(packages);
-    return json_set_string(package, "name", name) ||
-           (command && json_add_string(json_set_new_array(package, "commands"), command));
-}
 
 /* The number of names in a path; -1 if it is absolute or has "..". */
 static int depth_of(const char *path)
@@ -92,7 +81,7 @@ int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootst
         return code;
     for (size_t i = 0; i < ARRAY_COUNT(tools); i++)
         if (text_equals(language, tools[i].language))
-            spec->failed |= package_require(bootstrap, tools[i].package, tools[i].command);
+            spec->failed |= packages_require(bootstrap, tools[i].package, tools[i].command);
     json_object *build = json_set_new_object(json_get(bootstrap, "shipment"), "build");
     spec->failed |= json_set_int(build, "timeout_s", json_get_int(asked, "timeout_s", TIMEOUT_S));
     spec->failed |= json_set_bool(build, "in_backups", json_get_bool(asked, "in_backups", true));

@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/packages.h"
 #include "common/product/specifiers.h"
 
 #define SERVICE "memories-database"
@@ -43,8 +44,8 @@ static void add_variables(struct spec *spec, json_object *workload)
  * Debian's own cluster. A host that has any version has the command, and gets nothing. */
 static void add_packages(struct spec *spec, json_object *workload)
 {
-    spec->failed |= package_require(workload, "postgresql", "pg_ctlcluster") ||
-                    package_require(workload, "postgresql-common", "pg_ctlcluster");
+    spec->failed |= packages_require(workload, "postgresql", "pg_ctlcluster") ||
+                    packages_require(workload, "postgresql-common", "pg_ctlcluster");
 }
 
 static void add_program(struct spec *spec, json_object *workload)

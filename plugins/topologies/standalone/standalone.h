@@ -66,9 +66,6 @@ void shipment_add(struct spec *spec, json_object *workload, json_object *bootstr
 
 /* ---- build.c: workload.build: what the node makes of the shipped directory; node/updater/build.py runs it ---- */
 
-/* Adds a package to a workload or a bootstrap that lacks it. `command`, which it brings, may be NULL. */
-int package_require(json_object *holder, const char *name, const char *command);
-
 /* Adds the build, if the workload has one, to the bootstrap's shipment, and its tools to the packages. */
 int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootstrap);
 

@@ -102,7 +102,7 @@ static int32_t answer(struct swarm *swarm)
 
 /* ---- Services ---- */
 
-/* Starts and updates the services, or removes those with volumes if a backup or a restoration needs their data. */
+/* Starts and updates the services, or removes those with volumes if a backup or a restore needs their data. */
 static int32_t set_services(struct swarm *swarm)
 {
     if (json_get_bool(swarm->request, "release_data", false))

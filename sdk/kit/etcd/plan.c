@@ -4,6 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/packages.h"
 #include "sdk/kit/etcd/cluster.h"
 #include "sdk/kit/etcd/guard.h"
 
@@ -166,9 +167,7 @@ static void add_service(struct spec *spec, json_object *service, const struct sp
 void spec_add_etcd(struct spec *spec, json_object *bootstrap, const struct spec_etcd *etcd, size_t index)
 {
     spec_add_data(spec, "%d/etcd");
-    json_object *package = json_add_new_object(json_ensure_array(bootstrap, "packages"));
-    spec->failed |= json_set_string(package, "name", "etcd-server");
-    spec->failed |= json_add_string(json_set_new_array(package, "commands"), "etcd");
+    spec->failed |= !packages_add(bootstrap, "etcd-server", "etcd");
     add_files(spec, json_ensure_array(bootstrap, "files"), etcd, etcd->names[index]);
     if (!etcd->is_unguarded)
         guard_add_permit(spec, bootstrap);

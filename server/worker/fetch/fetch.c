@@ -14,7 +14,7 @@
 #include <unistd.h>
 
 #include "common/base/clock.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "server/worker/fetch/pool.h"
 #include "server/worker/fetch/transfer.h"
 

@@ -9,7 +9,6 @@
 #include <ogr_srs_api.h>
 
 #include "common/base/cleanup.h"
-#include "common/service/support/failure.h"
 
 static char **closed_prefixes; /* GDAL keeps pointers to them */
 static _Thread_local bool has_refused_link;

@@ -14,7 +14,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/service/program/text_file.h"
-#include "common/service/support/failure.h"
 
 /* A stack counts as a whole against the limit, used or not, and there is one for each connection. */
 #define STACK_BYTES ((size_t)2 << 20)

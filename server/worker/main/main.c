@@ -5,7 +5,7 @@
 #include "common/product/wrap.h"
 #include "common/service/http/relayed.h"
 #include "common/service/program/sockets.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "server/worker/main/serve.h"
 
 static int probe(const struct options *options, struct problem *problem)

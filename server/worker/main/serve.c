@@ -9,7 +9,6 @@
 #include "common/product/shipped_version.h"
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
-#include "common/service/support/failure.h"
 #include "server/worker/fetch/fetch.h"
 #include "server/worker/main/confinement.h"
 #include "server/worker/main/routes.h"

@@ -11,7 +11,7 @@
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "server/worker/vector/shape.h"
 
 #define COPY_GIB_MAX 2

@@ -15,7 +15,7 @@
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
 #include "common/base/io.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "server/worker/fetch/fetch.h"
 
 #define DOWNLOAD_MIB_MAX 256

@@ -7,7 +7,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/condition.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 #include "server/worker/vector/candidates.h"
 #include "server/worker/vector/shape.h"
 

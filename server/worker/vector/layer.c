@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
-#include "common/service/support/failure.h"
+#include "common/service/support/problem.h"
 
 /* Other layers are tables, such as the one in which QGIS keeps its styles. */
 static bool has_shapes(OGRLayerH features)

@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common/service/support/failure.h"
 #include "server/notes/geometry.h"
 
 #define GRID_CELLS 16 /* along a side */

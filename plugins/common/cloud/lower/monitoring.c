@@ -20,10 +20,9 @@ json_object *monitoring_alerts(json_object *spec)
 bool monitoring_needs_memory(json_object *spec)
 {
     json_object *monitoring = if_enabled(json_get_object(spec, "monitoring"));
-    json_object *metrics = json_get_array(monitoring, "metrics"), *alerts = monitoring_alerts(spec);
-    for (size_t i = 0; i < json_count(alerts); i++)
-        if (text_equals(json_get_string(json_at(alerts, i), "type"), "memory"))
-            return true;
+    json_object *metrics = json_get_array(monitoring, "metrics");
+    if (json_find(monitoring_alerts(spec), "type", "memory"))
+        return true;
     return monitoring && (!metrics || json_has_string(metrics, "memory_usage"));
 }
 

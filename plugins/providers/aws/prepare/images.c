@@ -238,13 +238,11 @@ int32_t images_choose(struct preparation *preparation)
 static int32_t check_data_disk(struct preparation *preparation, const struct demand *demand, json_object *image)
 {
     json_object *storage = json_get_object(demand->hardware, "storage"), *volumes = json_get_array(image, "volumes");
-    for (size_t i = 0; json_get_object(storage, "data_volume") && i < json_count(volumes); i++)
-        if (!strcmp(json_get_string(json_at(volumes, i), "device"), USER_DATA_DEVICE))
-            return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
-                               "leave data_volume out, or make the image without that disk",
-                               "the image %s brings a disk as " USER_DATA_DEVICE
-                               ", where the data volume of %s is to be",
-                               id_of(image), demand->name);
+    if (json_get_object(storage, "data_volume") && json_find(volumes, "device", USER_DATA_DEVICE))
+        return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image",
+                           "leave data_volume out, or make the image without that disk",
+                           "the image %s brings a disk as " USER_DATA_DEVICE ", where the data volume of %s is to be",
+                           id_of(image), demand->name);
     return MEMORIES_OK;
 }
 

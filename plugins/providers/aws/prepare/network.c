@@ -105,19 +105,11 @@ static json_object *find_kind(json_object *subnets, bool is_public)
     return NULL;
 }
 
-static json_object *subnet_with_key(json_object *subnets, const char *key)
-{
-    for (size_t i = 0; key && i < json_count(subnets); i++)
-        if (!strcmp(json_get_string(json_at(subnets, i), "key"), key))
-            return json_at(subnets, i);
-    return NULL;
-}
-
 /* The key of a subnet that has moved to another zone is taken. */
 static const char *free_key(struct preparation *preparation, const char *name, const char *zone, bool pool)
 {
     const char *key = subnet_key(preparation, name, zone, pool), *free = key;
-    for (int number = 2; free && subnet_with_key(chosen_subnets(preparation), free); number++)
+    for (int number = 2; free && json_find(chosen_subnets(preparation), "key", free); number++)
         free = plugin_format(preparation->call, "%s/%d", key, number);
     return free;
 }
@@ -396,7 +388,7 @@ static json_object *subnet_of(const struct preparation *preparation, const struc
 {
     json_object *subnets = chosen_subnets(preparation);
     const char *name = json_get_string(demand->node, "subnet");
-    json_object *subnet = subnet_with_key(subnets, json_get_string(demand->earlier, "subnet"));
+    json_object *subnet = json_find(subnets, "key", json_get_string(demand->earlier, "subnet"));
     if (subnet && !strcmp(json_get_string(subnet, "zone"), zone))
         return subnet;
     subnet = find_subnet(subnets, name, zone, !demand->has_address);

@@ -111,14 +111,10 @@ static int firewall_fill(const struct objects *objects, const struct object *obj
 /* Whether each element of `one` is in `other`, which is as long; Google gives them back in an order of its own. */
 static bool has_same(json_object *one, json_object *other)
 {
-    size_t found = 0;
     for (size_t i = 0; i < json_count(one); i++)
-        for (size_t k = 0; k < json_count(other); k++)
-            if (json_object_equal(json_at(one, i), json_at(other, k))) {
-                found++;
-                break;
-            }
-    return json_count(one) == json_count(other) && found == json_count(one);
+        if (!json_has(other, json_at(one, i)))
+            return false;
+    return json_count(one) == json_count(other);
 }
 
 static int firewall_compare(const struct object *object, json_object *seen, json_object *names)

@@ -116,14 +116,6 @@ static json_object *allowance_of(json_object *rule, bool ipv6)
     return failed ? NULL : STEAL(allowed);
 }
 
-static bool has_element(json_object *array, json_object *element)
-{
-    for (size_t i = 0; i < json_count(array); i++)
-        if (json_object_equal(json_at(array, i), element))
-            return true;
-    return false;
-}
-
 /* A shared firewall is replaced when its first rule goes, and its other ports are closed meanwhile. */
 static bool is_balanced(const struct lowering *lowering, const char *rule)
 {
@@ -137,7 +129,7 @@ static void open_for(struct openings *openings, const char *name, json_object *s
         struct opening *opening = &openings->items[i];
         if (opening->is_apart || !json_object_equal(opening->sources, sources))
             continue;
-        if (!has_element(opening->allowed, allowed))
+        if (!json_has(opening->allowed, allowed))
             openings->failed |= json_add(opening->allowed, json_ref(allowed));
         return;
     }

@@ -9,6 +9,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/product/gateway.h"
+#include "common/product/packages.h"
 #include "sdk/kit/text.h"
 
 /* The kernel shifts a port to FIRST + (port - BASE) % SPAN, and iptables takes no BASE of 0. */
@@ -84,9 +85,5 @@ json_object *redirect_bootstrap(json_object *inputs)
     AUTO_JSON json_object *bootstrap = NULL;
     if (json_object_deep_copy(json_get_object(inputs, "bootstrap"), &bootstrap, NULL))
         return NULL;
-    json_object *packages = json_get_array(bootstrap, "packages");
-    json_object *package = json_add_new_object(packages ? packages : json_set_new_array(bootstrap, "packages"));
-    int failed = json_set_string(package, "name", "iptables") |
-                 json_add_string(json_set_new_array(package, "commands"), "iptables");
-    return failed ? NULL : STEAL(bootstrap);
+    return packages_add(bootstrap, "iptables", "iptables") ? STEAL(bootstrap) : NULL;
 }

@@ -115,14 +115,6 @@ int32_t balancer_check_program(struct problem *problem)
 
 /* ---- Ports ---- */
 
-static bool has_port(json_object *ports, int64_t port)
-{
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_get_int(json_at(ports, i), "port", 0) == port)
-            return true;
-    return false;
-}
-
 static int32_t refuse_port(const char *address, uint16_t port, enum port_state state, struct problem *problem)
 {
     if (state == PORT_TAKEN) {
@@ -144,7 +136,7 @@ static int32_t check_ports(const char *address, json_object *ports, json_object 
     block_address_parse(address, &parsed);
     for (size_t i = 0; i < json_count(ports); i++) {
         uint16_t port = (uint16_t)json_get_int(json_at(ports, i), "port", 0);
-        enum port_state state = has_port(own, port) ? PORT_FREE : port_state(parsed, port);
+        enum port_state state = json_find_int(own, "port", port) ? PORT_FREE : port_state(parsed, port);
         if (state != PORT_FREE)
             return refuse_port(address, port, state, problem);
     }

@@ -192,14 +192,6 @@ static void listener_free(struct listener *listener)
     free(listener);
 }
 
-static bool has_port(json_object *ports, in_port_t port)
-{
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_object_get_int(json_at(ports, i)) == port)
-            return true;
-    return false;
-}
-
 static bool is_of(const struct listener *listener, const char *node, in_port_t port)
 {
     return !strcmp(listener->node, node) && ntohs(listener->target.sin_port) == port;
@@ -211,7 +203,7 @@ static void keep_listeners(struct relay *relay, const char *node, in_addr_t addr
     for (struct listener **at = &relay->listeners; *at;) {
         struct listener *one = *at;
         if (strcmp(one->node, node) != 0 ||
-            (one->target.sin_addr.s_addr == address && has_port(ports, ntohs(one->target.sin_port)))) {
+            (one->target.sin_addr.s_addr == address && json_has_int(ports, ntohs(one->target.sin_port)))) {
             at = &one->next;
             continue;
         }

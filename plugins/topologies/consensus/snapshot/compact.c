@@ -51,7 +51,7 @@ static void note_revision(struct compaction *compaction, const void *bytes)
         compaction->revision = be64toh(number);
 }
 
-static int survey_change(void *context, const struct bolt_entry *entry)
+static int scan_change(void *context, const struct bolt_entry *entry)
 {
     struct compaction *compaction = context;
     size_t position = compaction->changes.length / sizeof(struct change);
@@ -70,7 +70,7 @@ static int survey_change(void *context, const struct bolt_entry *entry)
     return compaction->changes.failed ? ENOMEM : 0;
 }
 
-static int survey_meta(void *context, const struct bolt_entry *entry)
+static int scan_meta(void *context, const struct bolt_entry *entry)
 {
     struct compaction *compaction = context;
     if (tells_compaction(entry)) {
@@ -80,10 +80,10 @@ static int survey_meta(void *context, const struct bolt_entry *entry)
     return 0;
 }
 
-static int survey_bucket(void *context, const struct bolt_entry *bucket)
+static int scan_bucket(void *context, const struct bolt_entry *bucket)
 {
     const struct compaction *compaction = context;
-    bolt_visitor *visit = has_key(bucket, "key") ? survey_change : has_key(bucket, "meta") ? survey_meta : NULL;
+    bolt_visitor *visit = has_key(bucket, "key") ? scan_change : has_key(bucket, "meta") ? scan_meta : NULL;
     return visit ? bolt_walk(compaction->reader, bucket, visit, context) : 0;
 }
 
@@ -174,7 +174,7 @@ int compact_database(struct bolt_reader *reader, int (*write)(void *sink, const 
     struct compaction compaction = { .reader = reader };
     int failed = bolt_open(reader);
     if (!failed)
-        failed = bolt_walk(reader, NULL, survey_bucket, &compaction);
+        failed = bolt_walk(reader, NULL, scan_bucket, &compaction);
     if (!failed)
         failed = compaction.was_compacted ? find_live(&compaction) : ENOTSUP;
     buffer_clear(&compaction.changes);

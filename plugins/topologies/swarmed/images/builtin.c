@@ -12,6 +12,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/product/architecture.h"
+#include "common/product/packages.h"
 #include "common/product/sites.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/images/images.h"
@@ -71,25 +72,17 @@ int builtin_pin_architecture(json_object *request, json_object *service, const c
     return pin_text(result, service, "architecture", architecture);
 }
 
-static int add_package(json_object *result, const char *name, const char *command)
-{
-    json_object *packages = json_ensure_array(result, "packages");
-    if (json_find(packages, "name", name))
-        return 0;
-    json_object *package = json_add_new_object(packages);
-    return json_set_string(package, "name", name) || json_add_string(json_set_new_array(package, "commands"), command);
-}
-
 int builtin_pin_haproxy(json_object *request, json_object *service, json_object *configuration, json_object *result)
 {
     json_object *kept = pinned_in(request, service), *labels = json_get(json_get(configuration, "config"), "Labels");
     const char *whose = kept ? json_get_string(kept, "haproxy") : json_get_string(labels, LABEL_HAPROXY);
     if (!text_equals(whose, "node"))
         return 0;
-    if (pin_text(result, service, "haproxy", whose) || add_package(result, "haproxy", "haproxy"))
+    if (pin_text(result, service, "haproxy", whose) || packages_require(result, "haproxy", "haproxy"))
         return MEMORIES_NO_MEMORY;
-    return service_orders_certificates(service) && (add_package(result, SITES_ACME_CLIENT, SITES_ACME_CLIENT) ||
-                                                    add_package(result, "ca-certificates", "update-ca-certificates"));
+    return service_orders_certificates(service) &&
+           (packages_require(result, SITES_ACME_CLIENT, SITES_ACME_CLIENT) ||
+            packages_require(result, "ca-certificates", "update-ca-certificates"));
 }
 
 static int mount_from_node(json_object *container, const char *path)

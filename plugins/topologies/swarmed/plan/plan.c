@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/packages.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
@@ -141,11 +142,8 @@ static void add_node(struct wish *wish, const char *role, int number, json_objec
     if (manager)
         spec_expect_clients(spec);
     spec->failed |= name ? MEMORIES_OK : MEMORIES_NO_MEMORY;
-    json_object *package = json_add_new_object(json_set_new_array(bootstrap, "packages"));
-    spec->failed |= json_set_string(package, "name", "docker.io");
-    json_object *commands = json_set_new_array(package, "commands");
-    spec->failed |= json_add_string(commands, "dockerd");
-    spec->failed |= json_add_string(commands, "iptables");
+    json_object *package = packages_add(bootstrap, "docker.io", "dockerd");
+    spec->failed |= json_add_string(json_get_array(package, "commands"), "iptables");
 
     json_object *files = json_set_new_array(bootstrap, "files");
     add_file(wish, files, "%c/tls/ca.crt", "secret:ca/certificate");

@@ -48,7 +48,7 @@ int32_t hung_tasks_end(struct swarm *swarm);
 /* server_copies.c: which notes the tasks have. Servers of an earlier revision do not tell, and take no orders. */
 bool copies_are_told(const struct swarm *swarm);
 /* For `status`: learns what memories-db has. It is asked only if the tasks of memories-api can't speak for it. */
-int32_t copies_survey(struct swarm *swarm, struct api_state *state);
+int32_t copies_inspect(struct swarm *swarm, struct api_state *state);
 /* Adds the set of the notes. Non-zero: no memory. */
 int copies_report(struct swarm *swarm, const struct api_state *state, json_object *document);
 /* For converge: gives memories-db the order that is due, and then the slot waits. *are_stuck: the notes are lost or

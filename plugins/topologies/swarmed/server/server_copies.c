@@ -55,7 +55,7 @@ static bool has_detached(const struct api_state *state, const char *lineage)
 /* ---- Status ---- */
 
 /* A replica that is ready has just followed the primary, which therefore has at least what the replica has. */
-int32_t copies_survey(struct swarm *swarm, struct api_state *state)
+int32_t copies_inspect(struct swarm *swarm, struct api_state *state)
 {
     if (!copies_are_told(swarm))
         return MEMORIES_OK;

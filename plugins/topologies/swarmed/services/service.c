@@ -287,7 +287,7 @@ static int32_t make_way(struct swarm *swarm, const struct change *changes, size_
 }
 
 /* Nothing else may have the volumes that tasks are about to get. Services with volumes are created after each backup
- * and each restoration, which remove them before they begin. */
+ * and each restore, which remove them before they begin. */
 static int32_t free_volumes(struct swarm *swarm, const struct change *changes, size_t count)
 {
     bool mounts = false, creates = false;

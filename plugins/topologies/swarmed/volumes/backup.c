@@ -146,7 +146,7 @@ static int32_t save_volumes(struct swarm *swarm, json_object *places, size_t *vo
 
 /* ---- The notes ---- */
 
-/* Without its service the volume is saved like any other: so it is before a restoration. */
+/* Without its service the volume is saved like any other: so it is before a restore. */
 static int32_t find_database(struct swarm *swarm, bool *is_there)
 {
     if (!server_is_planned(swarm->spec))

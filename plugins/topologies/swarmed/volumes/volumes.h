@@ -48,7 +48,7 @@ size_t volume_access_pack(struct swarm *swarm, struct volume_access *list);
 /* empties: the content of the volumes is removed first. Call volume_access_close afterwards, also after a failure. */
 int32_t volume_access_open(struct swarm *swarm, const struct volume_access *list, size_t count, bool empties);
 int32_t volume_access_close(struct swarm *swarm, const struct volume_access *list, size_t count);
-/* A step of converge: removes the containers and images of a backup or a restoration that was cut off. */
+/* A step of converge: removes the containers and images of a backup or a restore that was cut off. */
 int32_t volume_access_sweep(struct swarm *swarm);
 /* Sends the batch. `what` its nodes were to do is for the error of the first that has not; may_lack: an answer 404 is
  * as good. */

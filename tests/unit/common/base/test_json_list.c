@@ -3,6 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json_walk.h"
+#include "common/product/packages.h"
 #include "tests/unit/common/service/fixture.h"
 
 #define RESOURCES "[{\"node\":\"a\",\"up\":false},{\"key\":\"net\"},{\"node\":\"b\",\"up\":true},{\"node\":\"a\"}]"
@@ -30,6 +31,29 @@ START_TEST(elements_are_found)
     ck_assert_ptr_null(json_find_having(NULL, "up"));
     ck_assert(json_has_int(ports, 443));
     ck_assert(!json_has_int(ports, 44));
+    AUTO_JSON json_object *routes = json_tokener_parse("[{\"port\":80,\"to\":443},{\"port\":443}]");
+    ck_assert_ptr_eq(json_find_int(routes, "port", 443), json_at(routes, 1));
+    ck_assert_ptr_null(json_find_int(routes, "to", 80));
+}
+END_TEST
+
+START_TEST(only_missing_elements_are_added)
+{
+    AUTO_JSON json_object *more = json_tokener_parse("[443,8080,8080]");
+    json_object *ports = json_tokener_parse("[80,443]");
+    ck_assert_int_eq(json_add_missing(ports, more), 0);
+    assert_json(ports, "[80,443,8080]");
+}
+END_TEST
+
+START_TEST(a_required_package_is_there_once_and_a_shared_list_stays)
+{
+    json_object *holder = json_tokener_parse("{\"packages\":[{\"name\":\"git\"}]}");
+    json_object *shared = json_ref(json_get(holder, "packages"));
+    ck_assert_int_eq(packages_require(holder, "git", "git"), 0);
+    ck_assert_int_eq(packages_require(holder, "golang-go", "go"), 0);
+    assert_json(holder, "{\"packages\":[{\"name\":\"git\"},{\"name\":\"golang-go\",\"commands\":[\"go\"]}]}");
+    assert_json(shared, "[{\"name\":\"git\"}]");
 }
 END_TEST
 
@@ -97,6 +121,8 @@ int main(void)
 {
     TCase *tests = tcase_create("json_list");
     tcase_add_test(tests, elements_are_found);
+    tcase_add_test(tests, only_missing_elements_are_added);
+    tcase_add_test(tests, a_required_package_is_there_once_and_a_shared_list_stays);
     tcase_add_test(tests, elements_without_a_name_are_passed_over);
     tcase_add_test(tests, a_set_divides_an_array_whatever_its_values);
     tcase_add_test(tests, a_long_list_is_cut);

@@ -190,22 +190,6 @@ START_TEST(format_1_stays_readable)
 }
 END_TEST
 
-START_TEST(ages_go_by_the_clock_of_the_place)
-{
-    fake.now_ms = 1000;
-    OK(append("b") || compact("ab"));
-    fake.now_ms = 3000;
-    OK(append("c"));
-    fake.now_ms = 10000;
-    struct log_read read = { .log = shop, .from = position };
-    OK(log_read(&read, 1, NULL, limits, &error));
-    ck_assert_int_eq(log_age_ms(&read, 1), 9000);
-    ck_assert_int_eq(log_age_ms(&read, 2), 9000);
-    ck_assert_int_eq(log_age_ms(&read, 3), 7000);
-    log_reads_clear(&read, 1);
-}
-END_TEST
-
 START_TEST(a_wrong_passphrase_is_refused_and_the_right_one_is_stretched_once)
 {
     REFUSED(look_at_all("wrong"), MEMORIES_DENIED, "is wrong");
@@ -395,7 +379,6 @@ START_TEST(a_rekey_lets_a_holder_finish_and_then_locks_it_out)
     OK(append("") || compact("ab"));
     REFUSED(team_rekey_end(team, limits, &error), MEMORIES_BUSY, "former key");
     OK(rekey_log());
-    ck_assert(!team_is_rekeying(team));
     ck_assert_uint_eq(fake.count, 4);
 
     OK(log_append(&held, &position, text("forged"), LEASED, limits, &error));
@@ -484,7 +467,6 @@ int main(void)
     tcase_add_checked_fixture(tests, setup, teardown);
     tcase_add_test(tests, a_read_takes_three_round_trips_at_most);
     tcase_add_test(tests, format_1_stays_readable);
-    tcase_add_test(tests, ages_go_by_the_clock_of_the_place);
     tcase_add_test(tests, a_wrong_passphrase_is_refused_and_the_right_one_is_stretched_once);
     tcase_add_loop_test(tests, each_changed_swapped_or_missing_object_is_named, 0, 6);
     tcase_add_test(tests, a_state_that_was_set_back_or_replaced_is_refused);

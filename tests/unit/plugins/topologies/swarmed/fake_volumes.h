@@ -1,5 +1,5 @@
 /*
- * fake_volumes.h - volumes, containers and images of the engines of fake_swarm.h, as a backup and a restoration need
+ * fake_volumes.h - volumes, containers and images of the engines of fake_swarm.h, as a backup and a restore need
  * them
  *
  * An engine has one container, which never runs, and one image. It holds a volume as {"Name", "Driver", "Options",

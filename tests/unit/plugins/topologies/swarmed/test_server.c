@@ -429,7 +429,7 @@ START_TEST(a_snapshot_that_has_failed_is_dropped)
 }
 END_TEST
 
-/* The first round is before a restoration; in the second one memories-db keeps ending. */
+/* The first round is before a restore; in the second one memories-db keeps ending. */
 START_TEST(a_database_that_does_not_run_is_saved_as_it_lies)
 {
     open_with_notes("", 2);

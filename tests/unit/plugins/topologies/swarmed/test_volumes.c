@@ -16,7 +16,7 @@
 #define WEB "{'name':'web','image':'web:1','replicas':2}"
 #define ON(node) ",'placement':{'node':'" node "'}"
 
-/* Of backups and restorations nothing is left in any engine. */
+/* Of backups and restores nothing is left in any engine. */
 static void expect_no_leftovers(void)
 {
     for (size_t i = 0; i < fake_swarm.count; i++) {
