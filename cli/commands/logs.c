@@ -86,7 +86,7 @@ static void print_line(struct printer *printer, const struct line *line)
 }
 
 /* What a callback returns: non-zero when nobody reads the output any more. */
-static int go_on(struct printer *printer)
+static int must_stop(struct printer *printer)
 {
     if (printer->follow)
         fflush(stdout);
@@ -116,7 +116,7 @@ static int on_line(const struct memories_log_line *given, void *user_data)
         sum = sum * 31 + (unsigned char)*at;
     print_line(printer, &(struct line){ given->timestamp, given->node, *given->log ? given->log : NULL,
                                         has_node || has_log ? origin : NULL, sum, given->text, given->length });
-    return go_on(printer);
+    return must_stop(printer);
 }
 
 static int print_by_time(struct printer *printer, memories_error **error)
@@ -200,7 +200,7 @@ static int on_log(const char *node, const char *bytes, size_t count, void *user_
         bytes += part;
         count -= part;
     }
-    return go_on(printer);
+    return must_stop(printer);
 }
 
 /* complete: whether the JSON document gets its end, also if there were no lines. */

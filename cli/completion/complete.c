@@ -281,9 +281,11 @@ static void read_option(struct program *program, const char *word, struct place 
 {
     const char *value;
     int option = option_in(word, options_of(program), &value);
+    if (option == OPTION_COUNT)
+        return;
     if (value)
         settings_add(&program->settings, (enum option_id)option, value);
-    else if (option != OPTION_COUNT && option_descriptions[option].argument)
+    else if (option_descriptions[option].argument)
         *place = (struct place){ .option = option, .is_value = true };
 }
 

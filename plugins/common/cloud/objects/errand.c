@@ -1,4 +1,4 @@
-/* errand.c - one request for each object of a batch, see errand.h */
+/* errand.c - the requests for the objects of a batch, see errand.h */
 #include "plugins/common/cloud/objects/errand.h"
 
 #include "common/base/cleanup.h"

@@ -9,7 +9,7 @@
 const struct disk_type *disk_type_find(const struct disk_types *types, const char *name)
 {
     for (size_t i = 0; name && i < types->count; i++)
-        if (!(types->is_exact ? strcmp : strcasecmp)(types->items[i].name, name))
+        if (types->is_exact ? !strcmp(types->items[i].name, name) : !strcasecmp(types->items[i].name, name))
             return &types->items[i];
     return NULL;
 }

@@ -23,8 +23,8 @@ struct azure_setting {
 };
 
 /* `service` of its requests: enum azure_service. `path`: "/subscriptions/S/resourceGroups/G?api-version=…", or a whole
- * URL that the service gave, a poll or a next page: one of another host gets an error, and no token. What `create_only`
- * finds there: see azure_failure_is_duplicate. Its setting: struct azure_setting. */
+ * URL that the service gave, a poll or a next page: one of another host gets an error, and no token. A `create_only`
+ * that finds an object fails with REASON_STALE. Its setting: struct azure_setting. */
 extern const struct rest_api azure_api;
 
 #endif

@@ -109,7 +109,8 @@ struct rest_request object_reading(const struct objects *objects, const struct o
 struct rest_request compute_action(struct memories_call *call, const char *path, const char *verb, json_object *body);
 /* Answers after a request that changes an object on record. */
 take_fn object_take_change;
-/* The same for one that creates it, unless its name is taken: objects_adopt then finds out by whom, and answers. */
+/* The same for one that creates it, unless its name is taken. For each object that is left without an answer,
+ * objects_adopt finds out who has its name, and answers. */
 void object_take_creation(struct objects *objects, struct object *object, const char *path,
                           const struct rest_reply *reply);
 int32_t objects_adopt(struct objects *objects);
