@@ -113,7 +113,7 @@ int reference_resolve(json_object *value, reference_outputs_fn *outputs_of, void
     return resolve(&resolution, value, resolved);
 }
 
-char *reference_inputs_text(json_object *inputs, json_object *inputs_by_key)
+json_object *reference_fill_inputs(json_object *inputs, json_object *inputs_by_key)
 {
     AUTO_JSON json_object *given = json_object_new_object();
     json_each_member(inputs, name, value) {
@@ -123,5 +123,11 @@ char *reference_inputs_text(json_object *inputs, json_object *inputs_by_key)
         if (json_set(given, name, json_ref(value)))
             return NULL;
     }
+    return STEAL(given);
+}
+
+char *reference_inputs_text(json_object *inputs, json_object *inputs_by_key)
+{
+    AUTO_JSON json_object *given = reference_fill_inputs(inputs, inputs_by_key);
     return given ? json_text(given) : NULL;
 }

@@ -18,8 +18,9 @@ typedef json_object *reference_outputs_fn(const char *key, void *user_data);
 int reference_resolve(json_object *value, reference_outputs_fn *outputs_of, void *user_data, json_object **resolved,
                       memories_error **error);
 
-/* The text of resolved inputs, as the provider gets it. Only here is a member that is an `$input` replaced, so what
- * many resources share is recorded once. inputs_by_key: {key: inputs}. The caller's (free); NULL: no memory. */
+/* Resolved inputs as the provider gets them, and their text. Only here is a member that is an `$input` replaced, so
+ * what many resources share is recorded once. inputs_by_key: {key: inputs}. The caller's; NULL: no memory. */
+json_object *reference_fill_inputs(json_object *inputs, json_object *inputs_by_key);
 char *reference_inputs_text(json_object *inputs, json_object *inputs_by_key);
 
 #endif

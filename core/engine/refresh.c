@@ -257,8 +257,22 @@ static bool is_still_wanted(struct refresh *refresh, json_object *resource)
     if (resource_in_doubt(resource, OPERATION_DELETE) || resource_in_doubt(resource, OPERATION_FORGET) ||
         resource_in_doubt(resource, refresh->executor.stopped ? OPERATION_START : OPERATION_STOP))
         return false;
-    return !reference_resolve(wanted, recorded_outputs, refresh, &resolved, NULL) &&
-           json_equal(resolved, json_get(resource, "inputs"));
+    if (reference_resolve(wanted, recorded_outputs, refresh, &resolved, NULL))
+        return false;
+    /* Release 1.0 has recorded the value of an `$input`. */
+    AUTO_JSON json_object *filled = reference_fill_inputs(resolved, refresh->executor.inputs);
+    return json_equal(resolved, json_get(resource, "inputs")) || json_equal(filled, json_get(resource, "inputs"));
+}
+
+/* A recovery records an input that differs as null. An `$input` then gets the value that is desired. */
+static int share_desired_inputs(struct refresh *refresh, const char *key)
+{
+    json_object *wanted = json_get(json_get(refresh->wanted, key), "inputs");
+    json_each_member(json_get(refresh->executor.inputs, key), name, value) {
+        if (!value && json_get(wanted, name))
+            return json_set(refresh->executor.inputs, key, json_ref(wanted)) ? error_no_memory(refresh->error) : 0;
+    }
+    return 0;
 }
 
 /* A refresh goes on only with what is still wanted. It finishes a creation, because no plan does that. An update, start
@@ -345,7 +359,9 @@ json_object *engine_refresh_awaiting(struct engine *engine, json_object *wanted,
         failed = error_no_memory(error);
     for (size_t i = 0; !failed && i < count; i++) {
         prepare_read(&refresh, i);
-        failed = pass_over_forgotten(&refresh, i);
+        failed = share_desired_inputs(&refresh, refresh.executor.tasks[i].key);
+        if (!failed)
+            failed = pass_over_forgotten(&refresh, i);
         if (!failed)
             failed = add_probe(&refresh, &refresh.executor.tasks[i]);
     }

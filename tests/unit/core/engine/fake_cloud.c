@@ -269,8 +269,11 @@ static int32_t run(struct memories_call *call, const char *slot, object_fn *work
                    const struct memories_operation *const *operations, size_t count)
 {
     for (size_t i = 0; i < count; i++)
-        if (operations[i]->inputs && operations[i]->outputs && !strcmp(slot, "read") && !operations[i]->generation)
+        if (operations[i]->inputs && operations[i]->outputs && !strcmp(slot, "read") && !operations[i]->generation) {
+            AUTO_JSON json_object *inputs = json_parse(operations[i]->inputs, "inputs", NULL);
+            cloud->pursued_size = (int)json_get_int(inputs, "size", 0);
             cloud->pursued++;
+        }
     for (size_t i = 0; cloud->hook && i < count; i++)
         cloud->hook(slot, operations[i]->key);
     lock();

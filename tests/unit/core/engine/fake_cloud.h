@@ -56,6 +56,7 @@ struct cloud {
     int made;       /* objects ever made */
     int doubles;    /* objects made while the key had one */
     atomic_int pursued; /* reads of a refresh that go on with a creation */
+    int pursued_size;   /* in the inputs of the last of them */
     int polls;      /* how often a new or changed object is pending */
     char log[32768]; /* calls: slot, type, number of operations: "create t.net 1; create t.node 3; " */
     char tokens[4096]; /* "node/a#1:0123abcd " for each create of a node: key, attempt, beginning of the token */

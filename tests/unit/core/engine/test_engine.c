@@ -945,6 +945,32 @@ START_TEST(a_shared_input_is_recorded_once_and_reaches_new_resources)
 }
 END_TEST
 
+/* 0: release 1.0 began it, with the value in place of the reference. 1: the firewall's input is not on record. */
+START_TEST(an_unfinished_creation_gets_its_shared_input)
+{
+    AUTO_JSON json_object *desired = wanted((struct wish){ three.cidr, three.label, 5, 1 });
+    AUTO_JSON json_object *reference = json_parse("{\"$input\":[\"fw\",\"size\"]}", "reference", NULL);
+    json_object *node = json_get(json_at(desired, 0), "inputs");
+    json_object *firewall = json_get(json_find(desired, "key", "fw"), "inputs");
+    json_set(firewall, "size", _i ? NULL : json_object_new_int(5));
+    if (_i)
+        json_set(node, "size", json_ref(reference));
+    AUTO_JSON json_object *without_node = json_copy(desired);
+    json_object_array_del_idx(without_node, 0, 1);
+    ck_assert_int_eq(engine_run(&engine, without_node, false, NULL), 0);
+    cloud->polls = 1;
+    cloud_fault(FAULT_REFUSE, "read", "node/0", 1, MEMORIES_DENIED);
+    ck_assert_int_eq(engine_run(&engine, desired, false, NULL), MEMORIES_DENIED);
+
+    json_set_int(firewall, "size", 5);
+    json_set(node, "size", json_ref(reference));
+    cloud_find("node/0")->polls_left = 1;
+    ck_assert_int_eq(engine_run(&engine, desired, false, NULL), 0);
+    ck_assert_int_eq(cloud->pursued, 1);
+    ck_assert_int_eq(cloud->pursued_size, 5);
+}
+END_TEST
+
 START_TEST(a_round_in_which_others_get_through_costs_no_try)
 {
     without_pauses = true;
@@ -1525,6 +1551,7 @@ int main(void)
     tcase_add_test(tests, a_creation_that_is_refused_late_gets_a_new_token);
     tcase_add_test(tests, an_input_for_the_creation_only_updates_nothing);
     tcase_add_test(tests, a_shared_input_is_recorded_once_and_reaches_new_resources);
+    tcase_add_loop_test(tests, an_unfinished_creation_gets_its_shared_input, 0, 2);
     tcase_add_test(tests, a_round_in_which_others_get_through_costs_no_try);
     tcase_add_test(tests, a_pause_ends_with_the_callers_patience);
     tcase_add_test(tests, several_failures_are_all_told);
