@@ -147,7 +147,7 @@ static void clean_up(struct session *session)
     context_release_cancel(session->context);
 }
 
-/* What the script has not done for directories on this machine. */
+/* For new data on this machine: keeps jobs from running with them until they work, and makes them durable. */
 static int complete_here(struct session *session, memories_error **error)
 {
     bool has_jobs = json_get(shipment_of(json_at(record_nodes(session->record), 0)), "jobs");
@@ -160,6 +160,8 @@ static int prepare(struct session *session, const struct backup_file *file, cons
 {
     AUTO_FREE char *staged = restore_staged_path(session);
     int failed = staged ? node_data_step(session, is_here(session) ? "clear" : "look", error) : error_no_memory(error);
+    if (failed && staged && access(staged, F_OK))
+        restore_forget(session);
     if (failed)
         return failed;
     session_say(session, MEMORIES_EVENT_PHASE, "restore", "checking the backup and preparing its data");

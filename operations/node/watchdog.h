@@ -11,7 +11,7 @@ enum watchdog_task {
 };
 
 /* Opens a way back on this machine, which runs memories-watchdog if this process is killed or halted. An installation
- * without that program has none: *way stays NULL. */
+ * without that program has none: *way stays NULL. Call watchdog_close also after a failure. */
 int watchdog_open(struct session *session, enum watchdog_task task, struct way_back **way, memories_error **error);
 /* Calls it off, unless this session has lost its lease before all was started again. Returns whether it goes to work.
  */

@@ -252,8 +252,10 @@ static int realize_running(struct session *session, json_object *former, bool wa
     memories_error *problem = NULL;
     struct way_back *way = NULL;
     int failed = watchdog_guard_restore(session, &way, error);
-    if (failed)
+    if (failed) {
+        watchdog_close(session, way, true);
         return failed;
+    }
     if (pending_get(session->record, PENDING_RESTORING))
         failed = session_prepare_secrets(session, &problem);
     if (!failed)

@@ -21,3 +21,24 @@ echo quinsy0815 >"$notes/index/segment"
 expect 0 memories backup copy stopped.backup
 expect 0 grep -qa "hail hail" stopped.backup
 expect 1 grep -qa quinsy0815 stopped.backup
+expect 0 memories delete copy
+
+echo "restored data are taken back when their program has left no room for a directory"
+export MEMORIES_STATE_DIR="$test_dir/small"
+mkdir small
+mount -t tmpfs -o nr_inodes=200,mode=0700 small small
+cat >filling.yaml <<END
+{topology: standalone, provider: local, config: {isolation: process, workload: {restart: never, command: [sh, -c,
+    '[ -e restored ] && [ -e $test_dir/armed ] || exec sleep infinity; while mktemp -d -p .; do :; done >/dev/null; exit 3']}}}
+END
+expect 0 memories deploy filling.yaml --name filling
+data=$(echo small/local/*/nodes/node1/data)
+touch "$data/restored"
+expect 0 memories backup filling filling.backup
+mv "$data/restored" "$data/former"
+touch armed
+expect 1 memories restore filling filling.backup
+equal "$(ls "$data")" former
+expect 0 memories wait filling --for status=running
+expect 0 memories delete filling
+umount small

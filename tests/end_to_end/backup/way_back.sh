@@ -116,3 +116,20 @@ deploy 'backup: {before: [touch, held], after: [mv, held, released]}'
 expect 137 disturbed_backup
 wait_until 20 test -e "$data/released"
 has_starts 1 || fail "it was restarted"
+
+echo "a restore that is cancelled before its watchdog has answered leaves nothing behind"
+expect 0 memories backup one one.backup
+mkdir slow
+cat >slow/sh <<END
+#!/bin/sh
+case \$* in *memories-watchdog* | */watchdog*)
+    echo \$\$ >"$test_dir/way.pid"
+    kill -TERM \$PPID
+    exec sleep 60
+esac
+exec /bin/sh "\$@"
+END
+chmod +x slow/sh
+if PATH=$test_dir/slow:$PATH memories restore one one.backup; then fail "it was not cancelled"; fi
+[ ! -e "/proc/$(cat way.pid)" ] || fail "its way back is still there"
+expect 0 memories resume one
