@@ -40,7 +40,7 @@ int json_add_missing(json_object *array, json_object *elements)
     for (size_t i = 0; i < json_count(elements); i++)
         if (!json_has(array, json_at(elements, i)) && json_add(array, json_ref(json_at(elements, i))))
             return MEMORIES_NO_MEMORY;
-    return 0;
+    return array ? 0 : MEMORIES_NO_MEMORY;
 }
 
 static const char *name_at(json_object *array, size_t index, const char *key)

@@ -23,11 +23,3 @@ char *json_result(json_object *json, memories_error **error)
     char *text = json ? json_text(json) : NULL;
     return text || !json ? text : error_null(error);
 }
-
-int json_add_missing(json_object *array, json_object *values)
-{
-    int failed = !array;
-    for (size_t i = 0; !failed && i < json_count(values); i++)
-        failed = !json_has(array, json_at(values, i)) && json_add(array, json_ref(json_at(values, i)));
-    return failed;
-}

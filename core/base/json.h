@@ -14,7 +14,4 @@ json_object *json_parse(const char *text, const char *name, memories_error **err
 /* json_text as the result of a public call. `json` is NULL if the error is set already. */
 char *json_result(json_object *json, memories_error **error);
 
-/* Adds those of `values` that the array lacks. 0 or non-zero. */
-int json_add_missing(json_object *array, json_object *values);
-
 #endif

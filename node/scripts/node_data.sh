@@ -42,7 +42,7 @@ esac
 shift 2
 here=$(pwd -P) coming=${prefix}coming keeping=${prefix}keeping kept=${prefix}kept dropped=${prefix}dropped
 held=/etc/systemd/system/$units.service.d/held.conf held_until_boot=/run/${units}held.conf
-is_whole() { [ "$live" != . ]; }
+moves_as_one() { [ "$live" != . ]; }
 
 # Only one program works on a deployment, so an earlier step that is still there has lost its connection. It may end by itself, or wait
 # for hours for data that nobody sends.
@@ -138,11 +138,11 @@ remove() {
 }
 
 # Waits until the moves are on disk. Those of a whole directory change only its parent.
-flush() { if is_whole; then sync .; else sync -f .; fi; }
+flush() { if moves_as_one; then sync .; else sync -f .; fi; }
 
 # Removes all data that are not in use.
 forget() {
-    ! is_whole || remove "$coming" "$new" "$keeping" "$kept" "$dropped"
+    ! moves_as_one || remove "$coming" "$new" "$keeping" "$kept" "$dropped"
     remove "$live/$area"
 }
 
@@ -164,7 +164,7 @@ drop() {
 
 receive() {
     forget
-    is_whole || mkdir -m 0700 "$area"
+    moves_as_one || mkdir -m 0700 "$area"
     mkdir -m 0700 "$coming"
     cd -P "$coming"
     { [ "$(pwd -P)" = "$here/${coming#./}" ] && [ -O . ]; } || fail "a program changes $here/${coming#./}"
@@ -186,7 +186,7 @@ hold_jobs() {
 
 rename() { ! is_there "$1" || mv -T "$1" "$2"; }
 
-look_like() {
+copy_owner_and_mode() {
     chown --reference="$1" "$2"
     chmod --reference="$1" "$2"
 }
@@ -195,7 +195,7 @@ look_like() {
 move() {
     from=$1 to=$2
     shift 2
-    if is_whole; then
+    if moves_as_one; then
         rename "$from" "$to"
         return
     fi
@@ -209,7 +209,7 @@ move() {
             case $path in "./$area" | "$from/lost+found") continue ;; esac
             rename "$path" "$to/${path#"$from"/}"
         done
-        look_like "$from" "$to"
+        copy_owner_and_mode "$from" "$to"
     done
 }
 
@@ -217,7 +217,7 @@ move() {
 make_keeping() {
     remove "$area/making"
     mkdir "$area/making"
-    look_like . "$area/making"
+    copy_owner_and_mode . "$area/making"
     mv -T "$area/making" "$keeping"
 }
 
@@ -229,7 +229,7 @@ refuse_links() {
 
 put() {
     if [ ! -e "$kept" ] && [ -e "$new" ]; then
-        is_whole || [ -e "$keeping" ] || make_keeping
+        moves_as_one || [ -e "$keeping" ] || make_keeping
         move "$live" "$keeping" "$@"
         rename "$keeping" "$kept"
     fi
@@ -238,7 +238,7 @@ put() {
         remove "$new"
     fi
     # Where there was no such directory before, nothing is kept.
-    [ -e "$kept" ] || { is_whole && [ -e "$live" ]; } || fail "the data that are to be restored are not in $here/${new#./}"
+    [ -e "$kept" ] || { moves_as_one && [ -e "$live" ]; } || fail "the data that are to be restored are not in $here/${new#./}"
     flush
 }
 
@@ -273,8 +273,8 @@ await) systemctl start "${units}bootstrap.service" ;; # until the machine has be
 look) systemctl cat "${units}bootstrap.service" >/dev/null ;;
 pause | start | watch | receive | hold_jobs | mend | set_aside) $step "$@" ;;
 put | back)
-    is_whole || hold
-    is_whole || refuse_links
+    moves_as_one || hold
+    moves_as_one || refuse_links
     $step "$@"
     ;;
 clear)

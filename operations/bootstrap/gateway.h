@@ -16,7 +16,7 @@ bool gateway_is_wanted(json_object *node);
 /* After shipments_place_stand_ins: adds the gateways to the nodes' shipments. 0 or MEMORIES_NO_MEMORY. */
 int gateways_place(json_object *spec, json_object *choices);
 
-/* Adds the command for that to a shipment, once, unless the node has this machine's programs. 0 or non-zero. */
+/* Adds the command that installs HAProxy, once, unless the node has this machine's programs. 0 or non-zero. */
 int gateway_install_haproxy(json_object *shipment, json_object *choices);
 
 /* In a shipment that is about to be sent: tells a gateway that orders certificates where to keep them, and where their

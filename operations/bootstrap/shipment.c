@@ -14,7 +14,7 @@
 #define PLACE "%c/shipping/"
 #define SCRIPT "python3", "-I", "-S", PLACE "receiver.py"
 
-/* the text of node/receiver.py */
+/* the text of node/receiver/receiver.py */
 extern const char script_receiver[];
 
 json_object *shipment_of(json_object *node)

@@ -43,7 +43,7 @@ int shipment_add_service(json_object *node, json_object *service);
 /* For a spec as the topology has planned it: fills the shipments, and puts launchers and the receiver in their place.
  */
 int shipments_split(json_object *spec, memories_error **error);
-/* It leaves out those with `stand_in`, whose place depends on the provider's choices. This places them (stand_in.c). */
+/* Places the shipments with `stand_in`, which shipments_split leaves out: they depend on the provider's choices. */
 int shipments_place_stand_ins(json_object *spec, json_object *choices);
 /* Lets the receiver listen on all addresses of those nodes whose address the choices do not tell. */
 int shipments_settle_addresses(json_object *spec, json_object *choices);

@@ -24,7 +24,7 @@ static int add_to_bootstrap(json_object *node, json_object *file)
            (part && (!own || json_set_string(file, "secret", own)));
 }
 
-/* There the stand-in is the program itself. So it gets the arguments and the files of the shipped service, and these
+/* On such a node the stand-in is the program itself. It gets the arguments and the files of the shipped service, which
  * leave the planned shipment. */
 static int run_directly(json_object *node, json_object *planned, json_object *service, json_object *stand_in)
 {

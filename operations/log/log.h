@@ -48,6 +48,7 @@ struct log_read {
     struct log_position head;
     enum log_end end;
     uint32_t oldest_key; /* of the objects that were read */
+    int64_t now_ms;      /* the clock of the place */
     bool has_sound_lock; /* that test has passed */
 };
 

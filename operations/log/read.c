@@ -77,10 +77,11 @@ static int name_gap(const struct reading *reading, const char *folder, int64_t g
     return object_missing(place, either ? either : entry.text, &read->error);
 }
 
-static int check_sizes(struct reading *reading, const char *folder)
+static int take_listing(struct reading *reading, const char *folder)
 {
     struct log_read *read = reading->read;
     size_t count = (size_t)(reading->last - oldest_entry(read)) + 1;
+    read->now_ms = reading->listing->now_ms;
     read->entries = calloc(count, sizeof *read->entries);
     if (!read->entries)
         return error_no_memory(&read->error);
@@ -116,7 +117,7 @@ static int plan(struct reading *reading, struct object_batch *gets)
     if (reading->first > reading->last)
         return object_set_back(log->team->place, layout_record(log, reading->first, LAYOUT_ENTRY).text, "is missing",
                                &read->error);
-    int code = check_sizes(reading, folder.text);
+    int code = take_listing(reading, folder.text);
     if (code)
         return code;
     reading->request = gets->count;

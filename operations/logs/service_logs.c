@@ -7,6 +7,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/bootstrap/legacy.h"
 #include "operations/session/topology_request.h"
 
 /* The topology is asked for this many nodes in one call. It keeps everything that it reads in memory until it returns.
@@ -37,6 +38,8 @@ static int read_nodes(struct service_logs *services, memories_error **error)
     if (!versions || (services->versions && json_equal(versions, services->versions)))
         return versions ? 0 : MEMORIES_FAILED;
     AUTO_JSON json_object *record = store_deployment_find(session->store, session->id, error);
+    if (record && legacy_translate(record_spec(record)))
+        return error_no_memory(error);
     AUTO_JSON json_object *resources = record ? session_recorded(session, error) : NULL;
     AUTO_JSON json_object *request =
         resources ? session_topology_request_of(session, record, "logs", resources, error) : NULL;

@@ -256,7 +256,7 @@ static json_object *first_shipment(json_object *record)
 }
 
 /* For an optional shipment: turns what has gone wrong into a warning, unless the whole work has to end. */
-static int excuse(struct session *session, const char *node, memories_error *problem, memories_error **error)
+static int warn_of_failure(struct session *session, const char *node, memories_error *problem, memories_error **error)
 {
     int code = memories_error_code(problem);
     if (code == MEMORIES_CANCELLED || code == MEMORIES_NO_MEMORY || code == MEMORIES_BUSY)
@@ -405,7 +405,8 @@ static int ship_nodes(struct session *session, const struct shipping *shipping, 
         if (rests && (failed = hand_over(session, name, error)))
             break;
         if (shipment && deliver(&delivery, node, shipment, &problem)) {
-            failed = shipping->is_optional ? excuse(session, name, problem, error) : error_move(error, problem);
+            failed =
+                shipping->is_optional ? warn_of_failure(session, name, problem, error) : error_move(error, problem);
             is_whole = false;
         } else if (shipment && shipping->reached && json_set_bool(shipping->reached, name, true)) {
             failed = error_no_memory(error);
@@ -434,7 +435,7 @@ static bool replaces_programs(json_object *record)
     return pending_get(record, PENDING_ARRIVED) && pending_changes_programs(record);
 }
 
-static int relieve_stand_ins(struct session *session, memories_error **error)
+static int replace_stand_ins(struct session *session, memories_error **error)
 {
     memories_error *problem = NULL;
     json_object_put(session->shipped);
@@ -450,7 +451,8 @@ static int relieve_stand_ins(struct session *session, memories_error **error)
                                        .reached = session->shipped };
     ship_nodes(session, &shipping, &problem);
     if (problem)
-        return shipping.is_optional ? excuse(session, session->id, problem, error) : error_move(error, problem);
+        return shipping.is_optional ? warn_of_failure(session, session->id, problem, error)
+                                    : error_move(error, problem);
     return json_object_object_length(session->shipped) ? note_arrival(session, error) : 0;
 }
 
@@ -463,14 +465,14 @@ int ship_late(struct session *session, memories_error **error)
     /* The record may not know of it: it was recovered, or the node went on when its sender was interrupted. */
     int failed = json_get_bool(session->converged, "has_server", false) ? note_arrival(session, error) : 0;
     if (!failed)
-        failed = relieve_stand_ins(session, error);
+        failed = replace_stand_ins(session, error);
     return failed || !json_object_object_length(session->shipped) ? failed : session_converge(session, error);
 }
 
 int ship_all(struct session *session, memories_error **error)
 {
     if (shipment_stand_in(first_shipment(session->record)))
-        return replaces_programs(session->record) ? relieve_stand_ins(session, error) : 0;
+        return replaces_programs(session->record) ? replace_stand_ins(session, error) : 0;
     AUTO_JSON json_object *names = find_shipments(session->record);
     if (!names || !json_object_object_length(names))
         return names ? 0 : error_no_memory(error);

@@ -262,7 +262,7 @@ static void plug_works(const struct batch *batch, struct work *works)
 
 /* Starts the nodes that have to run, with this supervisor; or, with NULL, stops those that have to stop, and gives them
  * the time of their slowest service. Nodes that have failed are left out. */
-static void switch_works(const struct batch *batch, struct work *works, const char *supervisor)
+static void switch_all(const struct batch *batch, struct work *works, const char *supervisor)
 {
     AUTO_FREE struct node_job *jobs = calloc(batch->count, sizeof *jobs);
     AUTO_FREE size_t *positions = calloc(batch->count, sizeof *positions);
@@ -287,9 +287,9 @@ static void switch_works(const struct batch *batch, struct work *works, const ch
         blame(&works[positions[i]].problem, &jobs[i]);
 }
 
-static void stop_works(const struct batch *batch, struct work *works)
+static void stop_all(const struct batch *batch, struct work *works)
 {
-    switch_works(batch, works, NULL);
+    switch_all(batch, works, NULL);
 }
 
 /* Connects and starts the nodes that have to run. */
@@ -306,7 +306,7 @@ static void start_works(const struct batch *batch, struct work *works)
     if (!supervisor)
         return;
     plug_works(batch, works);
-    switch_works(batch, works, supervisor);
+    switch_all(batch, works, supervisor);
 }
 
 static void answer(const struct batch *batch, struct work *works)
@@ -333,8 +333,8 @@ static void tell_names(const struct batch *batch)
 }
 
 /* Deletes the nodes for which `is_meant` holds, or all. Those that have failed are left out. */
-static void remove_works(const struct batch *batch, struct work *works,
-                         bool (*is_meant)(const struct batch *batch, size_t index, const struct work *work))
+static void remove_all(const struct batch *batch, struct work *works,
+                       bool (*is_meant)(const struct batch *batch, size_t index, const struct work *work))
 {
     AUTO_FREE const char **names = calloc(batch->count, sizeof *names);
     AUTO_FREE struct problem *problems = calloc(batch->count, sizeof *problems);
@@ -369,7 +369,7 @@ int32_t nodes_create(const struct batch *batch)
     struct work *works = works_new(batch);
     if (!works)
         return plugin_no_memory(batch->call);
-    remove_works(batch, works, is_earlier_node);
+    remove_all(batch, works, is_earlier_node);
     for (size_t i = 0; i < batch->count; i++) {
         struct work *work = &works[i];
         bool changed = false;
@@ -438,7 +438,7 @@ int32_t nodes_update(const struct batch *batch)
     for (size_t i = 0; i < batch->count; i++)
         if (!works[i].problem.code)
             redefine(batch, i, &works[i]);
-    stop_works(batch, works);
+    stop_all(batch, works);
     for (size_t i = 0; i < batch->count; i++) /* for their secrets */
         if (works[i].stops && !works[i].problem.code)
             definition_write(batch->local, batch->call, works[i].definition, &(bool){ false }, &works[i].problem);
@@ -455,7 +455,7 @@ int32_t nodes_destroy(const struct batch *batch)
         return plugin_no_memory(batch->call);
     for (size_t i = 0; i < batch->count; i++)
         plugin_host->progress(batch->call, i, "deletes the node");
-    remove_works(batch, works, NULL);
+    remove_all(batch, works, NULL);
     tell_names(batch);
     for (size_t i = 0; i < batch->count; i++) {
         if (works[i].problem.code)
@@ -509,7 +509,7 @@ int32_t nodes_power(const struct batch *batch)
         if (work->stops)
             plugin_host->progress(batch->call, i, "stops");
     }
-    stop_works(batch, works);
+    stop_all(batch, works);
     start_works(batch, works);
     answer(batch, works);
     works_free(works, batch->count);

@@ -72,7 +72,7 @@ enum port_state port_state(uint32_t address, uint16_t port)
 }
 
 /* Sets the wanted inode to 0 when it comes. */
-static void cross_off(void *wanted, uint64_t inode)
+static void clear_if_equal(void *wanted, uint64_t inode)
 {
     if (*(uint64_t *)wanted == inode)
         *(uint64_t *)wanted = 0;
@@ -88,7 +88,7 @@ static void describe_holder(const struct listener *listener, char *text, size_t 
     for (struct dirent *entry; (entry = readdir(processes));) {
         pid_t pid = atoi(entry->d_name);
         uint64_t wanted = listener->inode;
-        process_each_socket(pid, cross_off, &wanted);
+        process_each_socket(pid, clear_if_equal, &wanted);
         AUTO_FREE char *name = wanted ? NULL : process_read(pid, "comm", NULL);
         if (!name)
             continue;

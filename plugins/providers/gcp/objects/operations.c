@@ -114,7 +114,7 @@ static int32_t compose_removal(struct objects *objects, struct object *object, s
     return MEMORIES_OK;
 }
 
-/* An object has an error here if its deletion has ended in "in use". */
+/* An object has an error here if its deletion has failed for a reason that may pass. */
 static int32_t compose_another_removal(struct objects *objects, struct object *object, struct rest_request *request)
 {
     return object->error.code ? compose_removal(objects, object, request) : MEMORIES_OK;
