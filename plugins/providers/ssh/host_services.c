@@ -3,7 +3,6 @@
  *
  * Their units are STEM.NAME.service, since the core takes each STEM-NAME.service for a program of the node. */
 #include "host_services.h"
-#include "common/product/packages.h"
 
 #define OWN_FILES_MAX 6
 
@@ -81,6 +80,15 @@ static bool add_files(struct memories_call *call, struct linux_node *node, const
     return true;
 }
 
+static int add_package(json_object *bootstrap, const char *name, const char *command)
+{
+    json_object *packages = json_ensure_array(bootstrap, "packages");
+    if (json_find(packages, "name", name))
+        return 0;
+    json_object *package = json_add_new_object(packages);
+    return json_set_string(package, "name", name) || json_add_string(json_set_new_array(package, "commands"), command);
+}
+
 /* Topologies count on the first four, which a cloud's image has. The shipment would install lego, but by a second run
  * of apt. */
 static int add_packages(json_object *bootstrap, json_object *inputs)
@@ -97,7 +105,7 @@ static int add_packages(json_object *bootstrap, json_object *inputs)
     int failed = 0;
     for (size_t i = 0; !failed && i < sizeof packages / sizeof *packages; i++)
         if (!packages[i].input || json_get(inputs, packages[i].input))
-            failed = packages_require(bootstrap, packages[i].name, packages[i].command);
+            failed = add_package(bootstrap, packages[i].name, packages[i].command);
     return failed;
 }
 

@@ -1,8 +1,6 @@
 /* plan.c - turns a configuration into a spec: the network, and nodes that all run etcd and Patroni */
 #include "data.h"
 
-#include "common/product/packages.h"
-
 #define LAUNCHER "%c/postgres/launcher.py"
 /* A shutdown writes all dirty buffers. */
 #define STOP_TIMEOUT_MS 90000
@@ -37,12 +35,20 @@ static int32_t add_network(const struct plan *plan)
     return spec_network(plan->spec, openings, COUNT_OF(openings));
 }
 
+static json_object *add_package(struct spec *spec, json_object *bootstrap, const char *name, const char *command)
+{
+    json_object *package = json_add_new_object(json_ensure_array(bootstrap, "packages"));
+    spec->failed |= json_set_string(package, "name", name);
+    SPEC_ADD_WORDS(spec, json_set_new_array(package, "commands"), command);
+    return package;
+}
+
 /* A provider misses the package before the check of an update can refuse the version. */
 static void add_version(struct spec *spec, json_object *bootstrap, int version)
 {
     struct memories_call *call = spec->call;
-    json_object *package = packages_add(bootstrap, plugin_format(call, "postgresql-%d", version),
-                                        plugin_format(call, "/usr/lib/postgresql/%d/bin/postgres", version));
+    json_object *package = add_package(spec, bootstrap, plugin_format(call, "postgresql-%d", version),
+                                       plugin_format(call, "/usr/lib/postgresql/%d/bin/postgres", version));
     const char *hint = plugin_format(call,
                                      "apt-get install postgresql-%d; data get to another major version only by "
                                      "`memories backup` and `memories deploy NEW.yaml --from FILE`",
@@ -59,10 +65,10 @@ static void add_packages(const struct plan *plan, json_object *bootstrap)
     if (version)
         add_version(spec, bootstrap, version);
     else
-        spec->failed |= !packages_add(bootstrap, "postgresql", "pg_ctlcluster");
-    spec->failed |= !packages_add(bootstrap, "postgresql-common", "pg_ctlcluster");
-    spec->failed |= !packages_add(bootstrap, "patroni", "patroni");
-    spec->failed |= !packages_add(bootstrap, "python3-etcd", "patroni");
+        add_package(spec, bootstrap, "postgresql", "pg_ctlcluster");
+    add_package(spec, bootstrap, "postgresql-common", "pg_ctlcluster");
+    add_package(spec, bootstrap, "patroni", "patroni");
+    add_package(spec, bootstrap, "python3-etcd", "patroni");
 }
 
 /* A file in which a per cent sign is no specifier. */
