@@ -115,6 +115,18 @@ START_TEST(removing_follows_no_link)
 }
 END_TEST
 
+START_TEST(its_owner_removes_a_read_only_directory)
+{
+    uid_t own = geteuid();
+    ck_assert(!chmod(".", 0777) && (own || !seteuid(65534) || errno == EINVAL));
+    ck_assert(!fs_make_directory("tree/a/b", 0700, 0, NULL) && !chmod("tree/a", 0) && !chmod("tree", 0555));
+    int number = fs_remove_tree("tree", NULL);
+    ck_assert(!seteuid(own));
+    ck_assert_int_eq(number, 0);
+    ck_assert_uint_eq(count_of("*"), 0);
+}
+END_TEST
+
 START_TEST(removing_ends_at_a_mount_point)
 {
     struct fs_fault fault;
@@ -140,6 +152,7 @@ int main(void)
     tcase_add_loop_test(tests, a_file_is_replaced_and_no_draft_is_left, 0, 2);
     tcase_add_test(tests, parents_are_made);
     tcase_add_test(tests, removing_follows_no_link);
+    tcase_add_test(tests, its_owner_removes_a_read_only_directory);
     tcase_add_test(tests, removing_ends_at_a_mount_point);
     return run_tests(tests);
 }
