@@ -91,9 +91,12 @@ static json_object *find_copies(struct session *session, json_object *resources,
 {
     json_object *files = json_get(lineages_sets(session), MARKER_SET);
     bool may_create = may_adopt(session, flags) && (!json_get(files, "lineage") || lineage_is_lost(files));
+    /* Restored files have no marker. If they got it only with the next backup, a loss before that would go unnoticed.
+     */
+    bool is_restored = session->reason == FOR_RESTORE || json_get(session->lineages, "origin");
+    bool may_log_in = flags & DATA_CHECK_LOG_IN || (flags & DATA_CHECK_AFTER_WORK && is_restored);
     json_object *own = json_get_object(status, "data");
-    AUTO_JSON json_object *told =
-        own ? json_ref(own) : marker_tell(session, resources, may_create, flags & DATA_CHECK_LOG_IN);
+    AUTO_JSON json_object *told = own ? json_ref(own) : marker_tell(session, resources, may_create, may_log_in);
     AUTO_JSON json_object *bare =
         data_check_emptied_nodes(session, status); /* they can't tell that they have no data */
     AUTO_JSON json_object *gone = json_object_new_object(), *by_name = json_object_new_object();
