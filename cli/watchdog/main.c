@@ -53,13 +53,15 @@ int main(int count, char **arguments)
     if (context)
         resume(context, arguments, &error);
     int code = error ? EXIT_FAILURE : EXIT_SUCCESS;
+    char text[MEMORIES_REMARK_BYTES_MAX];
+    if (error) {
+        snprintf(text, sizeof text, "could not finish an interrupted command: %s", memories_error_message(error));
+        fprintf(stderr, "memories-watchdog: %s\n", text);
+    }
     /* Nobody reads this program's output. */
     if (context && error && memories_error_code(error) != MEMORIES_BUSY &&
         memories_error_code(error) != MEMORIES_NOT_FOUND)
-        memories_remark(context, arguments[ID], PROGRAM, "could not start what an interrupted command has stopped",
-                        NULL);
-    if (error)
-        fprintf(stderr, "memories-watchdog: %s\n", memories_error_message(error));
+        memories_remark(context, arguments[ID], PROGRAM, text, NULL);
     memories_error_free(error);
     memories_context_free(context);
     return code;
