@@ -10,6 +10,9 @@
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 
+#define TRIES 3
+#define PAUSE_MS 500
+
 /* ---- Programs as services ---- */
 
 /* {node: {program's name: program}}. New reference. */
@@ -97,6 +100,24 @@ static json_object *list_programs(struct session *session, json_object *resource
 
 /* ---- The call ---- */
 
+/* A status that knows the services. A cluster that is only degraded, as during an election, is asked again. */
+static json_object *ask_status(struct session *session, json_object *resources, memories_error **error)
+{
+    for (int tries = 1;; tries++) {
+        AUTO_JSON json_object *status = session_topology_status(session, resources, NULL, error);
+        if (!json_get_bool(status, "services_unknown", false))
+            return STEAL(status);
+        if (tries == TRIES || !json_says(status, "status", "degraded")) {
+            error_set(error, MEMORIES_TRANSIENT, "the services of %s are not known now", session->id);
+            if (json_get_string(status, "message"))
+                error_cause(error, "%s", json_get_string(status, "message"));
+            error_hint(error, "look with: memories status %s", session->id);
+            return NULL;
+        }
+        session_wait(session, PAUSE_MS);
+    }
+}
+
 memories_services *memories_services_get(memories_context *context, const char *id, memories_error **error)
 {
     context_begin(context);
@@ -104,7 +125,7 @@ memories_services *memories_services_get(memories_context *context, const char *
     if (!session)
         return NULL;
     AUTO_JSON json_object *resources = session_refresh(session, error);
-    AUTO_JSON json_object *status = session_topology_status(session, resources, NULL, error);
+    AUTO_JSON json_object *status = ask_status(session, resources, error);
     json_object *services = json_ref(json_get_array(status, "services"));
     if (status && !services)
         services = list_programs(session, resources, status, error);

@@ -152,6 +152,9 @@ static struct judgement judge(struct swarm *swarm, const struct count *count, js
     if (node)
         return (struct judgement){ "degraded",
                                    swarm_format(swarm, "%s; %s: %s", healthy, node->name, node_problem(swarm, node)) };
+    if (!swarm->services_listed)
+        return (struct judgement){ "degraded",
+                                   swarm_format(swarm, "%s; the services can't be read: %s", healthy, swarm->problem) };
     if (json_count(hung))
         return (struct judgement){ "degraded", describe_hung(swarm, healthy, hung) };
     json_object *service = first_bad_service(services);
@@ -283,6 +286,8 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
     for (size_t i = 0; i < swarm->count; i++)
         failed |= add_member(swarm, members, &swarm->nodes[i]);
     failed |= json_set(document, "services", json_ref(services));
+    if (!swarm->services_listed && count.stopped < swarm->count)
+        failed |= json_set_bool(document, "services_unknown", true);
     failed |= json_count(hung) ? json_set(document, "hung", json_ref(hung)) : 0;
     failed |= warn_of_versions(swarm, document);
     failed |= warn_of_names(swarm, document);

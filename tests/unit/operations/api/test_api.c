@@ -517,6 +517,11 @@ START_TEST(services_are_told_by_their_topology)
     ck_assert_int_eq(memories_error_code(error), MEMORIES_UNSUPPORTED);
     ck_assert_str_eq(memories_error_message(error), "topology fake has no services");
 
+    AUTO_ERROR memories_error *unknown = NULL;
+    memories_deployment_free(deploy("mute", "{fake_services: [], fake_result: {services_unknown: true}}", 0, NULL));
+    ck_assert_ptr_null(memories_services_get(context, "mute", &unknown));
+    ck_assert_int_eq(memories_error_code(unknown), MEMORIES_TRANSIENT);
+
     memories_deployment_free(deploy(
         "two",
         "{fake_services: [{name: web, replicas: 3, running: 2, status: degraded (2 of 3), message: full, "

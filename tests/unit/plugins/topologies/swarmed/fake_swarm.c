@@ -1117,7 +1117,7 @@ static struct fake_response ask_manager(struct asked *asked)
     if (is_asked(asked, "GET", "/nodes"))
         return answer_json(engine, 200, json_ref(fake_swarm.nodes));
     if (is_asked(asked, "GET", "/services"))
-        return list_services(engine);
+        return fake_swarm.lists_no_services ? refuse(engine, 503, "busy") : list_services(engine);
     if (is_asked(asked, "GET", "/tasks"))
         return answer_json(engine, 200, json_ref(fake_swarm.tasks));
     if (is_asked(asked, "GET", "/networks"))

@@ -61,6 +61,7 @@ struct fake_swarm {
     int64_t now_ms;      /* when services are made and changed */
     bool is_split;       /* no node hears the gossip of another one */
     bool frozen;         /* changes are accepted, and not made */
+    bool lists_no_services;
 };
 extern struct fake_swarm fake_swarm;
 

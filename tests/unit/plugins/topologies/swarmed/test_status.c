@@ -114,6 +114,11 @@ static void service_is_gone(void)
     json_object_array_del_idx(fake_swarm.services, 0, 1);
 }
 
+static void services_are_not_listed(void)
+{
+    fake_swarm.lists_no_services = true;
+}
+
 static void service_starts(void)
 {
     json_object_put(fake_swarm.tasks);
@@ -169,6 +174,9 @@ static const struct {
       "5 of 5 nodes are healthy; service web is degraded (0 of 5): the swarm does not have it; create it with "
       "`memories resume " ID "`",
       "manager-1", "leader manager manager worker worker", "degraded (0 of 5)", 2 },
+    { "only the services are not listed", services_are_not_listed, "degraded",
+      "5 of 5 nodes are healthy; the services can't be read: HTTP status 503: busy", "manager-1",
+      "leader manager manager worker worker", NULL, 2 },
     { "a service starts", service_starts, "degraded", "5 of 5 nodes are healthy; service web is starting", "manager-1",
       "leader manager manager worker worker", "starting", 2 },
 };
@@ -198,6 +206,8 @@ START_TEST(status_tells_what_is_there)
     ck_assert_str_eq(roles, cases[_i].roles);
     json_object *service = json_at(json_get_array(result, "services"), 0);
     ck_assert_pstr_eq(json_get_string(service, "status"), cases[_i].service);
+    ck_assert_int_eq(json_get_bool(result, "services_unknown", false),
+                     !cases[_i].service && cases[_i].happens != all_stopped);
     ck_assert_uint_eq(fake_host_http_batches() - batches, cases[_i].batches);
     ck_assert_str_eq(fake_swarm_log(), ""); /* looking changes nothing */
 }
