@@ -83,7 +83,7 @@ there_and_back() {
     echo new >"$FAR/other"
     expect 0 "$cloud_program" restore far "$backup"
     log stopped "started with green"
-    equal "$(LC_ALL=C ls -A "$FAR" | xargs)" ".memories-lineage colour"
+    equal "$(LC_ALL=C ls -A "$FAR" | tr '\n' ' ')" ".memories-lineage colour "
 }
 
 there_and_back gcp 'ssh_keys: ["operator:ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEMfDNW3aSmOYD6eTtT565qryzglGIegnKZ2MR82v1G5 a"]'
