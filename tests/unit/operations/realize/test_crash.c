@@ -263,6 +263,8 @@ static void set_up(void)
     state_dir = text_format("%s/state", test_dir);
     prepared_dir = text_format("%s/prepared", test_dir);
     ck_assert_int_eq(directory_make(state_dir, 0700, NULL), 0);
+    /* A crash point stands for a power failure: an installed watchdog must not go to work on the state. */
+    setenv("MEMORIES_LIBEXEC_DIR", test_dir, 1);
 }
 
 static void tear_down(void)
