@@ -19,8 +19,11 @@ static const char *const left_out[] = {
     "network.join",
     "network.load_balancer",
     "network.operators",
+    "network.request_log",
+    "network.reuse_connections",
     "network.security",
     "network.sites",
+    "network.trusted_proxies",
     "uses",
 };
 

@@ -7,6 +7,7 @@
 #include "common/base/json_walk.h"
 #include "common/base/text.h"
 #include "common/product/architecture.h"
+#include "common/product/sites.h"
 #include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -76,17 +77,33 @@ static int add_traits(json_object *request, json_object *description)
            (is_shared && json_set_int(request, "port_offset", json_get_int(request, "port_offset", 0)));
 }
 
-/* A note would not do: the application would be served without TLS. */
-static int require_sites(const struct plugin *topology, const struct blueprint *blueprint, memories_error **error)
+/* Whether the configuration's network or the spec's load_balancer has this key, or one of its sites. */
+static bool has_key(json_object *holder, const char *key)
 {
-    json_object *network = json_get(blueprint->config, "network");
+    return json_get(holder, key) || json_find_having(json_get(holder, "sites"), key);
+}
+
+/* A note would not do: the application would be served without TLS, or without its limits. */
+static int require_gateways(const struct plugin *topology, const struct blueprint *blueprint, memories_error **error)
+{
+    static const char *const keys[] = { NETWORK_HTTP_KEYS, SITE_HTTP_KEYS };
+    json_object *network = json_get(blueprint->config, "network"), *spec = blueprint->spec;
     const char *key = json_get(network, "domain") ? "domain" : json_count(json_get(network, "sites")) ? "sites" : NULL;
-    if (!key || sites_in(blueprint->spec))
-        return 0;
-    error_set(error, MEMORIES_INVALID, "the topology %s serves no sites", topology->name);
-    error_where(error, "config.network.%s", key);
-    error_hint(error, "leave it out; a topology that has gateways gets sites when it is built with today's kit");
-    return MEMORIES_INVALID;
+    if (key && !sites_in(spec)) {
+        error_set(error, MEMORIES_INVALID, "the topology %s serves no sites", topology->name);
+        error_where(error, "config.network.%s", key);
+        error_hint(error, "leave it out; a topology that has gateways gets sites when it is built with today's kit");
+        return MEMORIES_INVALID;
+    }
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        if (!has_key(network, keys[i]) || has_key(json_get(spec, "load_balancer"), keys[i]))
+            continue;
+        error_set(error, MEMORIES_INVALID, "the deployment has no gateway for HTTP that would honour `%s`", keys[i]);
+        error_where(error, "config.network.%s", json_get(network, keys[i]) ? keys[i] : "sites");
+        error_hint(error, "leave it out, or %s", key ? "build the topology with today's kit" : "add network.domain");
+        return MEMORIES_INVALID;
+    }
+    return 0;
 }
 
 static int ask_topology(const struct plugin *topology, const struct plugin *provider,
@@ -99,7 +116,7 @@ static int ask_topology(const struct plugin *topology, const struct plugin *prov
     if (!failed)
         failed = document_check(schema_spec, blueprint->spec, topology, "spec", error);
     if (!failed)
-        failed = require_sites(topology, blueprint, error);
+        failed = require_gateways(topology, blueprint, error);
     if (!failed && (legacy_translate(blueprint->spec) || uses_note(blueprint) || login_plan_complete(blueprint) ||
                     kept_note(blueprint->request, blueprint->spec)))
         failed = error_no_memory(error);

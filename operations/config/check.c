@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "common/base/text.h"
+#include "common/product/sites.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -58,9 +59,14 @@ static const char *misplaced_key(const struct schema_problem *problem)
 /* A hint that knows more than the schema's, or NULL. New string. */
 static char *better_hint(const memories_config *config, const struct schema_problem *problem)
 {
+    static const char *const site_keys[] = { SITE_HTTP_KEYS, "certificate", "hsts_s", "path", "to", NULL };
     const char *name = misplaced_key(problem), *dot = strchr(problem->path, '.');
     if (name)
         return text_format("it stands beside `config` in a file; or give it with --%s", name);
+    const char *domain = json_get_string(json_get(config->config, "network"), "domain");
+    if ((name = text_after(problem->path, "config.network.")) && text_is_listed(name, site_keys))
+        return text_format("it is a key of a site: in place of `domain`, write sites: [{names: [%s], %s: …}]",
+                           domain ? domain : "example.org", name);
     if (!config->backup || !problem->is_unknown_key || !problem->hint || !dot)
         return NULL;
     return text_format("if it is a key of the backup's provider, leave it out with --set %s=null; %s", dot + 1,

@@ -487,6 +487,15 @@ static json_object *add_document(struct spec *spec)
     return document;
 }
 
+/* A gateway that only passes TCP on sees no requests. */
+static void add_http_keys(struct spec *spec, json_object *document, json_object *settings)
+{
+    static const char *const keys[] = { NETWORK_HTTP_KEYS, NULL };
+    json_object *routes = json_get(settings, "routes"), *network = json_get(spec->config, "network");
+    if (sites_are_wanted(spec) || json_find(routes, "protocol", "http") || json_find(routes, "protocol", "auto"))
+        spec->failed |= json_take_members(document, network, keys) || json_take_members(settings, network, keys);
+}
+
 int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const struct balancer_options *options)
 {
     int32_t code = balancer_begin_files(plan, spec, options);
@@ -504,6 +513,7 @@ int32_t balancer_plan(struct balancer_setup *plan, struct spec *spec, const stru
     code = planner.ports && json_set_new_array(settings, "routes") ? add_ports(&planner) : plugin_no_memory(spec->call);
     if (code)
         return code;
+    add_http_keys(spec, document, settings);
     int checked = spec_inner_port(spec, GATEWAY_CHECK_PORT);
     spec_open(spec, &(struct spec_opening){ GATEWAY_SERVICE, "tcp", SPEC_OPERATORS, &checked, 1 });
     plan->files[0].content = balancer_write_settings(spec, settings);

@@ -89,7 +89,10 @@ static int32_t check_repetition(const struct reader *reader, json_object *site, 
         if (!json_has_string(json_get(other, "names"), name))
             continue;
         if (json_equal(json_get(other, "path"), json_get(site, "path")))
-            return plugin_fail(call, MEMORIES_INVALID, where, "list it once, or in sites with different paths",
+            return plugin_fail(call, MEMORIES_INVALID, where,
+                               !i && asked_for(reader->spec, "domain")
+                                   ? "list it once: `domain` is short for a site, so leave that key out"
+                                   : "list it once, or in sites with different paths",
                                "%s%s is listed twice", name, path ? path : "");
         if (!json_equal(json_get(other, "certificate"), json_get(site, "certificate")))
             return plugin_fail(call, MEMORIES_INVALID, where, "give all its sites the same `certificate`, or none",
@@ -137,7 +140,7 @@ static int32_t read_path(struct spec *spec, const char *typed, json_object *site
 
 static int32_t read_site(struct reader *reader, json_object *asked, size_t index)
 {
-    static const char *const kept[] = { "certificate", "check", "proxy_protocol", "hsts_s", NULL };
+    static const char *const kept[] = { "certificate", "check", "proxy_protocol", "hsts_s", SITE_HTTP_KEYS, NULL };
     struct memories_call *call = reader->spec->call;
     const char *where = plugin_format(call, "config.network.sites[%zu]", index), *path = json_get_string(asked, "path");
     json_object *site = json_add_new_object(reader->sites), *names = json_get_array(asked, "names");
@@ -146,7 +149,9 @@ static int32_t read_site(struct reader *reader, json_object *asked, size_t index
     int32_t code = path && *path ? read_path(reader->spec, path, site, where) : MEMORIES_OK;
     for (size_t i = 0; !code && i < json_count(names); i++)
         code = read_name(reader, site, json_string_at(names, i), plugin_format(call, "%s.names[%zu]", where, i));
-    return code ? code : read_port(reader, asked, site, where);
+    if (code || (code = sites_read_redirect(reader->spec, site, plugin_format(call, "%s.redirect_to", where))))
+        return code;
+    return read_port(reader, asked, site, where);
 }
 
 static int32_t read_domain(struct reader *reader, const char *typed)
@@ -167,5 +172,7 @@ int32_t sites_read(struct spec *spec, const struct balancer_options *options)
     int32_t code = domain ? read_domain(&reader, json_object_get_string(domain)) : MEMORIES_OK;
     for (size_t i = 0; !code && i < json_count(listed); i++)
         code = read_site(&reader, json_at(listed, i), i);
+    if (!code)
+        code = sites_settle_redirects(spec);
     return !code && spec->failed ? plugin_no_memory(spec->call) : code;
 }

@@ -23,10 +23,15 @@ const char *sites_host_of(struct spec *spec, int port)
 
 static void fill_route(struct spec *spec, json_object *route, json_object *site, const struct balancer_offer *offer)
 {
-    static const char *const kept[] = { "names", "path", "check", "proxy_protocol", "hsts_s", NULL };
+    static const char *const kept[] = { "names",  "path",        "check",    "proxy_protocol",
+                                        "hsts_s", "redirect_to", "compress", "max_requests_per_minute",
+                                        NULL };
     spec->failed |= json_take_members(route, site, kept);
+    if (json_get(site, "max_body_mb"))
+        spec->failed |= json_set_int(route, "max_body_bytes", json_get_int(site, "max_body_mb", 0) * 1000 * 1000);
     SPEC_ADD_WORDS(spec, json_set_new_array(route, "targets"), offer->target);
-    if (offer->check && !json_get(route, "check"))
+    /* The program need not know a name that is only redirected. */
+    if (offer->check && !json_get(route, "check") && !site_only_redirects(site))
         spec->failed |= json_set_string(route, "check", offer->check);
     if (offer->is_server)
         spec->failed |= json_set_bool(route, "tls", true) || json_set_bool(route, "proxy_protocol", true);

@@ -62,6 +62,18 @@ refused '{ports: [{port: 6379, to: 8080}]}' 'another program has it on the nodes
 refused '{ports: [{port: 8080, check: "/a b"}]}' 'config.network.load_balancer.ports[0].check'
 refused '{ports: [{port: 8080, certificate: site.pem}]}' 'config.network.load_balancer.ports[0].certificate'
 
+# Trusted proxies are addresses or blocks, but none that has most visitors in it.
+with true "trusted_proxies: [203.0.113.7, 10.0.0.0/8, '::1', '2001:db8::/32', 'fc00::/7'], request_log: off"
+equal "$(planned 'len(b["trusted_proxies"]), b["request_log"]')" "(5, 'off')"
+for block in 0.0.0.0/0 128.0.0.0/1 ::/0 2000::/3 ::ffff:0:0/96; do
+    refused "true, trusted_proxies: ['$block']" "can forge any visitor's address"
+done
+refused 'true, trusted_proxies: [203.0.113.7/24]' 203.0.113.0/24
+refused 'true, trusted_proxies: [cloudflare]' 'config.network.trusted_proxies[0]'
+refused 'false, request_log: short' 'no gateway for HTTP that would honour `request_log`'
+refused '{ports: [{port: 6379, protocol: tcp}]}, trusted_proxies: [10.0.0.1]' 'add network.domain'
+refused 'false, domain: shop.example, max_body_mb: 5' 'sites: [{names: [shop.example], max_body_mb:'
+
 # A certificate that was forgotten, or lacks its key, is refused before anything is made.
 with '{ports: [{port: 443, to: 8080, certificate: "secret:site"}]}'
 expect 0 memories validate "$file"

@@ -8,7 +8,7 @@ prepare_sites
 
 deploy_one "exec python3 $srcdir/tests/end_to_end/sites/named_app.py %a 8080 one" "prove_isolation: process" \
     --set 'workload.ports=[8080]' --set 'workload.health={path: /, start_period_s: 30}' \
-    --set "network={domain: Bücher.TEST., acme: $acme}"
+    --set "network={domain: Bücher.TEST., acme: $acme, request_log: short, trusted_proxies: [192.0.2.1]}"
 point_at one xn--bcher-kva.test
 await_site xn--bcher-kva.test
 on_day 0

@@ -17,6 +17,9 @@
 #define OFFICE(port) "security: {rules: [{name: o, protocol: tcp, ports: ['" port "'], source_ranges: [192.0.2.0/24]}]}"
 #define PRIVATE "acme: {directory: 'https://ca.example/dir', root: 'bundle:0'}"
 #define CLUSTER "server: {}, node_specs: [{id: x}, {id: y}, {id: z}], "
+#define MOVED(name, target, more) "{names: ['" name "'], redirect_to: '" target "', " more "}, "
+#define LIMITS "max_body_mb: 5000, max_requests_per_minute: 60, compress: false"
+#define BEHIND_CDN "trusted_proxies: [192.0.2.0/24, '2001:db8::1'], request_log: short"
 #define SIXTEEN "abcdefghijklmnop"
 
 static char *request_of(const char *config)
@@ -86,6 +89,28 @@ static const struct {
     { CHECKED("host: 'b:81'") "network: {load_balancer: true}", "/settings/routes/0/check_host", "'b:81'" },
     { CHECKED("host: 127.0.0.1"), "/health/host", "127.0.0.1" },
 
+    { ON("8080") SITES("{names: [a.example], " LIMITS "}"), ROUTE,
+      "{names: [a.example], targets: ['%a:8080'], max_body_bytes: 5000000000, max_requests_per_minute: 60, "
+      "compress: false}" },
+    { CLUSTER SITES("{names: [a.example], " LIMITS "}"), ROUTE "/max_requests_per_minute", "60" },
+    { DOMAIN(BEHIND_CDN), "/settings/trusted_proxies", "[192.0.2.0/24, '2001:db8::1']" },
+    { ON("8080") "network: {load_balancer: true, " BEHIND_CDN "}", "/settings/request_log", "short" },
+    { "network: {load_balancer: true, " BEHIND_CDN "}", "/load_balancer/request_log", "null" },
+    { DOMAIN(""), "/settings/request_log", "null" },
+    { DOMAIN("reuse_connections: false"), "/settings/reuse_connections", "false" },
+
+    { CHECKED("") SITES("{names: [www.a.example, a.example], redirect_to: A.example.}"), ROUTE,
+      "{names: [a.example, www.a.example], redirect_to: a.example, targets: ['%a:8080'], check: /up, "
+      "check_host: a.example}" },
+    { CHECKED("") SITES(MOVED("b.example", "a.example", "") "{names: [a.example]}"), "/health/host", "a.example" },
+    { CHECKED("") SITES(MOVED("b.example", "a.example", "") "{names: [a.example]}"), "/settings/sites/routes/1",
+      "{names: [b.example], redirect_to: a.example, targets: ['%a:8080']}" },
+    { ON("8080") SITES(MOVED("a.example", "b.example", "path: /a") MOVED("b.example", "a.example", "path: /ab")),
+      ROUTE "/redirect_to", "b.example" },
+    { ON("8080") SITES(MOVED("a.example", "b.example", "path: /a")
+                           MOVED("b.example", "a.example", "") "{names: [b.example], path: /a}"),
+      FIRST_NAME, "b.example" },
+
     { DOMAIN(""), "/settings/acme/directory", "'https://acme-v02.api.letsencrypt.org/directory'" },
     { DOMAIN("load_balancer: {internal: true}, " PRIVATE), "/settings/acme/root", "'%c/gateway/acme-root.pem'" },
     { "network: {sites: [{names: [a], certificate: 'secret:a'}], " OFFICE("80") "}", "/settings/acme", "null" },
@@ -134,6 +159,17 @@ static const struct {
     { ON("8080") DOMAIN("sites: [{names: [a.example], path: /a, certificate: 'secret:a'}]"), "another cert", "same" },
     { ON("8080") SITES("{names: [a.example], path: /a/..}"), "only dots", "/api" },
     { SITES("{names: [a.example], path: /a}"), "Server takes no `path`", "leave it out" },
+    { DOMAIN("sites: [{names: [a.example], max_body_mb: 1}]"), "listed twice", "`domain` is short for a site" },
+    { SITES(MOVED("a.example", "https://b.example/", "")), "it has a scheme", "write b.example" },
+    { SITES(MOVED("a.example", "*.b.example", "")), "can't lead to the wildcard", "the one name" },
+    { SITES(MOVED("a.example", "a.example", "")), "nothing is redirected", "add the names" },
+    { SITES(MOVED("a.example", "b.example", "") MOVED("b.example", "c.example", "")
+                MOVED("c.example", "a.example", "")),
+      "make a loop", "shall serve" },
+    { SITES(MOVED("*.a.example", "www.a.example", "certificate: 'secret:a'")), "www.a.example leads back", "list" },
+    { ON("8080")
+          DOMAIN("sites: [" MOVED("a.example", "b.example", "path: /a/b") MOVED("b.example", "a.example", "") "]"),
+      ".example/a/b leads back", "shall serve" },
     { ON("") DOMAIN(""), "no TCP port that a site", "name the ports" },
     { ON("8080, 9000") DOMAIN(""), "the deployment has 2", "[{names: [a.example], to: 8080}]" },
     { ON("8080") SITES("{names: [a.example], to: 81}"), "nothing serves port 81", "8080" },
@@ -185,8 +221,8 @@ END_TEST
 START_TEST(memory_that_runs_out_is_reported)
 {
     const char *config = _i ? CLUSTER DOMAIN(PRIVATE)
-                            : CHECKED("")
-                                  DOMAIN("sites: [{names: ['*.ü.example'], path: /a, certificate: 'secret:a'}]");
+                            : CHECKED("") DOMAIN("sites: [{names: ['*.ü.example'], path: /a, certificate: 'secret:a', "
+                                                 "redirect_to: b.example, " LIMITS "}], " BEHIND_CDN);
     AUTO_FREE char *request = request_of(config);
     check_out_of_memory(topology_of(config)->plan, request);
 }
