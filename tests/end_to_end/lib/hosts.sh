@@ -129,8 +129,9 @@ END
 
 # The calls' options name the sockets.
 end_logins() {
-    matching -o 'ControlPath=[^ ]*-%C' "$hosts_dir/ssh_calls" | sed 's/^ControlPath=//; s/%C$//' | sort -u | while read -r stem; do
-        for socket in "$stem"*; do [ ! -S "$socket" ] || ssh -S "$socket" -O exit any 2>/dev/null || :; done
+    finds 'ControlPath=/' "$hosts_dir/ssh_calls"
+    matching -o 'ControlPath=/[^ ]*' "$hosts_dir/ssh_calls" | sed 's/^ControlPath=//' | sort -u | while read -r socket; do
+        [ ! -S "$socket" ] || ssh -S "$socket" -O exit any 2>/dev/null || :
     done
 }
 
