@@ -9,6 +9,7 @@
 #define WAIT_S 5 /* on the host, for a bootstrap: that saves round trips */
 #define POLL_MS 200
 #define SILENT_POLL_MS 2000
+#define SILENT_POLL_MAX_MS 10000 /* `ufw limit` refuses for as long as it counts six connections in 30 s */
 #define PROBE_BEGINS "\nmemories-probe\n"
 #define PROBE_ENDS "\nmemories-probed\n"
 #define RULES_FOLLOW "memories-rules "
@@ -164,6 +165,16 @@ static int32_t resume_failed(struct batch *batch)
 
 /* ---- The answers ---- */
 
+/* The pause doubles with each read in a row that a host does not answer. */
+static uint32_t next_silent_poll_ms(struct batch *batch, const struct task *task)
+{
+    const char *last = provider_recall(batch->call, batch->provider, "pause", task->ssh);
+    unsigned long pause_ms = last ? 2 * strtoul(last, NULL, 10) : SILENT_POLL_MS;
+    pause_ms = pause_ms < SILENT_POLL_MAX_MS ? pause_ms : SILENT_POLL_MAX_MS;
+    provider_remember(batch->provider, "pause", task->ssh, plugin_format(batch->call, "%lu", pause_ms));
+    return (uint32_t)pause_ms;
+}
+
 static int32_t answer_unknown(struct batch *batch, const struct task *task, size_t index)
 {
     struct memories_call *call = batch->call;
@@ -177,7 +188,7 @@ static int32_t answer_unknown(struct batch *batch, const struct task *task, size
         plugin_log(call, MEMORIES_LOG_WARNING, "the state of %s on %s is unknown: %s%s", task->operation->key,
                    task->ssh, login_problem(call, &task->login), advice ? advice : "");
     provider_remember(batch->provider, "warned", task->ssh, "");
-    return plugin_operation_result(call, index, MEMORIES_STATE_UNKNOWN, NULL, SILENT_POLL_MS);
+    return plugin_operation_result(call, index, MEMORIES_STATE_UNKNOWN, NULL, next_silent_poll_ms(batch, task));
 }
 
 static int32_t answer_unfinished(struct batch *batch, const struct task *task, size_t index)
@@ -238,6 +249,7 @@ static int32_t answer(struct batch *batch, const struct task *task, size_t index
     const struct linux_report *report = &task->report;
     if (report->state == LINUX_UNKNOWN)
         return task->action == LINUX_READ ? answer_unknown(batch, task, index) : answer_unfinished(batch, task, index);
+    provider_remember(batch->provider, "pause", task->ssh, NULL);
     /* Somebody else's node is in its place. The search at the end of a deletion must not find that. */
     if (report->state == LINUX_ABSENT && claim_origins_differ(report->claim, task->claim))
         provider_remember(batch->provider, "foreign", report->claim, "");
