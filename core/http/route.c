@@ -12,16 +12,36 @@
 
 #define PROBE_ANSWERED 200
 
-/* From "10.0.0.1", "10.0.0.1:2379", "fd00::1", "[fd00::1]" or "[fd00::1]:2379". Without a port, the route's stays. */
+/* The parts of "10.0.0.1", "10.0.0.1:2379", "fd00::1", "[fd00::1]" or "[fd00::1]:2379". */
+struct endpoint {
+    const char *host; /* without brackets, and without a NUL */
+    int host_bytes;
+    bool is_ipv6;
+    const char *port; /* empty: it has none */
+};
+
+static struct endpoint split_endpoint(const char *text)
+{
+    bool is_ipv6 = *text == '[' || strchr(text, ':') != strrchr(text, ':');
+    const char *host = text + (*text == '['), *end = host + strcspn(host, is_ipv6 ? "]" : ":");
+    const char *colon = strchr(end, ':');
+    return (struct endpoint){ host, (int)(end - host), is_ipv6, colon ? colon + 1 : "" };
+}
+
+char *route_connect_rule(const char *connect_to)
+{
+    struct endpoint to = split_endpoint(connect_to);
+    return text_format(to.is_ipv6 ? "::[%.*s]:%s" : "::%.*s:%s", to.host_bytes, to.host, to.port);
+}
+
+/* Without a port, the route's stays. */
 static void take_endpoint(struct route *route, const char *text)
 {
-    bool is_bracketed = *text == '[', is_bare = !is_bracketed && strchr(text, ':') != strrchr(text, ':');
-    const char *address = text + is_bracketed;
-    size_t length = strcspn(address, is_bracketed || is_bare ? "]" : ":");
-    const char *colon = strchr(address + length, ':');
-    snprintf(route->address, sizeof route->address, "%.*s", length < sizeof route->address ? (int)length : 0, address);
-    if (colon)
-        route->port = (int)strtol(colon + 1, NULL, 10);
+    struct endpoint to = split_endpoint(text);
+    bool fits = to.host_bytes < (int)sizeof route->address;
+    snprintf(route->address, sizeof route->address, "%.*s", fits ? to.host_bytes : 0, to.host);
+    if (*to.port)
+        route->port = (int)strtol(to.port, NULL, 10);
 }
 
 static void take_url(struct route *route, const char *url)
@@ -39,19 +59,14 @@ static void take_url(struct route *route, const char *url)
     curl.url_cleanup(parsed);
 }
 
-static enum http_manner manner_of(const struct memories_http_request *request)
-{
-    if (text_begins_with(request->url, "tcp://"))
-        return HTTP_PROBE;
-    return text_begins_with(request->url, "https://") || text_equals(request->method, "GET") ? HTTP_EAGER : HTTP_PLAIN;
-}
-
 int route_choose(struct route *route, const struct memories_http_request *request, struct http_router *router,
                  memories_error **error)
 {
-    *route = (struct route){ .manner = manner_of(request),
-                             .is_plain_get =
-                                 !text_begins_with(request->url, "https://") && text_equals(request->method, "GET") };
+    bool has_tls = text_begins_with(request->url, "https://"), is_get = text_equals(request->method, "GET");
+    *route =
+        (struct route){ .manner = has_tls || is_get ? HTTP_EAGER : HTTP_PLAIN, .is_plain_get = is_get && !has_tls };
+    if (text_begins_with(request->url, "tcp://"))
+        route->manner = HTTP_PROBE;
     if (request->unix_socket || (!router && route->manner != HTTP_PROBE))
         return 0;
     take_url(route, request->url);

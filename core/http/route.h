@@ -17,6 +17,8 @@ struct route {
 /* router: may be NULL. Needs libcurl to be loaded. */
 int route_choose(struct route *route, const struct memories_http_request *request, struct http_router *router,
                  memories_error **error);
+/* The text for CURLOPT_CONNECT_TO, "::HOST:PORT", from a request's connect_to. The caller frees it. */
+char *route_connect_rule(const char *connect_to);
 /* Answers a probe that has no proxy, and blocks meanwhile. */
 void route_probe(const struct route *route, uint32_t timeout_ms, struct memories_http_response *response);
 /* Corrects the response of a request that has gone through the proxy: libcurl knows only of that one. */

@@ -115,17 +115,6 @@ static bool is_local_host(const char *url)
     return local;
 }
 
-/* The text for CURLOPT_CONNECT_TO, "::HOST:PORT", from "10.0.0.1", "10.0.0.1:2379", "fd00::1" or "[fd00::1]:2379". */
-static char *connect_rule(const char *target)
-{
-    const char *first = strchr(target, ':'), *last = strrchr(target, ':');
-    if (*target == '[')
-        return text_format("::%s%s", target, strstr(target, "]:") ? "" : ":");
-    if (first && first != last)
-        return text_format("::[%s]:", target);
-    return text_format("::%s%s", target, first ? "" : ":");
-}
-
 static void set_blob(CURL *easy, CURLoption option, const char *pem)
 {
     struct curl_blob blob = { .data = (void *)(uintptr_t)pem, .len = strlen(pem), .flags = CURL_BLOB_COPY };
@@ -188,7 +177,7 @@ static int set_target(struct transfer *transfer, const struct memories_http_requ
         return MEMORIES_NO_MEMORY;
     curl.easy_setopt(easy, CURLOPT_URL, is_probe ? plain_url : request->url);
     if (request->connect_to) {
-        AUTO_FREE char *rule = connect_rule(request->connect_to);
+        AUTO_FREE char *rule = route_connect_rule(request->connect_to);
         transfer->connect_to = rule ? curl.slist_append(NULL, rule) : NULL;
         if (!transfer->connect_to)
             return MEMORIES_NO_MEMORY;
