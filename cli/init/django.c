@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "cli/init/project.h"
+#include "common/product/gunicorn.h"
 
 #define MANAGE "manage.py"
 #define SETTINGS "memories_settings"
@@ -110,7 +111,8 @@ void guess_django(struct project *project)
     const char *application = project_has(project_format(project, "%s/wsgi.py", package))
                                   ? project_format(project, "%s.wsgi", package)
                                   : "'django.core.wsgi:get_wsgi_application()'";
-    if (project_set(project, "services", "web", project_format(project, "gunicorn -b %%a:$PORT %s", application)))
+    const char *command = project_format(project, "gunicorn -b %%a:$PORT " GUNICORN_THREADS " %s", application);
+    if (project_set(project, "services", "web", command))
         project_say(project, MANAGE, "gunicorn serves %s", application);
     project_set(project, "build", "language", "python");
     project->build_loads_settings = true;

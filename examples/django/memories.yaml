@@ -8,5 +8,5 @@ config:
     database: postgresql
     environment: {SECRET_KEY: "secret:django"}
     release: python manage.py migrate
-    services: {web: gunicorn shop.wsgi, worker: python worker.py}
+    services: {web: gunicorn --threads 40 shop.wsgi, worker: python worker.py}
     jobs: {clean: {at: "0 3 * * *", command: python manage.py clearsessions}}

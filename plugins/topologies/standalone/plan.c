@@ -3,6 +3,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/gunicorn.h"
 #include "plugins/common/server.h"
 #include "plugins/common/used.h"
 #include "plugins/topologies/standalone/standalone.h"
@@ -277,6 +278,17 @@ static void warn_of_level(struct spec *spec)
         spec_warn(spec, "logging.level %s is recorded, not honoured: the workload decides itself what it logs", level);
 }
 
+static void warn_of_gunicorn(struct spec *spec, json_object *service)
+{
+    const char *more = json_get_string(json_get(service, "environment"), "GUNICORN_CMD_ARGS");
+    AUTO_FREE char *command = json_join(json_get(service, "command"), NULL, " ", SIZE_MAX);
+    if (gunicorn_is_synchronous(command ? plugin_format(spec->call, "%s %s", command, more ? more : "") : NULL))
+        spec_warn(spec,
+                  "the gunicorn of %s serves one request for each worker, so slow visitors keep all others waiting: "
+                  "add " GUNICORN_THREADS " to its command, or -c gunicorn.conf.py if that file sees to it",
+                  json_get_string(service, "name"));
+}
+
 /* Clients find a port that the balancer takes there. On the node it is open only for memories' own health check;
  * if the gateway has its number or the program has two ports, balancing_plan opens others for that. */
 static int32_t add_network(const struct wish *wish)
@@ -324,5 +336,7 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
         return code;
     copy(&wish, wish.workload, spec.document, "backup"); /* operations/backup/hooks.c runs them */
     warn_of_level(&spec);
+    for (size_t i = 0; i < json_count(json_get(bootstrap, "services")); i++)
+        warn_of_gunicorn(&spec, json_at(json_get(bootstrap, "services"), i));
     return spec_finish(&spec);
 }

@@ -60,7 +60,7 @@ import os, urllib.parse
 urllib.parse.urlsplit(os.environ["DATABASE_URL"]).port  # as dj-database-url does
 END
 echo mine >.memoriesignore
-writes "language: python" "shop.wsgi" "migrate"
+writes "language: python" "--threads 40 shop.wsgi" "migrate"
 finds '^Django~=4.2.7$' <requirements.txt
 equal "$(cat .memoriesignore)" mine
 [ ! -e ran ]
