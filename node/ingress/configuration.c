@@ -1,11 +1,13 @@
 /*
  * configuration.c - the sections of HAProxy's file, see configuration.h
  *
- *     http:  "port-N" ───────────────────────────────────> "http-N" ─┐
- *     auto:  "port-N" ─┬─> "sorted-N" ──> "requests-N" ──> "http-N" ─┼─> targets, else fallbacks,
- *                      └─────────────────────────────────> "tcp-N" ──┤   else the queue (placeholder.h)
- *     tcp:   "port-N" ───────────────────────────────────> "tcp-N" ──┤
- *     sites: "port-N" ── name, path (site_rules.h) ─────> "http-ID" ─┘
+ *     http:  "port-N" ───────────────────────────────────> "entry-N" ──> "http-N" ─┐
+ *     auto:  "port-N" ─┬─> "sorted-N" ──> "requests-N" ──> "entry-N" ──> "http-N" ─┼─> targets, else fallbacks,
+ *                      └───────────────────────────────────────────────> "tcp-N" ──┤   else the queue (placeholder.h)
+ *     tcp:   "port-N" ─────────────────────────────────────────────────> "tcp-N" ──┤
+ *     sites: "port-N" ── name, path (site_rules.h) ──────> "entry-N" ──> "http-N" ─┘
+ *
+ * An entry (entry.h) sends reads to the targets itself.
  */
 #include "node/ingress/configuration.h"
 
@@ -14,9 +16,13 @@
 #include "common/product/gateway.h"
 #include "common/service/gateway/forwarding.h"
 #include "common/service/gateway/haproxy.h"
+#include "node/ingress/answers.h"
+#include "node/ingress/entry.h"
 #include "node/ingress/pairs.h"
 #include "node/ingress/placeholder.h"
+#include "node/ingress/request_log.h"
 #include "node/ingress/runtime.h"
+#include "node/ingress/site_policy.h"
 #include "node/ingress/site_rules.h"
 #include "node/ingress/stats.h"
 
@@ -27,6 +33,10 @@
 #define OWN_FILES 192ul              /* for listeners, placeholders and threads */
 #define VERIFY_FALLBACK "verify required ca-file " FALLBACK_AUTHORITY_FILE
 #define SPARE_SLOTS_MIN 8
+#define SPARE_KEPT_SLOTS 2
+#define SPARE_KEPT_SLOTS_OF_NAME 14 /* whose addresses are not known yet, and change */
+#define KEPT_SLOTS_MAX 128          /* their list has to fit one command */
+#define PROXY_HOPS_MAX 4
 #define UNUSED_ADDRESS "127.0.0.1:1" /* of a disabled server, which is not even checked */
 
 /* A connection takes two descriptors. */
@@ -36,16 +46,21 @@ static unsigned long connections_max(const struct haproxy_setup *setup)
     return possible < wanted ? possible : wanted;
 }
 
-/* Each port has its share, so that the clients of one can't keep out those of another. A client of `auto` may take two
- * connections. */
+/* Each port has its share, so that the clients of one can't keep out those of another. A request may take a further
+ * connection to the relay, and a client of `auto` one for its sorting. */
 static unsigned long port_clients_max(const struct haproxy_setup *setup, enum protocol protocol)
 {
     unsigned long all = connections_max(setup) * CONNECTIONS_MAX / (CONNECTIONS_MAX + SPARE_CONNECTIONS_MAX);
-    unsigned long share = all / setup->settings->port_count / (protocol == PROTOCOL_AUTO ? 2 : 1);
+    unsigned long share = all / setup->settings->port_count /
+                          (protocol == PROTOCOL_AUTO   ? 3
+                           : protocol == PROTOCOL_HTTP ? 2
+                                                       : 1);
     return share < PORT_CLIENTS_MAX ? share : PORT_CLIENTS_MAX;
 }
 
-/* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit. */
+/* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit.
+ * With its own window of 64 KiB, uploads by HTTP/2 would be slow from afar. WebSockets keep connections of their own.
+ * HAProxy 2.4 hides the clients of a frontend that has ended, and so it can't retire with HTTP/2 (generation.c). */
 static void write_global(struct buffer *text, const struct haproxy_setup *setup)
 {
     buffer_printf(text,
@@ -57,8 +72,16 @@ static void write_global(struct buffer *text, const struct haproxy_setup *setup)
                   "    stats timeout 1m\n"
                   "    ssl-default-bind-options ssl-min-ver TLSv1.2\n"
                   "    ssl-load-extra-files none\n"
-                  "    set-var " CLOSING_VARIABLE " bool(false)\n",
+                  "    set-var " CLOSING_VARIABLE " bool(false)\n"
+                  "    tune.http.maxhdr 256\n"
+                  "    tune.h2.initial-window-size 1048576\n"
+                  ".if version_atleast(2.6)\n"
+                  "    h2-workaround-bogus-websocket-clients\n"
+                  "    setenv ALPN h2,http/1.1\n"
+                  ".endif\n"
+                  "    presetenv ALPN http/1.1\n",
                   connections_max(setup), haproxy_count_threads());
+    site_policy_write_global(text, setup->settings);
 }
 
 /* TCP keep-alive probes keep a silent client known to a cloud's balancer. Google's forgets it after a minute, and sends
@@ -92,6 +115,7 @@ static void write_defaults(struct buffer *text, const struct settings *settings)
                   "    option redispatch 1\n"
                   "    retries 8\n",
                   SOMAXCONN, settings->hold_s + CLIENT_TIMEOUT_EXTRA_S, settings->hold_s);
+    answers_write_defaults(text);
 }
 
 /* A connection's first line decides whether it is HTTP, so that a head that is broken, too large or too slow can't pass
@@ -144,49 +168,85 @@ static void end_bind(struct buffer *text, const struct haproxy_setup *setup, boo
         buffer_printf(text, "    tcp-request connection expect-proxy layer4 if { src %s }\n", setup->proxy_from);
 }
 
-static void write_client_rules(struct buffer *text)
+/* X-Forwarded-For is read from its end, where the nearest proxy has written, as far as trusted ones have written it.
+ * Before HAProxy 2.6 a source that a request has set stays with its connection. */
+static void write_proxy_rules(struct buffer *text)
 {
-    buffer_add(text, "    option disable-h2-upgrade\n"
-                     "    http-after-response set-header Connection close if { var(" CLOSING_VARIABLE ") -m bool } "
-                     "{ status ge 200 }\n");
+    buffer_add(text, "    tcp-request session set-var(sess.peer) src\n"
+                     "    acl is_from_proxy var(sess.peer) -m ip -f " PROXIES_FILE "\n"
+                     "    http-request set-var(txn.scheme) req.hdr(x-forwarded-proto,-1),lower if is_from_proxy "
+                     "{ req.hdr(x-forwarded-proto,-1) -i http https }\n"
+                     "    http-request set-src var(sess.peer) if is_from_proxy\n");
+    for (int hop = 1; hop <= PROXY_HOPS_MAX; hop++) {
+        buffer_printf(text, "    http-request set-src req.hdr(x-forwarded-for,-%d) if is_from_proxy", hop);
+        for (int nearer = 1; nearer < hop; nearer++)
+            buffer_printf(text, " { req.hdr(x-forwarded-for,-%d) -m ip -f " PROXIES_FILE " }", nearer);
+        buffer_add(text, "\n");
+    }
 }
 
-static void write_site_frontends(struct buffer *text, const struct haproxy_setup *setup)
+/* For each frontend that takes requests from clients. */
+static void write_client_rules(struct buffer *text, const struct haproxy_setup *setup)
+{
+    buffer_add(text, "    option disable-h2-upgrade\n" ENTRY_HISTORY "\n"
+                     "    http-after-response set-header Connection close if { var(" CLOSING_VARIABLE ") -m bool } "
+                     "{ status ge 200 }\n");
+    request_log_write_rules(text, setup->settings->log_detail, setup->request_log);
+    if (setup->settings->trusted_proxies)
+        write_proxy_rules(text);
+}
+
+static void write_forwarding(struct buffer *text, const char *scheme, unsigned public_port)
+{
+    forwarding_write_rules(text);
+    buffer_printf(text,
+                  "    http-request add-header X-Forwarded-Proto %s\n"
+                  "    http-request add-header X-Forwarded-Port %u\n",
+                  scheme, public_port);
+}
+
+/* The end of a frontend would close its idle connections of HTTP/1, on which a request may be on its way. */
+static void write_site_frontend(struct buffer *text, const struct haproxy_setup *setup, bool is_tls)
 {
     const struct sites *sites = &setup->settings->sites;
-    begin_frontend(text, setup, sites->http_port, PROTOCOL_HTTP);
+    begin_frontend(text, setup, is_tls ? sites->https_port : sites->http_port, PROTOCOL_HTTP);
+    if (is_tls)
+        buffer_printf(text, " ssl crt-list " SITE_PAIRS_FILE " alpn %s", setup->is_draining ? "http/1.1" : "\"$ALPN\"");
     end_bind(text, setup, sites->accepts_proxy_protocol);
-    write_client_rules(text);
-    site_rules_write_http(text, setup->settings->acme.thumbprint);
-
-    begin_frontend(text, setup, sites->https_port, PROTOCOL_HTTP);
-    buffer_add(text, " ssl crt-list " SITE_PAIRS_FILE " alpn http/1.1");
-    end_bind(text, setup, sites->accepts_proxy_protocol);
-    write_client_rules(text);
-    site_rules_write_https(text, setup->settings->acme.thumbprint);
+    buffer_add(text, ".if version_atleast(2.6)\n    option idle-close-on-response\n.endif\n");
+    write_client_rules(text, setup);
+    write_forwarding(text, "https", SITES_PUBLIC_PORT);
+    site_rules_write(text, setup->settings, is_tls, sites->accepts_proxy_protocol || setup->proxy_from);
 }
 
 static void write_port_frontend(struct buffer *text, const struct haproxy_setup *setup,
                                 const struct ingress_route *route)
 {
+    bool has_http = route_has_mode(route, MODE_HTTP);
     begin_frontend(text, setup, route->id, route->protocol);
     if (route->certificate)
         write_tls(text, route);
     end_bind(text, setup, false);
     if (route->protocol == PROTOCOL_AUTO)
         write_protocol_detection(text, route->id);
-    if (route_has_mode(route, MODE_HTTP))
-        write_client_rules(text);
-    buffer_printf(text, "    default_backend " BACKEND_NAME "\n",
-                  mode_name(route_has_mode(route, MODE_HTTP) ? MODE_HTTP : MODE_TCP), route->id);
+    if (has_http) {
+        write_client_rules(text, setup);
+        write_forwarding(text, route->certificate ? "https" : "http", route->public_port);
+    }
+    if (has_http && setup->settings->trusted_proxies)
+        buffer_add(
+            text, "    http-request set-header X-Forwarded-Proto %[var(txn.scheme)] if { var(txn.scheme) -m found }\n");
+    buffer_printf(text, "    default_backend " BACKEND_NAME "\n", mode_name(has_http ? MODE_ENTRY : MODE_TCP),
+                  route->id);
 }
 
 /* Events in answer to a POST are one result in pieces: they end, and their client can't ask for them again. */
 static void write_stream_rules(struct buffer *text)
 {
-    buffer_add(text, "    http-response set-var(txn.server) srv_name\n"
-                     "    http-response track-sc0 be_name,concat(/,txn.server) table " STREAMS_TABLE
-                     " if { status 101 } || { method GET } { res.hdr(content-type) -i -m beg text/event-stream }\n");
+    buffer_add(text, "    http-response set-var(txn.stream) srv_name "
+                     "if { status 101 } || { res.hdr(content-type) -i -m beg text/event-stream } { method GET }\n"
+                     "    http-response track-sc0 be_name,concat(/,txn.stream) table " STREAMS_TABLE
+                     " if { var(txn.stream) -m found }\n");
 }
 
 static void write_streams_table(struct buffer *text)
@@ -196,37 +256,25 @@ static void write_streams_table(struct buffer *text)
                   SERVER_PATH_BYTES, CONNECTIONS_MAX);
 }
 
-/* Each request gets a connection of its own. On one that was kept, nobody could tell whether the target had closed it
- * before a request or died of it, and the request could not be sent again. */
-static void write_http_rules(struct buffer *text, const struct ingress_route *route)
-{
-    buffer_add(text, "    option http-server-close\n"
-                     "    http-reuse never\n"
-                     "    retry-on conn-failure empty-response\n"
-                     "    http-request disable-l7-retry unless { method GET HEAD OPTIONS }\n");
-    forwarding_write_rules(text);
-    write_stream_rules(text);
-    buffer_printf(text,
-                  "    http-request set-header X-Forwarded-Proto %s\n"
-                  "    http-request set-header X-Forwarded-Port %u\n",
-                  route->certificate || route_is_site(route) ? "https" : "http", route->public_port);
-    if (route->hsts_s)
-        buffer_printf(text, "    http-after-response set-header Strict-Transport-Security max-age=%u\n", route->hsts_s);
-}
-
 /* One connection that fails takes a server out, so that the next attempt goes elsewhere or waits. */
 static const char *check_options(enum role role)
 {
     return role == ROLE_CANDIDATE ? GATEWAY_PRIMARY_CHECKS : "inter 1s downinter 250ms fall 2 on-error mark-down";
 }
 
+static void write_transport(struct buffer *text, enum role role)
+{
+    if (role & ROLE_PROXY_PROTOCOL)
+        buffer_add(text, " send-proxy-v2 check-send-proxy");
+    if (role & ROLE_TLS)
+        buffer_printf(text, " ssl check-ssl %s", role & ROLE_FALLBACK ? VERIFY_FALLBACK : "verify none");
+}
+
 void ingress_write_server(struct buffer *text, const struct server *server)
 {
-    buffer_printf(text, " %s minconn %d maxconn %d " GATEWAY_CHECKS " %s%s%s", server->address, SERVER_REQUESTS_MAX,
-                  SERVER_REQUESTS_MAX, check_options(server->role), server->role & ROLE_FALLBACK ? " backup" : "",
-                  server->role & ROLE_PROXY_PROTOCOL ? " send-proxy-v2 check-send-proxy" : "");
-    if (server->role & ROLE_TLS)
-        buffer_printf(text, " ssl check-ssl %s", server->role & ROLE_FALLBACK ? VERIFY_FALLBACK : "verify none");
+    buffer_printf(text, " %s minconn %d maxconn %d " GATEWAY_CHECKS " %s%s", server->address, SERVER_REQUESTS_MAX,
+                  SERVER_REQUESTS_MAX, check_options(server->role), server->role & ROLE_FALLBACK ? " backup" : "");
+    write_transport(text, server->role);
 }
 
 /* HAProxy 2.4 can't add a server with a check while it runs, so it gets unused ones: enough for each role to double.
@@ -235,7 +283,7 @@ static void write_spare_slots(struct buffer *text, const struct initial_servers 
 {
     size_t number = initial->working.count;
     buffer_add(text, ".if version_before(2.6)\n"
-                     "    server " FIXED_SLOTS_MARK " " UNUSED_ADDRESS " disabled\n");
+                     "    server " OLD_VERSION_MARK " " UNUSED_ADDRESS " disabled\n");
     for (enum role role = 0; role < ROLE_COUNT; role++) {
         if (role & (ROLE_TLS | ROLE_CANDIDATE) && !servers_count_role(&initial->wanted, role))
             continue;
@@ -269,12 +317,17 @@ static void write_check(struct buffer *text, const struct ingress_route *route)
                   route->check_host);
 }
 
+/* Only attempts to connect are repeated here, so no request reaches a target twice. */
 static void write_backend(struct buffer *text, const struct ingress_route *route, enum mode mode,
                           const struct initial_servers *initial)
 {
     buffer_printf(text, "\nbackend " BACKEND_NAME "\n    mode %s\n", mode_name(mode), route->id, mode_name(mode));
-    if (mode == MODE_HTTP)
-        write_http_rules(text, route);
+    if (mode == MODE_HTTP) {
+        buffer_add(text, "    option http-server-close\n    http-reuse never\n");
+        write_stream_rules(text);
+    }
+    if (route->compresses)
+        site_policy_write_exemption(text);
     placeholder_write_rules(text);
     if (route->check)
         write_check(text, route);
@@ -283,6 +336,26 @@ static void write_backend(struct buffer *text, const struct ingress_route *route
     if (initial)
         write_servers(text, initial);
     placeholder_write_frontend(text, mode, route->id);
+}
+
+/* An entry's servers have no checks: they follow those of "http-N". They are in the file, since one that is added later
+ * can't have `tcp-ut`, which ends the wait on a kept connection to a machine that has died. An idle connection is
+ * closed long before any target would close it, and so never blocks one that serves one at a time. */
+static void write_entry(struct buffer *text, const struct settings *settings, const struct ingress_route *route,
+                        const struct initial_servers *initial)
+{
+    entry_write_backend(text, route, settings);
+    write_stream_rules(text);
+    if (!initial || !settings->reuses_connections)
+        return;
+    size_t count = 2 * servers_count_role(&initial->wanted, route_role(route)) + SPARE_KEPT_SLOTS;
+    if (route->target_count && route->targets->endpoint.family == AF_UNSPEC)
+        count += SPARE_KEPT_SLOTS_OF_NAME;
+    buffer_printf(text,
+                  "    server-template %s- %zu " UNUSED_ADDRESS " disabled backup pool-purge-delay 100ms tcp-ut 12s",
+                  role_name(route_role(route)), count < KEPT_SLOTS_MAX ? count : KEPT_SLOTS_MAX);
+    write_transport(text, route_role(route));
+    buffer_add(text, "\n");
 }
 
 /* A server that is added later can only name a file that HAProxy has read at its start. */
@@ -301,13 +374,19 @@ void ingress_write_configuration(struct buffer *text, const struct haproxy_setup
     write_streams_table(text);
     if (settings->fallback_authority)
         write_authority(text);
-    if (settings->sites.https_port)
-        write_site_frontends(text, setup);
+    entry_write_relay(text);
+    if (settings->sites.https_port) {
+        write_site_frontend(text, setup, false);
+        write_site_frontend(text, setup, true);
+        site_rules_write_common(text);
+    }
     for (size_t i = 0; i < settings->route_count; i++) {
         if (!route_is_site(&settings->routes[i]))
             write_port_frontend(text, setup, &settings->routes[i]);
-        for (enum mode mode = 0; mode < MODE_COUNT; mode++)
+        for (enum mode mode = 0; mode < MODE_ENTRY; mode++)
             if (route_has_mode(&settings->routes[i], mode))
                 write_backend(text, &settings->routes[i], mode, initial ? &initial[i] : NULL);
+        if (route_has_mode(&settings->routes[i], MODE_ENTRY))
+            write_entry(text, settings, &settings->routes[i], initial ? &initial[i] : NULL);
     }
 }

@@ -7,6 +7,7 @@
 
 #define CLOSING_VARIABLE "proc.closing" /* while it is true, HTTP clients are told to close */
 
+#define PROXIES_FILE "proxies.list" /* `trusted_proxies` of the settings */
 #define INGRESS_OPEN_FILES_MIN 1024
 
 /* What HAProxy's file is written from. */
@@ -14,6 +15,8 @@ struct haproxy_setup {
     const struct settings *settings;
     int listeners[INGRESS_PORTS_MAX]; /* of each port */
     const char *proxy_from;           /* an IP address, or NULL */
+    int request_log;                  /* the descriptor that takes the records of requests */
+    bool is_draining;                 /* sites offer no HTTP/2 */
     bool maps_ipv4;                   /* the listeners may be of IPv6, and have clients of IPv4 as ::ffff:… */
     unsigned long open_files;         /* that a process may have; at least INGRESS_OPEN_FILES_MIN */
 };

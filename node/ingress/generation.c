@@ -8,9 +8,12 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/support/problem.h"
+#include "node/ingress/answers.h"
+#include "node/ingress/entry.h"
 #include "node/ingress/reconcile.h"
 #include "node/ingress/routes.h"
 #include "node/ingress/runtime.h"
+#include "node/ingress/site_policy.h"
 #include "node/ingress/site_rules.h"
 
 /* An HAProxy that has sent no statistics for so long hangs. */
@@ -40,12 +43,17 @@ static int write_files(const char *directory, const struct haproxy_setup *setup,
 {
     AUTO_BUFFER struct buffer names = { 0 };
     AUTO_BUFFER struct buffer routes = { 0 };
+    AUTO_BUFFER struct buffer proxies = { 0 };
     AUTO_BUFFER struct buffer configuration = { 0 };
+    if (setup->settings->trusted_proxies)
+        buffer_add(&proxies, setup->settings->trusted_proxies);
     site_rules_write_names(&names, &setup->settings->sites);
     site_rules_write_routes(&routes, setup->settings);
     ingress_write_configuration(&configuration, setup, initial);
     if (haproxy_write_file(directory, SITE_NAMES_FILE, &names, problem) ||
-        haproxy_write_file(directory, SITE_ROUTES_FILE, &routes, problem))
+        haproxy_write_file(directory, SITE_ROUTES_FILE, &routes, problem) ||
+        haproxy_write_file(directory, PROXIES_FILE, &proxies, problem) || answers_write_files(directory, problem) ||
+        entry_write_files(directory, setup->settings, problem) || site_policy_write_script(directory, problem))
         return problem->status;
     return haproxy_write_file(directory, CONFIGURATION_FILE, &configuration, problem);
 }
@@ -68,6 +76,7 @@ static int remember_routes(struct generation *generation, const struct settings 
         if (!route_remember(&settings->routes[i], &generation->arena, &generation->routes[i].route))
             return problem_no_memory(problem);
     generation->route_count = settings->route_count;
+    generation->https_port = settings->sites.https_port;
     return 0;
 }
 
@@ -75,11 +84,13 @@ static int start(struct generation *generation, const struct haproxy_setup *setu
                  const struct initial_servers *initial, struct problem *problem)
 {
     const char *directory = generation->scratch.path;
+    int inherited[1 + INGRESS_PORTS_MAX] = { setup->request_log };
+    memcpy(inherited + 1, setup->listeners, sizeof setup->listeners);
     if (scratch_ensure(&generation->scratch, problem) || open_messages(generation, problem) ||
         pairs_write(directory, setup->settings, &generation->pairs, problem) ||
         write_files(directory, setup, initial, problem))
         return problem->status;
-    if (haproxy_start(&generation->haproxy, setup->listeners, setup->settings->port_count, problem))
+    if (haproxy_start(&generation->haproxy, inherited, 1 + setup->settings->port_count, problem))
         return explain_refusal(generation, setup->settings, problem);
     pairs_remove(directory, setup->settings);
     return placeholders_occupy(&generation->placeholders, directory, setup->settings, problem);
@@ -124,13 +135,16 @@ static int set_closing(struct generation *generation, bool is_closing, struct pr
     return 0;
 }
 
-/* The listeners are shared with the next generation, so they must not be closed or paused. */
+/* The listeners are shared with the next generation, so they must not be paused. Only the end of its frontend, which
+ * closes no more than HAProxy's descriptor, sends clients of HTTP/2 to the next one. */
 static int retire(struct generation *generation, struct problem *problem)
 {
     AUTO_BUFFER struct buffer commands = { 0 };
     const struct stats *stats = &generation->stats;
     for (size_t i = 0; i < stats->port_count; i++)
         buffer_printf(&commands, "%sset maxconn frontend " FRONTEND_PREFIX "%u 0", i ? ";" : "", stats->ports[i]);
+    if (generation->https_port && !stats->is_old)
+        buffer_printf(&commands, ";shutdown frontend " FRONTEND_PREFIX "%u", generation->https_port);
     if (commands.failed)
         return problem_no_memory(problem);
     if (commands.length && runtime_run(generation->scratch.path, NULL, problem, "%s", commands.data))
@@ -172,10 +186,26 @@ static int reconcile_backends(struct generation *generation, const struct desire
         const struct ingress_route *route = known ? route_find_counterpart(desired->settings, &known->route) : NULL;
         const struct servers *wanted = route ? &desired->wanted[route - desired->settings->routes] : &none;
         const struct backend *model = route ? stats_find(desired->newest, route->id) : NULL;
+        const char *directory = generation->scratch.path;
         bool is_outdated = model && is_check_outdated(known, route);
-        if ((is_outdated && reconcile_health(generation->scratch.path, backend, model, has_changed, problem)) ||
-            reconcile_servers(generation->scratch.path, backend, wanted, desired->are_targets_held, has_changed,
-                              problem))
+        if (backend->mode == MODE_ENTRY) {
+            if (reconcile_entry(directory, backend, stats_find(&generation->stats, backend->id), wanted,
+                                desired->are_targets_held, has_changed, problem))
+                return problem->status;
+        } else if ((is_outdated && reconcile_health(directory, backend, model, has_changed, problem)) ||
+                   reconcile_servers(directory, backend, wanted, desired->are_targets_held, has_changed, problem)) {
+            return problem->status;
+        }
+    }
+    return 0;
+}
+
+static int list_kept_servers(struct generation *generation, struct problem *problem)
+{
+    for (size_t i = 0; i < generation->stats.backend_count; i++) {
+        const struct backend *backend = &generation->stats.backends[i];
+        struct known_route *known = backend->mode == MODE_ENTRY ? find_known(generation, backend) : NULL;
+        if (known && entry_list_servers(generation->scratch.path, backend, &known->listed, problem))
             return problem->status;
     }
     return 0;
@@ -197,7 +227,7 @@ int generation_reconcile(struct generation *generation, const struct desired_sta
     if (read_stats(generation, problem) || (has_changed && retire(generation, problem)) ||
         set_closing(generation, retires || desired->is_closing, problem) ||
         reconcile_backends(generation, desired, &has_changed, problem) ||
-        (has_changed && read_stats(generation, problem)))
+        (has_changed && read_stats(generation, problem)) || list_kept_servers(generation, problem))
         return problem->status;
     generation->has_stats = true;
     return 0;

@@ -25,8 +25,10 @@ struct generation {
     struct known_route {
         struct ingress_route route; /* as route_remember leaves it */
         bool is_check_outdated;
+        uint64_t listed;          /* for entry_list_servers */
     } routes[INGRESS_ROUTES_MAX]; /* at HAProxy's start */
     size_t route_count;
+    unsigned https_port; /* of its sites, or 0 */
     struct stats stats;
     bool has_stats;    /* `stats` was read after the last command */
     int64_t silent_ms; /* for how long HAProxy has not answered */

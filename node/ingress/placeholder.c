@@ -74,7 +74,7 @@ int placeholders_occupy(struct placeholders *placeholders, const char *directory
     placeholders->fed_ms = clock_monotonic_ms();
     for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
          route++)
-        for (enum mode mode = 0; mode < MODE_COUNT; mode++)
+        for (enum mode mode = 0; mode < MODE_ENTRY; mode++)
             if (route_has_mode(route, mode) &&
                 occupy(&placeholders->items[placeholders->count++], directory, listener, mode, route->id, problem))
                 return problem->status;

@@ -16,7 +16,7 @@
 struct placeholders {
     struct placeholder {
         int client, server; /* both ends of the request */
-    } items[INGRESS_ROUTES_MAX * MODE_COUNT];
+    } items[INGRESS_ROUTES_MAX * MODE_ENTRY];
     size_t count;
     int64_t fed_ms;
 };

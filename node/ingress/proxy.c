@@ -11,6 +11,7 @@
 #include "common/service/support/problem.h"
 #include "node/ingress/log.h"
 #include "node/ingress/reconcile.h"
+#include "node/ingress/request_log.h"
 #include "node/ingress/routes.h"
 #include "node/ingress/site_rules.h"
 
@@ -22,9 +23,12 @@ int proxy_init(struct proxy *proxy, const char *address, const char *proxy_from,
         return FAIL(problem, "--ingress needs HAProxy: apt-get install haproxy");
     if (getrlimit(RLIMIT_NOFILE, &open_files) || open_files.rlim_max < INGRESS_OPEN_FILES_MIN)
         return FAIL(problem, "the gateway needs %d open files: raise the limit (ulimit -Hn)", INGRESS_OPEN_FILES_MIN);
+    if (request_log_open(&proxy->request_log, problem))
+        return problem->status;
     proxy->setup = (struct haproxy_setup){ .settings = &proxy->settings,
                                            .maps_ipv4 = !strcmp(address, SOCKET_EVERYWHERE),
                                            .proxy_from = proxy_from,
+                                           .request_log = proxy->request_log.to,
                                            .open_files = open_files.rlim_max };
     return 0;
 }
@@ -71,7 +75,10 @@ static int open_listeners(const struct proxy *proxy, struct haproxy_setup *setup
 static int digest_setup(const struct haproxy_setup *setup, uint64_t *setup_digest, struct problem *problem)
 {
     AUTO_BUFFER struct buffer text = { 0 };
-    ingress_write_configuration(&text, setup, NULL);
+    struct haproxy_setup serving = *setup;
+    serving.is_draining = false;
+    ingress_write_configuration(&text, &serving, NULL);
+    buffer_add_string(&text, setup->settings->trusted_proxies);
     site_rules_write_routes(&text, setup->settings);
     buffer_add_string(&text, setup->settings->sites.default_pair);
     buffer_add_string(&text, setup->settings->fallback_authority);
@@ -87,20 +94,6 @@ static int find_wanted(const struct proxy *proxy, const struct settings *setting
     for (size_t i = 0; i < settings->route_count; i++)
         if (!servers_of_route(&settings->routes[i], &proxy->names, arena, &wanted[i]))
             return problem_no_memory(problem);
-    return 0;
-}
-
-/* `initial->working` gets the wanted servers that work in this backend, which may be NULL. They are not sorted. */
-static int find_initial_servers(const struct servers *wanted, const struct backend *backend, struct arena *arena,
-                                struct initial_servers *initial, struct problem *problem)
-{
-    struct servers *servers = &initial->working;
-    *initial = (struct initial_servers){ .wanted = *wanted };
-    if (backend && !(servers->items = arena_take(arena, backend->slot_count + 1, sizeof *servers->items)))
-        return problem_no_memory(problem);
-    for (size_t i = 0; backend && i < backend->slot_count; i++)
-        if (backend->slots[i].state == SLOT_WORKING && servers_find(wanted, &backend->slots[i].server))
-            servers->items[servers->count++] = backend->slots[i].server;
     return 0;
 }
 
@@ -124,10 +117,12 @@ static int add_generation(struct proxy *proxy, const struct haproxy_setup *setup
     struct generation *generation;
     if (find_wanted(proxy, settings, &arena, wanted, problem))
         return problem->status;
-    for (size_t i = 0; i < settings->route_count; i++)
-        if (find_initial_servers(&wanted[i], find_checked_alike(proxy, &settings->routes[i]), &arena, &initial[i],
-                                 problem))
-            return problem->status;
+    for (size_t i = 0; i < settings->route_count; i++) {
+        initial[i].wanted = wanted[i];
+        if (!backend_find_working(find_checked_alike(proxy, &settings->routes[i]), &wanted[i], &arena,
+                                  &initial[i].working))
+            return problem_no_memory(problem);
+    }
     if (generation_start(proxy->program, setup, initial, &generation, problem))
         return problem->status;
     if (proxy->generation_count == GENERATIONS_MAX) {
@@ -217,6 +212,18 @@ static void restart_if_full(struct proxy *proxy, const struct desired_state *des
         ingress_log("can't make room for more targets: %s", problem.message);
 }
 
+/* HAProxy tells a client of HTTP/2 to leave only when its frontend has ended for good. So a drain of sites has a
+ * generation of its own, whose clients get HTTP/1. */
+static void restart_for_drain(struct proxy *proxy, bool is_draining)
+{
+    struct problem problem;
+    bool has_changed = proxy->setup.is_draining != is_draining;
+    proxy->setup.is_draining = is_draining;
+    if (has_changed && proxy->settings.sites.https_port && !proxy->is_closed &&
+        add_generation(proxy, &proxy->setup, &problem))
+        ingress_log("can't turn HTTP/2 %s: %s", is_draining ? "off" : "on", problem.message);
+}
+
 /* Returns whether the generation is still needed. One that retires now may just have accepted a client. */
 static bool keep_generation(struct generation *generation, const struct desired_state *desired, bool retires)
 {
@@ -242,6 +249,7 @@ int proxy_reconcile(struct proxy *proxy, bool are_targets_held, bool is_closing,
     if (restart_if_failed(proxy, problem) || find_wanted(proxy, &proxy->settings, &arena, wanted, problem))
         return problem->status;
     restart_if_full(proxy, &desired);
+    restart_for_drain(proxy, is_closing);
     for (size_t i = proxy->generation_count; i--;) {
         struct generation *generation = proxy->generations[i];
         desired.newest = &newest(proxy)->stats;
@@ -264,6 +272,7 @@ void proxy_clear(struct proxy *proxy)
     proxy_close(proxy);
     while (proxy->generation_count)
         end_generation(proxy, 0);
+    messages_close(&proxy->request_log);
     names_clear(&proxy->names);
     settings_clear(&proxy->settings);
 }

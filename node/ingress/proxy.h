@@ -6,6 +6,7 @@
 #ifndef NODE_INGRESS_PROXY_H
 #define NODE_INGRESS_PROXY_H
 
+#include "common/service/gateway/messages.h"
 #include "node/ingress/traffic.h"
 
 #define GENERATIONS_MAX 16
@@ -17,6 +18,7 @@ struct proxy {
     struct haproxy_setup setup;
     uint64_t setup_digest; /* a digest of all that only a new generation can change */
     struct names names;
+    struct messages request_log;
     struct generation *generations[GENERATIONS_MAX]; /* the newest is the last */
     size_t generation_count;
     unsigned short_lives;

@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "node/ingress/configuration.h"
+#include "node/ingress/entry.h"
 #include "node/ingress/runtime.h"
 
 struct reconciliation {
@@ -20,15 +21,20 @@ static int disable_server(struct reconciliation *pass, const struct slot *slot, 
 {
     char path[SERVER_PATH_BYTES];
     *pass->has_changed = true;
+    if (pass->backend->mode == MODE_ENTRY &&
+        runtime_run(pass->directory, NULL, problem, "clear map " ENTRY_SERVERS_FILE, pass->backend->id))
+        return problem->status;
     return runtime_run(pass->directory, NULL, problem, "set server %s state maint",
                        slot_path(pass->backend, slot, path));
 }
 
+/* A kept connection that is still in use would take later requests to the slot's former address. */
 static const struct slot *take_unused_slot(struct reconciliation *pass, enum role role)
 {
     while (pass->next_unused[role] < pass->backend->slot_count) {
         const struct slot *slot = &pass->backend->slots[pass->next_unused[role]++];
-        if (slot->state == SLOT_UNUSED && slot->server.role == role)
+        bool is_busy = pass->backend->mode == MODE_ENTRY && slot->open + slot->streams;
+        if (slot->state == SLOT_UNUSED && slot->server.role == role && !is_busy)
             return slot;
     }
     return NULL;
@@ -57,13 +63,13 @@ static int enable_server(struct reconciliation *pass, const struct server *serve
         buffer_printf(&commands, "add server %s", path);
         ingress_write_server(&commands, server);
     }
+    if (pass->backend->mode != MODE_ENTRY)
+        buffer_printf(&commands, ";enable health %s;set server %s state drain;set server %s health down", path, path,
+                      path);
     if (commands.failed)
         return problem_no_memory(problem);
     *pass->has_changed = true;
-    return runtime_run(
-        pass->directory, NULL, problem,
-        "%s;enable health %s;set server %s state drain;set server %s health down;set server %s state ready",
-        commands.data, path, path, path, path);
+    return runtime_run(pass->directory, NULL, problem, "%s;set server %s state ready", commands.data, path);
 }
 
 /* One thread may queue a request just after another has emptied the queue. This command has the server look again. */
@@ -123,6 +129,23 @@ int reconcile_servers(const char *directory, const struct backend *backend, cons
             enable_server(&pass, &wanted->items[i], problem))
             return problem->status;
     return 0;
+}
+
+/* With too few slots, some targets would get all reads. So it has none then, and its relay takes them. */
+int reconcile_entry(const char *directory, const struct backend *entry, const struct backend *checked,
+                    const struct servers *wanted, bool are_held, bool *has_changed, struct problem *problem)
+{
+    AUTO_ARENA struct arena arena = { 0 };
+    struct servers working, targets;
+    if (!backend_find_working(checked, wanted, &arena, &working))
+        return problem_no_memory(problem);
+    targets = (struct servers){ .items = working.items };
+    for (size_t i = 0; i < working.count; i++)
+        if (!(working.items[i].role & ROLE_FALLBACK))
+            targets.items[targets.count++] = working.items[i];
+    if (!backend_has_slots(entry, &targets))
+        targets.count = 0;
+    return reconcile_servers(directory, entry, &targets, are_held, has_changed, problem);
 }
 
 bool backend_has_slots(const struct backend *backend, const struct servers *wanted)

@@ -15,6 +15,10 @@
 int reconcile_servers(const char *directory, const struct backend *backend, const struct servers *wanted, bool are_held,
                       bool *has_changed, struct problem *problem);
 
+/* The same for a route's entry. It gets the wanted targets that work in the route's `checked` backend. */
+int reconcile_entry(const char *directory, const struct backend *entry, const struct backend *checked,
+                    const struct servers *wanted, bool are_held, bool *has_changed, struct problem *problem);
+
 /* Whether reconcile_servers has a slot for each wanted server. If not, it leaves some out. */
 bool backend_has_slots(const struct backend *backend, const struct servers *wanted);
 

@@ -10,19 +10,20 @@
 
 const char *mode_name(enum mode mode)
 {
-    return mode == MODE_HTTP ? "http" : "tcp";
+    static const char *const names[MODE_COUNT] = { "http", "tcp", "entry" };
+    return names[mode];
 }
 
 bool route_has_mode(const struct ingress_route *route, enum mode mode)
 {
-    return route->protocol != (mode == MODE_HTTP ? PROTOCOL_TCP : PROTOCOL_HTTP);
+    return route->protocol != (mode == MODE_TCP ? PROTOCOL_HTTP : PROTOCOL_TCP);
 }
 
 const char *role_name(enum role role)
 {
-    static const char *const names[ROLE_COUNT] = {
+    static const char *const names[] = {
         "target",       "fallback",           "proxied_target",       "proxied_fallback", "tls_target",
-        "tls_fallback", "proxied_tls_target", "proxied_tls_fallback", "candidate",
+        "tls_fallback", "proxied_tls_target", "proxied_tls_fallback", "candidate",        "relay",
     };
     return names[role];
 }
@@ -69,6 +70,13 @@ static void sort_and_drop_repeated(struct servers *servers)
     servers->count = kept;
 }
 
+enum role route_role(const struct ingress_route *route)
+{
+    if (route->primary_check_port)
+        return ROLE_CANDIDATE;
+    return (route->sends_proxy_protocol ? ROLE_PROXY_PROTOCOL : 0) | (route->sends_tls ? ROLE_TLS : 0);
+}
+
 bool servers_of_route(const struct ingress_route *route, const struct names *names, struct arena *arena,
                       struct servers *servers)
 {
@@ -80,11 +88,8 @@ bool servers_of_route(const struct ingress_route *route, const struct names *nam
     *servers = (struct servers){ .items = arena_take(arena, capacity, sizeof *servers->items) };
     if (!servers->items)
         return false;
-    for (const struct target *target = route->targets; target < route->targets + route->target_count; target++) {
-        enum role role = (target->is_fallback ? ROLE_FALLBACK : 0) |
-                         (route->sends_proxy_protocol ? ROLE_PROXY_PROTOCOL : 0) | (route->sends_tls ? ROLE_TLS : 0);
-        add_target(servers, route->primary_check_port ? ROLE_CANDIDATE : role, &target->endpoint, names);
-    }
+    for (const struct target *target = route->targets; target < route->targets + route->target_count; target++)
+        add_target(servers, route_role(route) | (target->is_fallback ? ROLE_FALLBACK : 0), &target->endpoint, names);
     sort_and_drop_repeated(servers);
     return true;
 }

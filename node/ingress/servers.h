@@ -13,13 +13,15 @@
 #define BACKEND_NAME "%s-%u" /* with the names of mode_name, and the route's id */
 #define SERVER_NAME "%s-%zu" /* with the names of role_name */
 
-enum mode { MODE_HTTP, MODE_TCP, MODE_COUNT };
+/* The first two check their servers, and have a queue. For the third, see entry.h. */
+enum mode { MODE_HTTP, MODE_TCP, MODE_ENTRY, MODE_COUNT };
 
 const char *mode_name(enum mode mode);
 bool route_has_mode(const struct ingress_route *route, enum mode mode);
 
 /* Flags. A candidate serves while it is the primary, and has no other flag. */
 enum role { ROLE_FALLBACK = 1, ROLE_PROXY_PROTOCOL = 2, ROLE_TLS = 4, ROLE_CANDIDATE = 8, ROLE_COUNT };
+#define ROLE_RELAY ROLE_COUNT /* of the server that is no target (entry.h) */
 
 const char *role_name(enum role role);
 
@@ -42,6 +44,9 @@ int server_compare(const void *left, const void *right);
 /* False if memory runs out. */
 bool servers_of_route(const struct ingress_route *route, const struct names *names, struct arena *arena,
                       struct servers *servers);
+
+/* That of the route's targets, as against its fallbacks. */
+enum role route_role(const struct ingress_route *route);
 
 size_t servers_count_role(const struct servers *servers, enum role role);
 

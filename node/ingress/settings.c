@@ -1,10 +1,12 @@
 /* settings.c - reads and checks the file of routes, see settings.h */
 #include "node/ingress/settings.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/json/json_members.h"
@@ -15,7 +17,6 @@
 #define HOLD_MAX_S 3600
 #define TARGETS_MAX 4096
 #define FIRST_SITE_ID 100000u
-#define SITES_PUBLIC_PORT 443
 
 static int read_file(struct settings *settings, const char *path, const char **text, struct problem *problem)
 {
@@ -49,10 +50,19 @@ static int read_protocol(const struct json_member *member, enum protocol *protoc
     return 0;
 }
 
+static int read_log_detail(const struct json_member *member, enum log_detail *detail, struct problem *problem)
+{
+    *detail = json_member_is(member, "off") ? LOG_OFF : json_member_is(member, "short") ? LOG_SHORT : LOG_FULL;
+    if (member->value.length && *detail == LOG_FULL && !json_member_is(member, "full"))
+        return problem_invalid(problem, member->name, "expected full, short or off");
+    return 0;
+}
+
+/* `flag` stays if the member is absent. */
 static int read_flag(const struct json_member *member, bool *flag, struct problem *problem)
 {
-    *flag = json_member_is_boolean(member, true);
-    if (member->value.length && !*flag && !json_member_is_boolean(member, false))
+    if (member->value.length && !(*flag = json_member_is_boolean(member, true)) &&
+        !json_member_is_boolean(member, false))
         return problem_invalid(problem, member->name, "expected true or false");
     return 0;
 }
@@ -233,6 +243,13 @@ static bool is_site_name(const char *name)
            strlen(name) <= GATEWAY_NAME_BYTES_MAX;
 }
 
+static bool is_exact_name(const char *name)
+{
+    return *name != '*' && is_site_name(name);
+}
+
+static const struct text_form name_form = { is_exact_name, "a name in lower-case ASCII" };
+
 /* The route's path has to be read first. */
 static int read_names(const struct json_member *member, struct settings *settings, struct ingress_route *route,
                       struct problem *problem)
@@ -294,18 +311,34 @@ static int read_own_certificate(const struct json_member *member, struct setting
 static int read_site_route(struct json_span object, struct settings *settings, struct ingress_route *route,
                            struct problem *problem)
 {
-    enum { NAMES, PATH, HSTS, CERTIFICATE, END };
+    enum { NAMES, PATH, HSTS, CERTIFICATE, REDIRECT, BODY, RATE, COMPRESS, END };
     struct json_member members[END + 1] = {
-        [NAMES].name = "names", [PATH].name = "path", [HSTS].name = "hsts_s", [CERTIFICATE].name = "certificate"
+        [NAMES].name = "names",
+        [PATH].name = "path",
+        [HSTS].name = "hsts_s",
+        [CERTIFICATE].name = "certificate",
+        [REDIRECT].name = "redirect_to",
+        [BODY].name = "max_body_bytes",
+        [RATE].name = "max_requests_per_minute",
+        [COMPRESS].name = "compress",
     };
     route->id = FIRST_SITE_ID + (unsigned)settings->route_count;
     route->public_port = SITES_PUBLIC_PORT;
     route->protocol = PROTOCOL_HTTP;
+    route->compresses = true;
     if (json_members_take(object, members, NULL, problem) ||
         read_path(&members[PATH], &settings->arena, &route->path, problem) ||
         read_names(&members[NAMES], settings, route, problem) ||
-        (members[HSTS].value.length && read_number(&members[HSTS], INT32_MAX, &route->hsts_s, problem)))
+        (members[HSTS].value.length && read_number(&members[HSTS], INT32_MAX, &route->hsts_s, problem)) ||
+        (members[RATE].value.length &&
+         read_number(&members[RATE], INT32_MAX, &route->max_requests_per_minute, problem)) ||
+        read_text(&members[REDIRECT], &name_form, &settings->arena, &route->redirect_to, problem) ||
+        read_flag(&members[COMPRESS], &route->compresses, problem))
         return problem->status;
+    struct json_reader body = json_member_reader(&members[BODY]);
+    if (members[BODY].value.length &&
+        (!json_reader_integer(&body, &route->max_body_bytes) || route->max_body_bytes < 1))
+        return problem_invalid(problem, members[BODY].name, "expected a number above 0");
     return read_own_certificate(&members[CERTIFICATE], settings, route, problem);
 }
 
@@ -381,17 +414,59 @@ static int read_health(struct json_span object, struct settings *settings, struc
     return 0;
 }
 
+static bool is_address_block(const char *text)
+{
+    struct in6_addr bytes;
+    AUTO_FREE char *address = strndup(text, strcspn(text, "/"));
+    bool is_ipv6 = strchr(text, ':');
+    if (!address || inet_pton(is_ipv6 ? AF_INET6 : AF_INET, address, &bytes) != 1)
+        return false;
+    const char *bits = text + strlen(address);
+    size_t digits = *bits ? strspn(bits + 1, "0123456789") : 0;
+    return !*bits || (digits && !bits[1 + digits] && strtoul(bits + 1, NULL, 10) <= (is_ipv6 ? 128 : 32));
+}
+
+static int read_proxies(const struct json_member *member, struct settings *settings, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer lines = { 0 };
+    struct json_reader reader = json_member_reader(member);
+    if (member->value.length && !json_reader_enter(&reader, JSON_KIND_ARRAY))
+        return problem_invalid(problem, member->name, "expected a list of addresses");
+    for (size_t i = 0; member->value.length && json_reader_item(&reader); i++) {
+        struct json_span string;
+        const char *block =
+            json_reader_string(&reader, &string) ? json_span_text(string, &settings->arena, NULL) : NULL;
+        if (!block || !is_address_block(block))
+            return problem_invalid(problem, member->name, "item %zu is not ADDRESS or ADDRESS/BITS", i + 1);
+        buffer_printf(&lines, "%s\n", block);
+    }
+    if (lines.failed ||
+        (lines.length && !(settings->trusted_proxies = arena_copy(&settings->arena, lines.data, lines.length))))
+        return problem_no_memory(problem);
+    return 0;
+}
+
 /* Unknown members are passed over, here and in a route: a running gateway may be older than its file. */
 static int read_document(const char *text, struct settings *settings, struct problem *problem)
 {
-    enum { HOLD, RESOLVER, AUTHORITY, ROUTES, SITES, ACME, HEALTH, END };
+    enum { HOLD, RESOLVER, AUTHORITY, ROUTES, SITES, ACME, HEALTH, PROXIES, LOG, REUSE, END };
     struct json_member members[END + 1] = {
-        [HOLD].name = "hold_s",   [RESOLVER].name = "resolver", [AUTHORITY].name = "fallback_authority",
-        [ROUTES].name = "routes", [SITES].name = "sites",       [ACME].name = "acme",
+        [HOLD].name = "hold_s",
+        [RESOLVER].name = "resolver",
+        [AUTHORITY].name = "fallback_authority",
+        [ROUTES].name = "routes",
+        [SITES].name = "sites",
+        [ACME].name = "acme",
         [HEALTH].name = "health",
+        [PROXIES].name = "trusted_proxies",
+        [LOG].name = "request_log",
+        [REUSE].name = "reuse_connections",
     };
     if (json_members_take((struct json_span){ text, strlen(text) }, members, NULL, problem) ||
         read_number(&members[HOLD], HOLD_MAX_S, &settings->hold_s, problem) ||
+        read_proxies(&members[PROXIES], settings, problem) ||
+        read_log_detail(&members[LOG], &settings->log_detail, problem) ||
+        read_flag(&members[REUSE], &settings->reuses_connections, problem) ||
         acme_read_resolver(&members[RESOLVER], &settings->arena, &settings->resolver, problem) ||
         read_named_file(&members[AUTHORITY], settings, &settings->fallback_authority, problem) ||
         read_routes(&members[ROUTES], read_port_route, GATEWAY_ROUTES_MAX, settings, problem))
@@ -406,7 +481,7 @@ static int read_document(const char *text, struct settings *settings, struct pro
 int settings_read(const char *path, struct settings *settings, struct problem *problem)
 {
     const char *text = NULL;
-    *settings = (struct settings){ .digest = FNV1A_64_START, .hold_s = DEFAULT_HOLD_S };
+    *settings = (struct settings){ .digest = FNV1A_64_START, .hold_s = DEFAULT_HOLD_S, .reuses_connections = true };
     if (read_file(settings, path, &text, problem))
         return FAIL(problem, "can't read the file of routes: %s", problem->message);
     if (!read_document(text, settings, problem))

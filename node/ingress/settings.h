@@ -12,8 +12,11 @@
 
 #define INGRESS_ROUTES_MAX (GATEWAY_ROUTES_MAX + GATEWAY_SITES_MAX)
 #define INGRESS_PORTS_MAX (GATEWAY_ROUTES_MAX + 2)
+#define SITES_PUBLIC_PORT 443
 
 enum protocol { PROTOCOL_AUTO, PROTOCOL_HTTP, PROTOCOL_TCP };
+
+enum log_detail { LOG_FULL, LOG_SHORT, LOG_OFF };
 
 struct target {
     struct endpoint endpoint;
@@ -30,7 +33,10 @@ struct ingress_route {
     const char *const *names; /* only a site has some, and the other members of this group */
     size_t name_count;
     const char *path; /* without a slash at its end, so it may be empty */
-    unsigned hsts_s;
+    const char *redirect_to;                  /* the name to which its other names lead, or NULL */
+    unsigned hsts_s, max_requests_per_minute; /* each 0 if there is none */
+    int64_t max_body_bytes;                   /* likewise */
+    bool compresses;
 
     const struct target *targets;
     size_t target_count;
@@ -76,6 +82,9 @@ struct settings {
     unsigned hold_s;
     struct endpoint resolver;       /* its port is 0 if there is none */
     const char *fallback_authority; /* the text of its file, or NULL */
+    const char *trusted_proxies;    /* a line for each address or block, or NULL */
+    enum log_detail log_detail;
+    bool reuses_connections;
     struct ingress_route routes[INGRESS_ROUTES_MAX];
     size_t route_count;
     unsigned ports[INGRESS_PORTS_MAX]; /* on which the gateway listens */

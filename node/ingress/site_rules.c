@@ -3,53 +3,72 @@
 
 #include <string.h>
 
+#include "node/ingress/answers.h"
 #include "node/ingress/servers.h"
 
 #define CHALLENGES "/.well-known/acme-challenge/"
-#define ANSWER "    http-request return content-type text/plain hdr Cache-Control no-store status "
-#define NOT_FOUND ANSWER "404 string \"There is no site at this address.\\n\""
 
-/* Any gateway can answer for any order (RFC 8555, 8.3), also for a name that only the others know yet. */
+/* Any gateway can answer for any order (RFC 8555, 8.3), also for a name that only the others know yet. Challenges come
+ * by HTTPS too if a CDN in front redirects everything. */
 static void write_challenges(struct buffer *text, const char *thumbprint)
 {
     if (thumbprint)
         buffer_printf(text,
-                      ANSWER "200 lf-string %%[path,field(4,/)].%s if { path_beg " CHALLENGES " } "
-                             "{ path,field(4,/,0) -m reg '^[A-Za-z0-9_-]{1,255}$' }\n",
+                      "    http-request return content-type text/plain hdr Cache-Control no-store status 200 "
+                      "lf-string %%[path,field(4,/)].%s if { path_beg " CHALLENGES " } "
+                      "{ path,field(4,/,0) -m reg '^[A-Za-z0-9_-]{1,255}$' }\n",
                       thumbprint);
 }
 
-/* Sets txn.name to the client's host if a site has just that name, otherwise to the wildcard for it. Redirects and
- * applications put Host into links, so one such as "shop.example:@elsewhere.example" belongs to no site. */
+/* Sets txn.host to the client's host, and txn.name to that if a site has just that name, otherwise to the wildcard for
+ * it. Redirects and applications put Host into links, so one such as "shop.example:@elsewhere.example" belongs to no
+ * site. */
 static void write_naming(struct buffer *text)
 {
     buffer_add(text, "    acl is_named var(txn.name),map_str(" SITE_NAMES_FILE ") -m found\n"
-                     "    http-request set-var(txn.name) req.fhdr(host),field(1,:),rtrim(.),lower "
+                     "    http-request set-var(txn.name) req.fhdr(host),field(1,:),rtrim(.),lower,set-var(txn.host) "
                      "if { req.fhdr(host) -m reg '^[A-Za-z0-9_-][A-Za-z0-9_.-]*(:[0-9]*)?$' }\n"
                      "    http-request set-var(txn.name) var(txn.name),regsub(^[^.]+,*) unless is_named\n");
 }
 
-void site_rules_write_http(struct buffer *text, const char *thumbprint)
+/* `is_plain` is a condition: the visitor has come without TLS. */
+static void write_redirect(struct buffer *text, const char *is_plain)
 {
-    write_challenges(text, thumbprint);
-    write_naming(text);
-    buffer_add(text, NOT_FOUND " unless is_named\n");
-    buffer_add(text, "    http-request redirect code 308 location "
-                     "https://%[req.fhdr(host),field(1,:),rtrim(.),lower]%[pathq] "
-                     "if { var(txn.name),map_str(" SITE_NAMES_FILE ") -m str 1 }\n");
-    buffer_add(text, ANSWER "503 hdr Retry-After 60 string \"This site has no certificate yet.\\n\"\n");
+    buffer_printf(text,
+                  "    http-request redirect code 308 location https://%%[var(txn.host)]%%[pathq] "
+                  "if %s { var(txn.name),map_str(" SITE_NAMES_FILE
+                  ") -m str 1 }\n" ANSWER(503, "no-certificate") " if %s is_named\n",
+                  is_plain, is_plain);
 }
 
-/* Challenges come here too if a CDN in front redirects everything to HTTPS. */
-void site_rules_write_https(struct buffer *text, const char *thumbprint)
+/* By HTTP/2 a browser asks one connection for all names of its certificate. Behind a router that goes by the name of
+ * the handshake, one that is not exactly ours may be another gateway's. */
+static void write_misdirection(struct buffer *text)
 {
-    write_challenges(text, thumbprint);
+    buffer_add(
+        text,
+        ANSWER(421, "misdirected") " if { fc_http_major 2 } !{ ssl_fc_sni,rtrim(.),lower,strcmp(txn.host) eq 0 } "
+                                   "{ ssl_fc_has_sni } !{ var(txn.host),map_str(" SITE_NAMES_FILE ") -m found }\n");
+}
+
+void site_rules_write(struct buffer *text, const struct settings *settings, bool is_tls, bool is_behind_router)
+{
+    write_challenges(text, settings->acme.thumbprint);
     write_naming(text);
+    if (!is_tls)
+        write_redirect(text, "!{ var(txn.scheme) -m str https }");
+    else if (settings->trusted_proxies)
+        write_redirect(text, "{ var(txn.scheme) -m str http }");
+    if (is_tls && is_behind_router)
+        write_misdirection(text);
     buffer_add(text, "    http-request set-var(txn.path) path\n"
                      "    use_backend %[var(txn.name),concat(,txn.path,/),map_beg(" SITE_ROUTES_FILE ")]\n"
-                     "    default_backend unknown\n"
-                     "\nbackend unknown\n"
-                     "    mode http\n" NOT_FOUND "\n");
+                     "    default_backend unknown\n");
+}
+
+void site_rules_write_common(struct buffer *text)
+{
+    buffer_add(text, "\nbackend unknown\n    mode http\n" ANSWER(404, "no-site") "\n");
 }
 
 void site_rules_write_names(struct buffer *text, const struct sites *sites)
@@ -61,7 +80,7 @@ void site_rules_write_names(struct buffer *text, const struct sites *sites)
 static void write_route(struct buffer *text, const struct ingress_route *route)
 {
     for (size_t i = 0; i < route->name_count; i++)
-        buffer_printf(text, "%s%s/ " BACKEND_NAME "\n", route->names[i], route->path, mode_name(MODE_HTTP), route->id);
+        buffer_printf(text, "%s%s/ " BACKEND_NAME "\n", route->names[i], route->path, mode_name(MODE_ENTRY), route->id);
 }
 
 /* The first line that fits counts, so longer paths come first. The slash at their end keeps "/apix" from "/api". */

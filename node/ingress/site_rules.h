@@ -8,9 +8,10 @@
 #define SITE_NAMES_FILE "names.map" /* for each name 1 if it has a certificate, otherwise 0 */
 #define SITE_ROUTES_FILE "routes.map"
 
-/* The last lines of the frontends of HTTP and of HTTPS. `thumbprint` is that of the ACME account, or NULL. */
-void site_rules_write_http(struct buffer *text, const char *thumbprint);
-void site_rules_write_https(struct buffer *text, const char *thumbprint);
+/* The last lines of the frontend of HTTP or of HTTPS, and the section that both need. txn.scheme is the visitor's, if a
+ * trusted proxy has told it. Behind a router, other gateways may have the same address. */
+void site_rules_write(struct buffer *text, const struct settings *settings, bool is_tls, bool is_behind_router);
+void site_rules_write_common(struct buffer *text);
 
 void site_rules_write_names(struct buffer *text, const struct sites *sites);
 void site_rules_write_routes(struct buffer *text, const struct settings *settings);

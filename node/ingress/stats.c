@@ -26,7 +26,7 @@ static bool read_name(const char *name, const char *word, unsigned *number)
 static bool read_slot(char *const *cells, struct slot *slot)
 {
     unsigned number;
-    for (enum role role = 0; role < ROLE_COUNT; role++) {
+    for (enum role role = 0; role <= ROLE_RELAY; role++) {
         if (!read_name(cells[STAT_SERVER], role_name(role), &number))
             continue;
         *slot = (struct slot){ .server.role = role, .number = number, .open = number_in(cells[STAT_SESSIONS]) };
@@ -54,13 +54,17 @@ static void read_line(char *const *cells, struct stats *stats, struct slot **nex
     for (enum mode mode = 0; mode < MODE_COUNT; mode++) {
         if (!read_name(cells[STAT_PROXY], mode_name(mode), &backend->id))
             continue;
-        if (read_slot(cells, *next)) {
+        bool is_slot = read_slot(cells, *next);
+        if (is_slot && (*next)->server.role == ROLE_RELAY) {
+            backend->relay = **next;
+        } else if (is_slot) {
             ++*next;
             backend->slot_count++;
-        } else if (!strcmp(cells[STAT_SERVER], FIXED_SLOTS_MARK)) {
-            backend->has_fixed_slots = true;
+        } else if (!strcmp(cells[STAT_SERVER], OLD_VERSION_MARK)) {
+            stats->is_old = true;
         } else if (!strcmp(cells[STAT_SERVER], "BACKEND")) {
             backend->mode = mode;
+            backend->has_fixed_slots = stats->is_old || mode == MODE_ENTRY;
             backend->held = number_in(cells[STAT_QUEUED]);
             backend->slots = *next - backend->slot_count;
             stats->backend_count++;
@@ -72,6 +76,8 @@ static void read_line(char *const *cells, struct stats *stats, struct slot **nex
 static void set_streams_apart(const struct backend *backend, struct slot *slot, const char *table)
 {
     static const char column[] = " conn_cur=";
+    if (!slot->open)
+        return;
     char key[sizeof " key= " + SERVER_PATH_BYTES], path[SERVER_PATH_BYTES];
     snprintf(key, sizeof key, " key=%s ", slot_path(backend, slot, path));
     const char *line = strstr(table, key), *cell = line ? strstr(line, column) : NULL;
@@ -88,10 +94,11 @@ static void read_streams(const char *directory, struct stats *stats)
     if (!stats->clients ||
         runtime_run(directory, &table, &ignored, "show table " STREAMS_TABLE " data.conn_cur gt 0") || !table.length)
         return;
-    for (struct backend *backend = stats->backends; backend < stats->backends + stats->backend_count; backend++)
+    for (struct backend *backend = stats->backends; backend < stats->backends + stats->backend_count; backend++) {
+        set_streams_apart(backend, &backend->relay, table.data);
         for (size_t i = 0; i < backend->slot_count; i++)
-            if (backend->slots[i].open)
-                set_streams_apart(backend, &backend->slots[i], table.data);
+            set_streams_apart(backend, &backend->slots[i], table.data);
+    }
 }
 
 int stats_read(const char *directory, struct stats *stats, struct problem *problem)
@@ -125,6 +132,20 @@ const struct backend *stats_find(const struct stats *stats, unsigned id)
         if (stats->backends[i].id == id)
             return &stats->backends[i];
     return NULL;
+}
+
+bool backend_find_working(const struct backend *backend, const struct servers *wanted, struct arena *arena,
+                          struct servers *working)
+{
+    size_t slot_count = backend ? backend->slot_count : 0;
+    *working = (struct servers){ .items = arena_take(arena, slot_count + 1, sizeof *working->items) };
+    if (!working->items)
+        return false;
+    for (size_t i = 0; i < slot_count; i++)
+        if (backend->slots[i].state == SLOT_WORKING && servers_find(wanted, &backend->slots[i].server))
+            working->items[working->count++] = backend->slots[i].server;
+    qsort(working->items, working->count, sizeof *working->items, server_compare);
+    return true;
 }
 
 const char *slot_path(const struct backend *backend, const struct slot *slot, char path[SERVER_PATH_BYTES])

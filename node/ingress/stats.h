@@ -5,7 +5,7 @@
 #include "node/ingress/servers.h"
 
 #define FRONTEND_PREFIX "port-"  /* of the routes' frontends, before the port */
-#define FIXED_SLOTS_MARK "fixed" /* a backend with a server of this name can't get more servers */
+#define OLD_VERSION_MARK "old"   /* there are servers of this name if HAProxy is older than 2.6 */
 #define STREAMS_TABLE "streams"  /* counts the streams of each server, by "BACKEND/SERVER" */
 
 enum slot_state {
@@ -29,7 +29,8 @@ struct backend {
     unsigned held;
     struct slot *slots;
     size_t slot_count;
-    bool has_fixed_slots;
+    bool has_fixed_slots; /* it can't get more servers */
+    struct slot relay;    /* of an entry */
 };
 
 /* At first all zero. */
@@ -40,14 +41,19 @@ struct stats {
     unsigned clients; /* connections to these ports */
     struct backend backends[INGRESS_ROUTES_MAX * MODE_COUNT];
     size_t backend_count;
+    bool is_old; /* it adds no servers while it runs, and its sites have no HTTP/2 */
 };
 
 /* After a failure `stats` is unchanged. */
 int stats_read(const char *directory, struct stats *stats, struct problem *problem);
 void stats_clear(struct stats *stats);
 
-/* A backend of the route with this id, or NULL. The two backends of one route have the same servers. */
+/* The first backend of the route with this id, or NULL. That is not its entry; any other has the same servers. */
 const struct backend *stats_find(const struct stats *stats, unsigned id);
+
+/* Those of the wanted servers that work in the backend, which may be NULL. False if memory runs out. */
+bool backend_find_working(const struct backend *backend, const struct servers *wanted, struct arena *arena,
+                          struct servers *working);
 
 /* How commands name a server. Returns `path`. */
 #define SERVER_PATH_BYTES 64

@@ -22,7 +22,7 @@ static void add_backend(struct traffic *traffic, const struct settings *settings
     const struct ingress_route *route = generation_find_route(generation, backend, settings);
     if (route)
         traffic->routes[route - settings->routes].held += backend->held;
-    traffic->open += backend->held;
+    traffic->open += backend->held + backend->relay.open;
     for (size_t i = 0; i < backend->slot_count; i++)
         traffic->open += backend->slots[i].open;
 }
@@ -64,7 +64,7 @@ static void add_targets(struct target_traffic *sum, const struct backend *backen
             continue;
         sum->working += slot->state == SLOT_WORKING;
         sum->failing += slot->state == SLOT_FAILING;
-        sum->open[backend->mode] += slot->open;
+        sum->open[backend->mode == MODE_TCP ? MODE_TCP : MODE_HTTP] += slot->open;
     }
 }
 

@@ -25,7 +25,7 @@ void traffic_sum_up(struct traffic *traffic, const struct desired_state *desired
 struct target_traffic {
     bool is_known;
     unsigned working, failing; /* the others are taken out */
-    unsigned open[MODE_COUNT];
+    unsigned open[MODE_ENTRY];
 };
 
 #define ANY_PORT 0u

@@ -31,5 +31,5 @@ void forwarding_write_rules(struct buffer *text)
                "    acl removes_ours req.fhdr(connection) -i -m sub forwarded memories\n"
                "    http-request set-header Connection upgrade if removes_ours { req.hdr(connection) -i upgrade }\n"
                "    http-request del-header Connection if removes_ours\n"
-               "    http-request set-header X-Forwarded-For %[src]\n");
+               "    http-request add-header X-Forwarded-For %[src]\n");
 }

@@ -50,7 +50,8 @@ int gateway_start(const struct gateway_settings *settings, struct gateway **star
     if (!gateway)
         return problem_no_memory(problem);
     gateway->settings = *settings;
-    if (messages_open(&gateway->messages, problem) || start_refusers(gateway, problem) || launch(gateway, problem)) {
+    if (messages_open(&gateway->messages, messages_pass_on, problem) || start_refusers(gateway, problem) ||
+        launch(gateway, problem)) {
         gateway_stop(gateway);
         return problem->status;
     }

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-static void *pass_on(void *context)
+void *messages_pass_on(void *context)
 {
     struct messages *messages = context;
     char piece[PIPE_BUF];
@@ -17,14 +17,14 @@ static void *pass_on(void *context)
     return NULL;
 }
 
-int messages_open(struct messages *messages, struct problem *problem)
+int messages_open(struct messages *messages, void *(*reader)(void *messages), struct problem *problem)
 {
     int ends[2];
     if (pipe2(ends, O_CLOEXEC))
         return FAIL(problem, "can't open a pipe: %m");
     messages->from = ends[0];
     messages->to = ends[1];
-    messages->is_open = !(errno = pthread_create(&messages->thread, NULL, pass_on, messages));
+    messages->is_open = !(errno = pthread_create(&messages->thread, NULL, reader, messages));
     if (messages->is_open)
         return 0;
     FAIL(problem, "can't start a thread: %m");

@@ -1,8 +1,4 @@
-/*
- * messages.h - passes HAProxy's messages on to this process's standard error, until it is told to stop
- *
- * At each orderly stop HAProxy warns of every section of its file, and it can only be made quiet altogether.
- */
+/* messages.h - a pipe for what HAProxy writes, and a thread that reads it */
 #ifndef COMMON_SERVICE_GATEWAY_MESSAGES_H
 #define COMMON_SERVICE_GATEWAY_MESSAGES_H
 
@@ -20,7 +16,12 @@ struct messages {
     pthread_t thread;
 };
 
-int messages_open(struct messages *messages, struct problem *problem);
+/* The reader is the thread. It returns at the end of the pipe. */
+int messages_open(struct messages *messages, void *(*reader)(void *messages), struct problem *problem);
+
+/* A reader that copies them to standard error, unless they `are_dropped`. At each orderly stop HAProxy warns of every
+ * section of its file, and it can only be made quiet altogether. */
+void *messages_pass_on(void *messages);
 
 /* Waits for the last one, so HAProxy must have ended. */
 void messages_close(struct messages *messages);

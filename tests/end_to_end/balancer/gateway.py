@@ -72,7 +72,7 @@ class Case(unittest.TestCase):
         self.gateway.process.send_signal(signal.SIGTERM)
         self.gateway.process.send_signal(signal.SIGINT)
         self.assertEqual(self.gateway.process.wait(PATIENCE_S), 0, self.gateway.log())
-        print(self.id(), self.gateway.log(), sep="\n")
+        print(self.id(), self.gateway.log(), *self.gateway.logged()[-5:], sep="\n")
         self.assertFalse([name for name in os.listdir(self.directory) if "tmp" in name or name == "control"])
 
     def connect(self, port=None):
@@ -221,23 +221,14 @@ class Targets(Case):
         self.gateway.await_route(targets=0)
         self.assertEqual(self.ask()["status"], 503)
 
-    def test_only_harmless_requests_are_sent_twice(self):
+    def test_no_request_of_a_quiet_route_is_sent_twice(self):
         target = self.target("a").start()
         self.serve(target)
-        for method in "POST", "PUT", "DELETE", "GET":
-            self.assertEqual(self.ask(method, "/mute")["status"], 502)
-            self.assertEqual(target.requests.count((method, "/mute")) > 1, method == "GET")
-
-    def test_a_read_survives_its_target(self):
-        first, second = self.target("a").start(), self.target("b")
-        self.start().set(self.route(first, second))
-        self.gateway.await_route(working=1)
-        pending = self.send("GET", "/slow")
-        wait_until(lambda: first.requests)
-        first.kill()
-        second.may_answer.set()
-        second.start()
-        self.assertEqual(pending.answer()["name"], "b")
+        kept = self.connect()
+        for method in "GET", "POST", "PUT", "DELETE":
+            self.assertEqual(Pending(kept).answer()["status"], 200)
+            self.assertEqual(Pending(kept, method, "/mute").answer()["status"], 502)
+            self.assertEqual(target.requests.count((method, "/mute")), 1)
 
     def test_dead_targets_are_passed_over(self):
         targets = [self.target(name).start() for name in "abc"]

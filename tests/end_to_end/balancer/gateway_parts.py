@@ -1,9 +1,11 @@
 """What the tests of a node's gateway put around it: targets, a server of DNS, and clients."""
 import http.client
 import json
+import math
 import os
 import re
 import select
+import shlex
 import signal
 import socket
 import ssl
@@ -13,6 +15,7 @@ import threading
 import time
 
 PATIENCE_S = 120
+TEXT = b"<p>The same words, again and again.</p>\n" * 1000
 PROXY_SIGNATURE = b"\r\n\r\n\0\r\nQUIT\n"
 PROGRAM, SERVER = os.environ["MEMORIES_GATEWAY_PROGRAM"], os.environ["MEMORIES_SERVER_PROGRAM"]
 
@@ -55,13 +58,15 @@ def in_thread(function, *arguments):
 class Target:
     """Answers HTTP with its name and the headers, and echoes anything else. Some paths do more: /ready tells
     `is_ready`, /slow waits for `may_answer`, /broken says why it fails, /sloppy repeats a header, /mute closes
-    without an answer, /upgrade becomes an echo, and /events never ends."""
+    without an answer, /die ends the target, /text is long, /drip sends a line and waits for `may_answer`, /upgrade
+    becomes an echo, and /events never ends. An answer tells its place among those of its connection."""
 
     def __init__(self, name, host, port, reads_proxy=False):
         self.name, self.host, self.port, self.reads_proxy = name, host, port, reads_proxy
         self.address = f"{host}:{port}"
         self.is_ready, self.checks, self.checked_host, self.requests = True, 0, None, []
         self.may_answer = threading.Event()
+        self.turns_max, self.unread = math.inf, []  # a connection is closed just as a further request comes
         self.listener, self.connections = None, set()
 
     def start(self):
@@ -96,8 +101,9 @@ class Target:
         with connection, connection.makefile("rb") as stream:
             try:
                 client = self.read_proxy(stream) if self.reads_proxy else None
-                while self.answer(connection, stream, client):
-                    pass
+                turn = 1
+                while self.answer(connection, stream, client, turn):
+                    turn += 1
             except OSError:
                 pass
             self.connections.discard(connection)
@@ -109,13 +115,23 @@ class Target:
         addresses = stream.read(struct.unpack("!H", head[14:])[0])
         return socket.inet_ntoa(addresses[:4]) if addresses else None
 
-    def answer(self, connection, stream, client):
+    def answer(self, connection, stream, client, turn):
         line = stream.readline()
         if not line.endswith(b" HTTP/1.1\r\n"):
             return self.echo(connection, stream, line)
         method, path, _ = line.decode().split()
         headers = http.client.parse_headers(stream)
         body = stream.read(int(headers.get("Content-Length", 0)))
+        body = bytearray(body)
+        while headers["Transfer-Encoding"] and (line := stream.readline()) != b"0\r\n":
+            if not line:
+                return False
+            body += stream.read(int(line, 16) + 2)[:-2]
+        if headers["Transfer-Encoding"]:
+            stream.readline()
+        if turn > self.turns_max:
+            self.unread.append(method)
+            return False
         if path == "/ready":
             status = 200 if self.is_ready else 500
             self.checks += 1
@@ -130,6 +146,17 @@ class Target:
             return connection.sendall(b"HTTP/1.1 200 -\r\nContent-Length: 0\r\nContent-Length: 0\r\n\r\n")
         if path == "/mute":
             return False
+        if path == "/die":
+            return self.kill()
+        if path == "/text":
+            connection.sendall(b"HTTP/1.1 200 -\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s"
+                               % (len(TEXT), TEXT))
+            return True
+        if path == "/drip":
+            connection.sendall(b"HTTP/1.1 200 -\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n"
+                               b'8\r\n{"a":1}\n\r\n')
+            self.may_answer.wait()
+            return connection.sendall(b"0\r\n\r\n")
         if path == "/upgrade":
             return self.echo(connection, stream, b"HTTP/1.1 101 -\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
                              b"Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n")
@@ -137,7 +164,7 @@ class Target:
             return self.echo(connection, stream, b"HTTP/1.1 200 -\r\nContent-Type: text/event-stream; a=b\r\n\r\n:\n\n")
         if path == "/slow":
             self.may_answer.wait()
-        text = json.dumps({"name": self.name, "client": client, "bytes": len(body),
+        text = json.dumps({"name": self.name, "client": client, "bytes": len(body), "turn": turn,
                            **{name.lower(): headers.get_all(name) for name in headers}}).encode()
         connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(text), text))
         return True
@@ -189,15 +216,21 @@ class Gateway:
     def __init__(self, directory, *options, program=PROGRAM):
         self.directory = directory
         self.file, self.socket, self.log_file = (f"{directory}/{name}" for name in ("routes.json", "control", "log"))
-        with open(self.log_file, "w") as log:
+        with open(self.log_file, "w") as log, open(directory + "/requests", "w") as requests:
             self.process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", program, "--ingress", self.file, "--port", "0", "--control",
-                 self.socket, *options], stderr=log, env={**os.environ, "TMPDIR": directory})
+                 self.socket, *options], stdout=requests, stderr=log, env={**os.environ, "TMPDIR": directory})
         self.port = int(wait_until(lambda: re.search(r"port (\d+) \(", self.log()))[1])
 
     def log(self):
         with open(self.log_file) as log:
             return log.read()
+
+    def logged(self):
+        """The fields of each line of the log of requests."""
+        with open(self.directory + "/requests") as lines:
+            return [dict(field.split("=", 1) for field in shlex.split(line.replace("\\", "/").replace("'", "#27"))[1:])
+                    for line in lines if line.endswith("\n")]
 
     def write(self, name, text):
         path = os.path.join(self.directory, name)

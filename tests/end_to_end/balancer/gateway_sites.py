@@ -56,9 +56,10 @@ class SitesCase(Case):
         self.gateway.tell("serve")
         return self.gateway.status()["message"]
 
-    def offer(self, *sites, ports=(), acme=None, authority=None, **settings):
+    def offer(self, *sites, ports=(), acme=None, authority=None, top=None, **settings):
         usual = {"http_port": self.http_port, "https_port": self.port, "default_certificate": self.default}
-        self.gateway.set(*ports, acme=acme, fallback_authority=authority, sites={**usual, "routes": sites, **settings})
+        self.gateway.set(*ports, acme=acme, fallback_authority=authority, sites={**usual, "routes": sites, **settings},
+                         **top or {})
         return self.settle()
 
     def set(self, *sites, **settings):

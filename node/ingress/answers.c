@@ -1,0 +1,72 @@
+/* answers.c - the table of the gateway's own answers, see answers.h */
+#include "node/ingress/answers.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "common/base/cleanup.h"
+#include "common/service/gateway/haproxy.h"
+
+#define RETRY_LATER "Retry-After: 60\r\n"
+
+/* One with a `name` is given by a rule. The others are those of HAProxy's failures. */
+static const struct answer {
+    unsigned status;
+    const char *reason, *error, *cause, *name, *headers;
+} answers[] = {
+    { 400, "Bad Request", "http_request_error", "The request is malformed, or its head is larger than 15 KiB.", NULL,
+      "" },
+    { 404, "Not Found", "destination_not_found", "There is no site at this address.", "no-site", "" },
+    { 408, "Request Timeout", "http_request_error", "The request has not arrived in time.", NULL, "" },
+    { 411, "Length Required", "http_request_denied", "This site takes a body only with its length.", "no-length", "" },
+    { 413, "Content Too Large", "http_request_denied", "The body is larger than this site allows.", "too-large", "" },
+    { 421, "Misdirected Request", "http_request_error", "This name needs a connection of its own.", "misdirected", "" },
+    { 429, "Too Many Requests", "http_request_denied", "This address has sent more requests than this site allows.",
+      "too-many", RETRY_LATER },
+    { 500, "Internal Server Error", "proxy_internal_error", "The gateway has failed.", NULL, "" },
+    { 501, "Not Implemented", "http_request_error", "The gateway does not support this kind of request.", NULL, "" },
+    { 502, "Bad Gateway", "connection_terminated", "The application has ended while it had the request.", "ended", "" },
+    { 502, "Bad Gateway", "http_response_incomplete",
+      "The application has closed the connection, or the head of its answer is malformed or too large.", NULL, "" },
+    { 503, "Service Unavailable", "destination_unavailable", "This site has no certificate yet.", "no-certificate",
+      RETRY_LATER },
+    { 503, "Service Unavailable", "destination_unavailable", "The application is not running, or fails its check.",
+      NULL, "" },
+    { 504, "Gateway Timeout", "http_response_timeout", "The application has not answered in time.", NULL, "" },
+};
+
+int answers_write_files(const char *directory, struct problem *problem)
+{
+    for (const struct answer *answer = answers; answer < answers + ARRAY_COUNT(answers); answer++) {
+        AUTO_BUFFER struct buffer text = { 0 };
+        char file[NAME_MAX];
+        if (answer->name)
+            snprintf(file, sizeof file, "%s.http", answer->name);
+        else
+            snprintf(file, sizeof file, "%u.http", answer->status);
+        buffer_printf(&text,
+                      "HTTP/1.1 %u %s\r\nContent-Type: text/plain\r\nContent-Length: %zu\r\nCache-Control: no-store\r\n"
+                      "Proxy-Status: " ANSWER_SENDER "; error=%s\r\n%s\r\n%s\n",
+                      answer->status, answer->reason, strlen(answer->cause) + 1, answer->error, answer->headers,
+                      answer->cause);
+        if (haproxy_write_file(directory, file, &text, problem))
+            return problem->status;
+    }
+    return 0;
+}
+
+void answers_write_defaults(struct buffer *text)
+{
+    for (const struct answer *answer = answers; answer < answers + ARRAY_COUNT(answers); answer++)
+        if (!answer->name)
+            buffer_printf(text, "    errorfile %u %u.http\n", answer->status, answer->status);
+}
+
+const char *answers_find_cause(unsigned status, bool is_by_rule)
+{
+    const char *cause = NULL;
+    for (const struct answer *answer = answers; answer < answers + ARRAY_COUNT(answers); answer++)
+        if (answer->status == status && (!cause || is_by_rule == (answer->name != NULL)))
+            cause = answer->cause;
+    return cause;
+}

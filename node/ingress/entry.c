@@ -1,0 +1,97 @@
+/* entry.c - the rules of a route's first backend, see entry.h */
+#include "node/ingress/entry.h"
+
+#include <stdio.h>
+
+#include "common/base/cleanup.h"
+#include "common/base/fnv.h"
+#include "common/service/gateway/haproxy.h"
+#include "node/ingress/answers.h"
+#include "node/ingress/runtime.h"
+#include "node/ingress/site_policy.h"
+
+#define COUNT_VARIABLE "proc.kept_%u" /* of the servers in ENTRY_SERVERS_FILE */
+#define TURN_VARIABLE "proc.turn_%u"
+#define BUSY_REQUESTS_PER_S 5  /* with fewer, a kept connection has been closed by the time of the next request */
+#define CONNECT_TIMEOUT_MS 500 /* also the pause after a failed connection */
+#define TICK_MS 20             /* by which HAProxy's clocks may differ */
+
+int entry_write_files(const char *directory, const struct settings *settings, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer text = { 0 };
+    for (size_t i = 0; i < settings->route_count; i++) {
+        char file[NAME_MAX];
+        snprintf(file, sizeof file, ENTRY_SERVERS_FILE, settings->routes[i].id);
+        if (haproxy_write_file(directory, file, &text, problem))
+            return problem->status;
+    }
+    return 0;
+}
+
+/* HAProxy does not tell why it makes a second attempt, but the time does: after a connection that was refused or not
+ * answered it pauses, and after one that has ended it does not. A read that may have reached a target goes back to its
+ * entry, and gets a new connection there at once. If that fails too, it has had its chance. */
+void entry_write_relay(struct buffer *text)
+{
+    buffer_add(text,
+               "\nfrontend relay\n"
+               "    mode http\n"
+               "    bind unix@relay.sock accept-proxy\n"
+               "    option httpclose\n" ENTRY_HISTORY
+               ":again\n" ANSWER(502, "ended") " if { fc_pp_unique_id -m reg :[0-9]+:again }\n"
+                                               "    http-request set-var(txn.first_ms) fc_pp_unique_id,field(2,:) if { "
+                                               "fc_pp_unique_id -m reg :[0-9] }\n");
+    buffer_printf(text,
+                  "    use_backend %%[fc_pp_unique_id,field(1,:)] "
+                  "if { var(txn.first_ms) -m found } !{ date(0,ms),sub(txn.first_ms) %d:%d }\n"
+                  "    use_backend http-%%[fc_pp_unique_id,word(2,-:)]\n",
+                  CONNECT_TIMEOUT_MS - TICK_MS, 3 * CONNECT_TIMEOUT_MS);
+}
+
+/* The relay is the only server that HAProxy chooses by itself, so it takes each second attempt. `safe` gives the first
+ * request of a client's connection a new one. */
+void entry_write_backend(struct buffer *text, const struct ingress_route *route, const struct settings *settings)
+{
+    buffer_printf(text,
+                  "\nbackend " BACKEND_NAME "\n"
+                  "    mode http\n"
+                  "    http-reuse safe\n"
+                  "    timeout connect %dms\n"
+                  "    retries 1\n"
+                  "    retry-on conn-failure empty-response\n"
+                  "    acl is_repeated fe_name -m str relay\n",
+                  mode_name(MODE_ENTRY), route->id, CONNECT_TIMEOUT_MS);
+    site_policy_write(text, route);
+    if (settings->reuses_connections)
+        buffer_printf(text,
+                      "    http-request set-var(txn.kept) var(" TURN_VARIABLE "),add(1),mod(" COUNT_VARIABLE
+                      "),set-var(" TURN_VARIABLE "),map_int(" ENTRY_SERVERS_FILE ") "
+                      "if { method GET HEAD OPTIONS } { be_sess_rate gt %d } || is_repeated\n",
+                      route->id, route->id, route->id, route->id, BUSY_REQUESTS_PER_S);
+    buffer_printf(text,
+                  "    http-request set-var(txn.tried_ms) date(0,ms) if { var(txn.kept) -m found }\n"
+                  "    http-request disable-l7-retry unless { var(txn.kept) -m found } !is_repeated\n"
+                  "    use-server %%[var(txn.kept)] if { var(txn.kept) -m found }\n"
+                  "    server " SERVER_NAME " unix@relay.sock send-proxy-v2 proxy-v2-options unique-id\n",
+                  role_name(ROLE_RELAY), (size_t)0);
+}
+
+int entry_list_servers(const char *directory, const struct backend *backend, uint64_t *listed, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer commands = { 0 };
+    size_t count = 0;
+    buffer_printf(&commands, "experimental-mode on;clear map " ENTRY_SERVERS_FILE, backend->id);
+    for (const struct slot *slot = backend->slots; slot < backend->slots + backend->slot_count; slot++)
+        if (slot->state == SLOT_WORKING)
+            buffer_printf(&commands, ";add map " ENTRY_SERVERS_FILE " %zu " SERVER_NAME, backend->id, count++,
+                          role_name(slot->server.role), slot->number);
+    buffer_printf(&commands, ";set var " COUNT_VARIABLE " int(%zu);set var " TURN_VARIABLE " int(0)", backend->id,
+                  count, backend->id);
+    if (commands.failed)
+        return problem_no_memory(problem);
+    uint64_t digest = fnv1a_64(FNV1A_64_START, commands.data, commands.length);
+    if (digest != *listed && runtime_run(directory, NULL, problem, "%s", commands.data))
+        return problem->status;
+    *listed = digest;
+    return 0;
+}
