@@ -217,7 +217,8 @@ json_object *export_settle(memories_context *context, const memories_config *con
     AUTO_CONFIG memories_config *settled = config_on_top(config, recorded, error);
     const char *topology = record_topology(record), *provider = record_provider(record);
     if (!settled || context_settle_typed(context, settled, topology, provider, error) ||
-        export_fill(context, settled, error) || packing_replace_paths(context, settled, topology, provider, error))
+        export_fill(context, settled, error) ||
+        packing_replace_paths(context, settled, topology, provider, record, error))
         return NULL;
     json_object *wanted = settled->config ? json_ref(settled->config) : json_object_new_object();
     if (!wanted)

@@ -223,6 +223,7 @@ void memories_backup_file_free(memories_backup_file *source)
     free(source->name);
     free(source->path);
     free(source->description);
+    text_wipe(&source->passphrase);
     free(source->parent);
     free(source->directory);
     free(source);

@@ -18,6 +18,7 @@ struct memories_backup_file {
     char *name;        /* for messages */
     char *path;        /* a plain backup; NULL while it is sealed */
     char *description; /* memories_backup_file_json; NULL while it is sealed */
+    char *passphrase;  /* that has opened it, by which packing knows its file; or NULL */
     char *parent;      /* where the private directory is made */
     char *directory;   /* that directory, if `path` is a copy; otherwise NULL */
     int lock;          /* on that directory; or -1 */

@@ -149,8 +149,7 @@ json_object *backup_secrets_config(memories_context *context, const struct backu
 
 static void warn(memories_context *context, const char *id, char *text)
 {
-    if (text)
-        context_say(context, MEMORIES_EVENT_WARNING, id, "restore", text);
+    context_say(context, MEMORIES_EVENT_WARNING, id, "restore", text);
     free(text);
 }
 

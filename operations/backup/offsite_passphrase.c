@@ -69,8 +69,7 @@ int backup_team_unseal(memories_context *context, memories_backup_file *source, 
             return error_move(error, STEAL(problem));
     }
     AUTO_FREE char *text = stale ? text_format("can't read the team's keys: %s", memories_error_message(stale)) : NULL;
-    if (text)
-        context_say(context, MEMORIES_EVENT_WARNING, NULL, "state", text);
+    context_say(context, MEMORIES_EVENT_WARNING, NULL, "state", text);
     return 0;
 }
 

@@ -141,7 +141,7 @@ bool ignore_matches(const struct ignore *ignore, const char *path, bool is_direc
 bool ignore_asks_for(const struct ignore *ignore, const char *path, bool is_directory)
 {
     const struct rule *rule = find_rule(ignore, path, is_directory);
-    return rule && rule->is_exception && !strpbrk(rule->pattern, "*?[");
+    return rule && rule->is_exception && (!strpbrk(rule->pattern, "*?[") || strstr(rule->pattern, ".env"));
 }
 
 /* ---- Lines ---- */

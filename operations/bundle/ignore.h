@@ -22,7 +22,7 @@ void ignore_free(struct ignore *ignore);
 
 /* path: from the top of the directory. The directories that it is in are not judged again. */
 bool ignore_matches(const struct ignore *ignore, const char *path, bool is_directory);
-/* Whether an exception names it without a wildcard. */
+/* Whether an exception names it without a wildcard, or by a pattern that spells out ".env". */
 bool ignore_asks_for(const struct ignore *ignore, const char *path, bool is_directory);
 
 #endif

@@ -148,13 +148,12 @@ static int add_subdirectory(struct scan *scan, char *path, const char *place, co
     return add_entry(scan, &(struct entry){ .kind = ENTRY_DIRECTORY, .path = path });
 }
 
-static int add_file(struct scan *scan, const char *path, const char *place, const struct stat *info)
+static bool is_withheld(const struct scan *scan, const char *path, const char *place, const struct stat *info)
 {
-    const struct entry entry = file_entry(path, info);
-    if (!is_own_file(place, strrchr(place, '/') + 1) || ignore_asks_for(scan->ignore, path, false))
-        return add_entry(scan, &entry);
-    json_object *own_files = scan->tree->own_files;
-    return own_files && json_add_string(own_files, path) ? error_no_memory(scan->error) : 0;
+    const struct tree *tree = scan->tree;
+    return !ignore_asks_for(scan->ignore, path, S_ISDIR(info->st_mode)) &&
+           ((S_ISREG(info->st_mode) && is_own_file(place, strrchr(place, '/') + 1)) ||
+            (tree->is_private && tree->is_private(place, info, tree->user_data)));
 }
 
 static int add_child(struct scan *scan, const char *directory, const struct dirent *child)
@@ -171,12 +170,15 @@ static int add_child(struct scan *scan, const char *directory, const struct dire
         return refuse_name(scan, "name", place);
     if (number)
         return scan_fail(scan->tree, place, number, scan->error);
+    if (is_withheld(scan, path, place, &info))
+        return scan->tree->withheld && json_add_string(scan->tree->withheld, path) ? error_no_memory(scan->error) : 0;
     if (S_ISLNK(info.st_mode))
         return add_link(scan, path, place);
     if (S_ISDIR(info.st_mode))
         return add_subdirectory(scan, path, place, &info);
+    const struct entry entry = file_entry(path, &info);
     if (S_ISREG(info.st_mode))
-        return add_file(scan, path, place, &info);
+        return add_entry(scan, &entry);
     error_set(scan->error, MEMORIES_INVALID, "%s is %s, which can't be brought to a node", place,
               kind_of(info.st_mode));
     hint_to_ignore(scan->tree, "remove it", scan->error);

@@ -18,8 +18,11 @@ struct tree {
     bool may_be_directory;
     const char *state_dir; /* is left out; it need not exist */
     const atomic_int *cancel;
-    json_object *own_files; /* an array that gets the paths of the backups and keys that are left out; or NULL */
-    const char *left_out;   /* lines that count before those of its ignore file; or NULL */
+    json_object *withheld; /* an array that gets the paths of the backups, keys and private files; or NULL */
+    const char *left_out;  /* lines that count before those of its ignore file; or NULL */
+    /* Whether an entry of a directory is left out unless the ignore file asks for it; or NULL. */
+    bool (*is_private)(const char *path, const struct stat *info, void *user_data);
+    void *user_data;
 };
 
 /* Fills a manifest, sorted, whose files have a stamp and no digest yet. */

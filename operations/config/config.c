@@ -5,6 +5,7 @@
  * top.
  */
 #include "operations/config/config.h"
+#include "common/base/encoding.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -243,7 +244,7 @@ static memories_config *parse(const char *text, size_t bytes, const char *name, 
     if (!root)
         return NULL;
     memories_config *config = calloc(1, sizeof *config);
-    if (!config || !(config->file = strdup(name)))
+    if (!config || !(config->file = strdup(name)) || !(config->text = encoding_read(text, &bytes)))
         error_no_memory(error);
     else if (take_root(config, root, error) == 0)
         return config;
@@ -293,6 +294,7 @@ void memories_config_free(memories_config *config)
     if (!config)
         return;
     free(config->file);
+    free(config->text);
     free(config->directory);
     free(config->topology);
     free(config->provider);
@@ -319,6 +321,7 @@ memories_config *config_copy(const memories_config *config, memories_error **err
     if (copy && text_keep(&copy->file, config->file) && text_keep(&copy->topology, config->topology) &&
         text_keep(&copy->provider, config->provider) && text_keep(&copy->name, config->name) &&
         text_keep(&copy->backup, config->backup) && text_keep(&copy->directory, config->directory) &&
+        text_keep(&copy->text, config->text) &&
         (!config->config || (copy->config = config_copy_tree(config->config))) &&
         (!config->assignments || (copy->assignments = json_copy(config->assignments))) &&
         (!config->environments || (copy->environments = config_copy_tree(config->environments))) &&

@@ -18,6 +18,7 @@ struct schema;
 struct memories_config {
     char *file;      /* the file's name, for errors; "": the configuration comes from no file */
     char *directory; /* that of the file, absolute: relative paths in the file begin there; NULL: there is none */
+    char *text;      /* as it was read, by which packing knows its file; or NULL */
     char *topology;  /* NULL while unknown */
     char *provider;
     char *name;

@@ -230,7 +230,8 @@ void context_say(memories_context *context, uint32_t kind, const char *deploymen
                  const char *text)
 {
     struct memories_event event = { .kind = kind, .deployment = deployment, .operation = operation, .text = text };
-    context_emit(context, &event, 0, NULL);
+    if (text)
+        context_emit(context, &event, 0, NULL);
 }
 
 void context_on_log(const char *plugin, int32_t level, const char *text, void *user_data)

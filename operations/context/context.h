@@ -107,7 +107,7 @@ char *context_secrets_directory(const memories_context *context, const char *dep
 /* Sends an event, and writes its json. run: the plan that the event's done and total belong to, as in engine_event; 0:
  * none. `error` (may be NULL) becomes a part of the json. */
 void context_emit(memories_context *context, const struct memories_event *event, uint32_t run, const memories_error *error);
-/* Sends a phase or a warning in one line. */
+/* Sends a phase or a warning in one line; nothing if the text is NULL. */
 void context_say(memories_context *context, uint32_t kind, const char *deployment, const char *operation,
                  const char *text);
 /* The on_log of a call_environment for a deployment that has no session yet; user_data: the context. */

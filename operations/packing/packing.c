@@ -20,7 +20,6 @@
 #include "operations/bundle/ignore.h"
 #include "operations/bundle/intake.h"
 #include "operations/bundle/pack.h"
-#include "operations/bundle/scan.h"
 #include "operations/bundle/sweep.h"
 #include "operations/config/care_keys.h"
 #include "operations/config/config.h"
@@ -28,8 +27,9 @@
 #include "operations/packing/sources.h"
 #include "operations/shared/shared.h"
 
-/* What was built for this machine, and the passwords for working on it. */
-#define LEFT_OUT_OF_BUILDS ".venv\n/venv\nnode_modules\n__pycache__\n.env\n.env.local\n.env.*.local\n"
+/* What was built for this machine. */
+#define LEFT_OUT_OF_BUILDS ".venv\n/venv\nnode_modules\n__pycache__\n"
+#define FILES_NAMED_MAX 12
 #define ACME_ROOT_KEY "config.network.acme.root"
 #define ACME_ROOT_BYTES_MAX (1 << 20)
 
@@ -62,8 +62,7 @@ void packing_sweep(memories_context *context)
         return;
     AUTO_FREE char *reason = error_reason(problem);
     AUTO_FREE char *text = reason ? text_format("files of earlier versions are left: %s", reason) : NULL;
-    if (text)
-        context_say(context, MEMORIES_EVENT_WARNING, NULL, "sweep", text);
+    context_say(context, MEMORIES_EVENT_WARNING, NULL, "sweep", text);
 }
 
 /* ---- One call ---- */
@@ -91,6 +90,7 @@ void packing_end(struct packing *packing)
         packed_free(packing->packed);
     }
     json_object_put(packing->sources);
+    json_object_put(packing->secrets);
     intake_close(packing->intake);
     if (packing->purpose == PACK_TO_KEEP)
         packing_sweep(packing->context);
@@ -165,20 +165,16 @@ static void warn_of_links(memories_context *context, const char *path, const str
         first ? text_format("links are kept as they are, and %zu in %s will lead nowhere on a node, such as %s -> %s",
                             count, path, first->path, first->target)
               : NULL;
-    if (text)
-        context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
+    context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }
 
-static void warn_of_own_files(memories_context *context, const char *path, json_object *files)
+static void tell_withheld(memories_context *context, const char *path, json_object *files)
 {
-    AUTO_FREE char *text =
-        json_count(files)
-            ? text_format("backups and their keys don't go to nodes: %s/%s%s left out (a line in " IGNORE_FILE
-                          " ends this warning)",
-                          path, json_string_at(files, 0), json_count(files) > 1 ? " and more are" : " is")
-            : NULL;
-    if (text)
-        context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
+    static const char note[] = "not shipped, because they may hold secrets: %s; if a program needs one, add a line "
+                               "such as !/.env to %s/" IGNORE_FILE " (the same without ! ends this note)";
+    AUTO_FREE char *names = json_count(files) ? json_join(files, NULL, ", ", FILES_NAMED_MAX) : NULL;
+    AUTO_FREE char *text = names ? text_format(note, names, path) : NULL;
+    context_say(context, MEMORIES_EVENT_WARNING, NULL, "pack", text);
 }
 
 static const struct packed *pack(struct packing *packing, const char *path, bool may_be_directory, const char *left_out,
@@ -193,17 +189,17 @@ static const struct packed *pack(struct packing *packing, const char *path, bool
         return error_null(error);
     }
     memories_context *context = packing->context;
-    AUTO_JSON json_object *own_files = json_object_new_array();
-    const struct tree tree = { path, may_be_directory, context->state_dir, &context->cancel, own_files, left_out };
+    AUTO_JSON json_object *withheld = json_object_new_array();
+    const struct tree tree = { path,     may_be_directory, context->state_dir,    &context->cancel,
+                               withheld, left_out,         private_files_include, packing };
     AUTO_FREE char *doing = packing->intake ? text_format("packing %s", path) : NULL;
-    if (doing)
-        context_say(context, MEMORIES_EVENT_PHASE, NULL, "pack", doing);
+    context_say(context, MEMORIES_EVENT_PHASE, NULL, "pack", doing);
     if (pack_tree(&tree, packing->intake, &packed->manifest, packed->digest, error)) {
         packed_free(packed);
         return NULL;
     }
     warn_of_links(context, path, &packed->manifest);
-    warn_of_own_files(context, path, own_files);
+    tell_withheld(context, path, withheld);
     packed->is_file = manifest_is_single_file(&packed->manifest);
     if (packing->intake)
         manifest_clear(&packed->manifest);
@@ -256,7 +252,7 @@ static int replace_path(struct packing *packing, const memories_config *config, 
 }
 
 int packing_replace_paths(memories_context *context, const memories_config *config, const char *topology,
-                          const char *provider, memories_error **error)
+                          const char *provider, json_object *record, memories_error **error)
 {
     const struct plugin *planner = context_topology(context, topology, config->config, error);
     const struct plugin *maker = planner ? context_provider(context, provider, config->config, error) : NULL;
@@ -273,6 +269,8 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
         failed = open_intake(context->packing, error);
     if (!failed)
         failed = shared_fetch_bundles(context, config->config, error);
+    if (!failed && private_files_learn(context->packing, config, record))
+        failed = error_no_memory(error);
     for (size_t i = 0; !failed && i < json_count(places); i++) {
         json_object *place = json_object_array_get_idx(places, i);
         memories_error *problem = NULL;

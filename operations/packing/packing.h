@@ -6,7 +6,7 @@
 #ifndef OPERATIONS_PACKING_PACKING_H
 #define OPERATIONS_PACKING_PACKING_H
 
-#include "operations/bundle/manifest.h"
+#include "operations/bundle/scan.h"
 #include "operations/context/context.h"
 
 enum packing_purpose { PACK_TO_LOOK, PACK_TO_KEEP };
@@ -17,6 +17,8 @@ struct packing {
     struct intake *intake; /* open from the first bundle that is kept; it holds off the sweeping */
     struct packed *packed; /* the paths that have been read */
     json_object *sources;  /* of these, see sources.h; or NULL */
+    json_object *secrets;  /* {a secret's value or the configuration's text: its name}; or NULL */
+    size_t secret_bytes;   /* a longer file has none of them, in any encoding */
 };
 
 /* Declares the packing of a public call, which is context->packing until the end of the scope. */
@@ -28,9 +30,14 @@ void packing_end(struct packing *packing);
 
 /* Packs what the keys with the formats "bundle" and "file-bundle" name, after checking the configuration. A path is
  * read once in a call, however often it comes. A bundle that a reference names is taken from the configuration's backup
- * if the state directory lacks it. The paths of `backup` become absolute. */
+ * if the state directory lacks it. The paths of `backup` become absolute. record: the deployment's, or NULL. */
 int packing_replace_paths(memories_context *context, const memories_config *config, const char *topology,
-                          const char *provider, memories_error **error);
+                          const char *provider, json_object *record, memories_error **error);
+
+/* private_files.c: learns what the call was given, and the secrets of `record` and of this machine's other deployments,
+ * which may come from the same directory. Non-zero: no memory. The second function is a tree's is_private. */
+int private_files_learn(struct packing *packing, const memories_config *config, json_object *record);
+bool private_files_include(const char *path, const struct stat *info, void *packing);
 
 /* The manifest of a bundle of this call or of the state directory; NULL if it can't be read. It is borrowed from the
  * call, or is `loaded`, which the caller clears in any case. */

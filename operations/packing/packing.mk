@@ -1,4 +1,5 @@
 operations_sources += \
 	%D%/model_files.c %D%/model_files.h \
 	%D%/packing.c %D%/packing.h \
+	%D%/private_files.c \
 	%D%/sources.c %D%/sources.h

@@ -23,7 +23,7 @@ static int pack_once(struct own_programs *programs, const char *path, memories_c
         return MEMORIES_FAILED;
     AUTO_MANIFEST struct manifest manifest = { 0 };
     char digest[BUNDLE_DIGEST_BYTES];
-    const struct tree tree = { path, true, context->state_dir, &context->cancel, NULL, NULL };
+    const struct tree tree = { path, true, context->state_dir, .cancel = &context->cancel };
     if (pack_tree(&tree, programs->intake, &manifest, digest, error))
         return MEMORIES_FAILED;
     AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", digest);

@@ -229,8 +229,7 @@ void state_warn(const struct state *state, const char *id, const char *format, .
     va_start(arguments, format);
     AUTO_FREE char *text = text_vformat(format, arguments);
     va_end(arguments);
-    if (text)
-        context_say(state->context, MEMORIES_EVENT_WARNING, id, "state", text);
+    context_say(state->context, MEMORIES_EVENT_WARNING, id, "state", text);
 }
 
 /* ---- The catalog ---- */

@@ -28,6 +28,8 @@ int memories_backup_file_unseal(memories_context *context, memories_backup_file 
     if (argument_given(file, "file", error) || argument_given(passphrase, "passphrase", error) ||
         context_check(context, error))
         return MEMORIES_INVALID;
+    text_wipe(&file->passphrase);
+    file->passphrase = strdup(passphrase);
     AUTO_ERROR memories_error *problem = NULL;
     int failed = backup_secrets_unseal(context, file, passphrase, &problem);
     if (failed != MEMORIES_DENIED || !file->stream)

@@ -53,7 +53,7 @@ static int load_pair(memories_context *context, memories_config *config, const s
     *provider = *topology ? context_provider(context, config->provider, config->config, error) : NULL;
     failed =
         *provider ? context_settle_typed(context, config, config->topology, config->provider, error) : MEMORIES_FAILED;
-    return failed ? failed : packing_replace_paths(context, config, config->topology, config->provider, error);
+    return failed ? failed : packing_replace_paths(context, config, config->topology, config->provider, NULL, error);
 }
 
 /* For the topology's plan, which needs no provider. */

@@ -566,7 +566,7 @@ memories_deployment *memories_recover(memories_context *context, const char *id,
         refuse_wrong(context, id, config, error) ||
         context_settle_typed(context, config, config->topology, config->provider, error) ||
         export_fill(context, config, error) ||
-        packing_replace_paths(context, config, config->topology, config->provider, error))
+        packing_replace_paths(context, config, config->topology, config->provider, NULL, error))
         return NULL;
     struct recovery recovery = { .config = config, .error = error, .blueprint.reason = "recover" };
     recovery.session =

@@ -65,7 +65,7 @@ static int pack_into(const char *state_dir, const char *path, bool keeps, memori
     struct intake *intake = keeps ? intake_open(state_dir, NULL) : NULL;
     ck_assert(intake || !keeps);
     int failed =
-        pack_tree(&(struct tree){ path, true, state_dir, &cancel, NULL, NULL }, intake, &manifest, digest, error);
+        pack_tree(&(struct tree){ path, true, state_dir, .cancel = &cancel }, intake, &manifest, digest, error);
     intake_close(intake);
     return failed;
 }
