@@ -19,11 +19,18 @@ static bool has_bare_reference(const char *text)
     return false;
 }
 
-static bool has_encoded_byte(const char *text)
+/* As in k3%p9, caf%c3 and date +%d, but not in -I%p/include, ${DATA:-%d} or app-%n.log. */
+static bool has_placeholder_in_word(const char *text)
 {
-    for (const char *at = strchr(text, '%'); at && at[1]; at = strchr(at + 2, '%'))
-        if (strchr("acd", at[1]) && isxdigit((unsigned char)at[2]))
-            return true;
+    for (const char *at = strchr(text, '%'); at && at[1]; at = strchr(at + 2, '%')) {
+        const char *joiners = strchr("cdlp", at[1]) ? "+!#^*$?~_.-" : "+!#^*";
+        bool is_option = at - text >= 2 && at[-2] == '-' && (at - text == 2 || at[-3] == ' ');
+        bool begins = at == text || is_option || (at - text >= 2 && !strncmp(at - 2, ":-", 2));
+        const unsigned char neighbours[] = { begins ? ' ' : at[-1], at[2] ? at[2] : ' ' };
+        for (size_t i = 0; i < sizeof neighbours && strchr("acdlnpr", at[1]); i++)
+            if (isalnum(neighbours[i]) || strchr(joiners, neighbours[i]))
+                return true;
+    }
     return false;
 }
 
@@ -45,10 +52,11 @@ static int check_text(struct blueprint *blueprint, const char *text, const char 
                  notes_warn(blueprint->notes, path,
                             "`secret:` inside a text stays as it is; for the secret's value, write %{secret:NAME} in a "
                             "variable or a file, and %{secret:NAME:url} in a URL");
-    if (text_begins_with(path, "config.workload.") && has_encoded_byte(text))
+    const char *key = text_after(path, "config.workload.");
+    if (key && !text_begins_with(key, "backup.") && !text_begins_with(key, "health.") && has_placeholder_in_word(text))
         failed |= notes_warn(blueprint->notes, path,
-                             "what looks like percent-encoding is read as %a, %c or %d, and becomes an address or a "
-                             "path; write %% for each per cent sign that is to stay");
+                             "%a, %c, %d, %l, %n, %p and %r become an address, a path or a name, also in the middle of "
+                             "a word, as here; write %% for each per cent sign that is to stay");
     return failed ? error_no_memory(error) : 0;
 }
 
@@ -82,7 +90,14 @@ int text_check(const memories_config *config, struct blueprint *blueprint, memor
 {
     AUTO_BUFFER struct buffer path = { 0 };
     buffer_add(&path, "config");
+    size_t first = json_count(blueprint->notes);
     int failed = check_value(blueprint, config->config, &path, false, error);
+    for (json_object *note; (note = json_at(blueprint->notes, first++));) {
+        memories_error place = { .where = strdup(json_get_string(note, "where")) };
+        config_locate(config, &place);
+        failed = json_set_string(note, "where", place.where) && !failed ? error_no_memory(error) : failed;
+        free(place.where);
+    }
     config_locate(config, failed && error ? *error : NULL);
     return failed;
 }

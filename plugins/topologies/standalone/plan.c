@@ -138,7 +138,9 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.server", "leave one out, or make two deployments",
                            "expected either server or workload, found both");
     wish->ships = uses || shipment_is_wanted(wish->workload);
-    int32_t code = forms_expand(spec, wish->workload);
+    int32_t code = shipment_check_specifiers(spec, wish->workload);
+    if (!code)
+        code = forms_expand(spec, wish->workload);
     if (!code)
         code = check_workload(wish);
     if (!code)
@@ -151,8 +153,6 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     if (!code)
         code = overlap_choose(spec, wish->workload, wish->ports, wish->port_count, wish->health_port);
     wish->ships |= balancer_is_wanted(spec);
-    if (!code)
-        code = shipment_check_directory(spec, wish->workload);
     return code || !wish->ships ? code : shipment_check(spec, wish->workload, wish->ports, wish->port_count);
 }
 

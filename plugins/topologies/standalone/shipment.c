@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "common/base/json.h"
+#include "common/base/json_walk.h"
 #include "plugins/common/server.h"
 
 #define RELEASE_TIMEOUT_S 600
@@ -30,42 +30,51 @@ int32_t shipment_check(struct spec *spec, json_object *workload, const int *port
     return MEMORIES_OK;
 }
 
-/* Whether a text of this array or object has the specifier %p. */
-static bool names_directory(json_object *value)
+static int names_directory(json_object *text, void *unused)
 {
-    if (json_object_is_type(value, json_type_object)) {
-        json_object_object_foreach(value, name, member) {
-            (void)name;
-            if (names_directory(member))
-                return true;
-        }
-    }
-    for (size_t i = 0; i < json_count(value); i++)
-        if (names_directory(json_at(value, i)))
-            return true;
-    const char *text = json_object_is_type(value, json_type_string) ? json_object_get_string(value) : "";
-    for (const char *at = strchr(text, '%'); at && at[1]; at = strchr(at + 2, '%'))
-        if (at[1] == 'p')
-            return true;
-    return false;
+    const char *at = strchr(json_object_get_string(text), '%');
+    while (at && at[1] && at[1] != 'p')
+        at = strchr(at + 2, '%');
+    return at && at[1];
 }
 
-int32_t shipment_check_directory(struct spec *spec, json_object *workload)
+struct walk {
+    struct memories_call *call;
+    bool has_directory;
+    struct buffer path;
+};
+
+static int refuse_unknown(json_object *text, void *user_data)
 {
-    static const char *const keys[] = { "command", "environment", "services", "files", "commands", "release", "jobs" };
-    for (size_t i = 0; !json_get(workload, "directory") && i < sizeof keys / sizeof *keys; i++)
-        if (names_directory(json_get(workload, keys[i])))
-            return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.%s", keys[i]),
-                               "name one with workload.directory, or write %% for a per cent sign",
-                               "%%p stands for a directory that is brought to the node, and there is none");
-    return MEMORIES_OK;
+    const struct walk *walk = user_data;
+    const char *at = strchr(json_object_get_string(text), '%'), *known = walk->has_directory ? "acdlnpr%" : "acdlnr%";
+    while (at && at[1] && (strchr(known, at[1]) || text_after(at, "%{secret") || text_after(at, "%{" NODE "}")))
+        at = strchr(at + 2, '%');
+    if (!at || text_after(walk->path.data, "config.workload.backup.") ||
+        text_after(walk->path.data, "config.workload.health."))
+        return MEMORIES_OK;
+    if (at[1] == 'p')
+        return plugin_fail(walk->call, MEMORIES_INVALID, walk->path.data,
+                           "name one with workload.directory, or write %% for a per cent sign",
+                           "%%p stands for a directory that is brought to the node, and there is none");
+    return plugin_fail(walk->call, MEMORIES_INVALID, walk->path.data,
+                       "write %% for a per cent sign; known are %a %c %d %l %n %p %r and %{secret:NAME}",
+                       "the specifier %%%.*s is not known", at[1] > ' ' && at[1] <= '~', at + 1);
+}
+
+int32_t shipment_check_specifiers(struct spec *spec, json_object *workload)
+{
+    struct walk walk = { spec->call, json_get(workload, "directory"), plugin_buffer(spec->call) };
+    buffer_add(&walk.path, "config.workload");
+    int32_t code = json_each_text(workload, &walk.path, refuse_unknown, &walk);
+    return walk.path.failed ? plugin_no_memory(spec->call) : code;
 }
 
 /* The release command belongs to the application: the first service that uses the directory, or else the first one. */
 static json_object *find_application(json_object *services)
 {
     for (size_t i = 0; i < json_count(services); i++)
-        if (names_directory(json_at(services, i)))
+        if (json_each_text(json_at(services, i), NULL, names_directory, NULL))
             return json_at(services, i);
     return json_at(services, 0);
 }
@@ -90,7 +99,7 @@ void shipment_add(struct spec *spec, json_object *workload, json_object *bootstr
         spec->failed |= json_set(shipment, "directory", json_ref(directory));
     if (json_get(workload, "release"))
         spec->failed |= add_release(shipment, workload, find_application(services));
-    if (directory && !json_get(workload, "jobs") && !names_directory(bootstrap))
+    if (directory && !json_get(workload, "jobs") && !json_each_text(bootstrap, NULL, names_directory, NULL))
         spec_warn(spec, "workload.directory is brought to the node, but nothing uses it: %%p stands for its place "
                         "there, as in command: [\"%%p/server\"]");
     spec_limit_certificate(spec);
