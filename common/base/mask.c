@@ -1,55 +1,75 @@
 /* mask.c - takes known secrets out of a text, see mask.h */
 #include "common/base/mask.h"
 
+#include <ctype.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 
-#define ASTERISKS_MAX 3
 /* Shorter lines, such as "}", tell nothing and stand in many texts. */
 #define LINE_BYTES_MIN 4
 
-const char *mask_next_line(const char *text, size_t *length)
+/* A mask has a set of texts for each first byte. */
+int mask_add_text(json_object *mask, const char *text, size_t length, size_t bytes_min)
 {
-    for (; *(text += strspn(text, " \t\r\n")); text += *length) {
-        *length = strcspn(text, "\r\n");
-        while (strchr(" \t", text[*length - 1]))
-            --*length;
-        if (*length >= LINE_BYTES_MIN)
-            return text;
-    }
-    return NULL;
+    while (length && isspace((unsigned char)text[length - 1]))
+        length--;
+    AUTO_FREE char *key = strndup(text, length);
+    if (mask && length >= bytes_min && !json_at(mask, (unsigned char)*text))
+        json_object_array_put_idx(mask, (unsigned char)*text, json_object_new_object());
+    return length >= bytes_min && (!key || json_set_bool(json_at(mask, (unsigned char)*text), key, true));
 }
 
-/* The length of the longest secret, or line of one, with which the text begins, or 0. */
-static size_t secret_at(const char *text, json_object *secrets)
+int mask_add(json_object *mask, const char *secret, size_t bytes_min)
+{
+    int failed = mask_add_text(mask, secret, strlen(secret), bytes_min);
+    bytes_min = bytes_min > LINE_BYTES_MIN ? bytes_min : LINE_BYTES_MIN;
+    for (; *(secret += strspn(secret, " \t\r\n")); secret += strcspn(secret, "\r\n"))
+        failed |= mask_add_text(mask, secret, strcspn(secret, "\r\n"), bytes_min);
+    return failed;
+}
+
+static char take_byte(const char **at, bool decodes)
+{
+    const char *text = (*at)++;
+    if (decodes && *text == '%' && isxdigit((unsigned char)text[1]) && isxdigit((unsigned char)text[2])) {
+        *at += 2;
+        return (char)strtol((char[]){ text[1], text[2], '\0' }, NULL, 16);
+    }
+    return decodes && *text == '\\' && ispunct((unsigned char)text[1]) ? *(*at)++ : *text;
+}
+
+/* The length of the longest secret with which the text begins, or 0. Forms write a space as a plus sign. */
+static size_t secret_at(json_object *mask, const char *text, bool decodes)
 {
     size_t longest = 0;
-    for (size_t i = 0; i < json_count(secrets); i++) {
-        json_object *secret = json_at(secrets, i);
-        size_t length = (size_t)json_object_get_string_len(secret);
-        if (length > longest && !strncmp(text, json_object_get_string(secret), length))
-            longest = strnlen(text, length);
-        for (const char *line = json_object_get_string(secret); (line = mask_next_line(line, &length)); line += length)
-            if (length > longest && !strncmp(text, line, length))
-                longest = length;
+    json_each_member(json_at(mask, (unsigned char)take_byte(&(const char *){ text }, decodes)), secret, unused) {
+        const char *at = text, *rest = secret;
+        for (char byte; *rest && ((byte = take_byte(&at, decodes)) == *rest || (byte == '+' && *rest == ' '));)
+            rest++;
+        longest = !*rest && (size_t)(at - text) > longest ? (size_t)(at - text) : longest;
     }
     return longest;
 }
 
-char *mask_secrets(char *text, json_object *secrets)
+bool mask_finds(json_object *mask, const char *text)
 {
-    if (!text || !json_count(secrets))
-        return text;
-    char *to = text;
-    for (const char *from = text; *from;) {
-        size_t length = secret_at(from, secrets);
-        if (!length)
-            *to++ = *from++;
-        for (size_t i = 0; i < length && i < ASTERISKS_MAX; i++)
-            *to++ = '*';
-        from += length;
+    while (json_count(mask) && *text && !secret_at(mask, text, false) && !secret_at(mask, text, true))
+        text++;
+    return json_count(mask) && *text;
+}
+
+size_t mask_apply(json_object *mask, char *bytes, size_t count)
+{
+    char *to = bytes;
+    for (const char *from = bytes; from < bytes + count;) {
+        size_t plain = secret_at(mask, from, false), encoded = secret_at(mask, from, true);
+        size_t length = plain > encoded ? plain : encoded;
+        const char *mark = length >= strlen("(secret)") ? "(secret)" : "***";
+        to = length ? mempcpy(to, mark, strnlen(mark, length)) : (char *)memmove(to, from, 1) + 1;
+        from += length ? length : 1;
     }
     *to = '\0';
-    return text;
+    return (size_t)(to - bytes);
 }

@@ -41,6 +41,7 @@ struct call_environment {
     int (*log_in)(struct session *session, json_object *node, json_object *planned,
                   const struct memories_command *command, struct login *login, memories_error **error);
     bool (*has_lost_lease)(struct session *session);
+    void (*filter_error)(const struct session *session, memories_error *error); /* takes secrets out of a plugin's */
     struct session *session;
     json_object *hidden; /* strings of the request that no message or trace may show; or NULL */
 };

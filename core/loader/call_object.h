@@ -9,7 +9,6 @@
 
 #include <pthread.h>
 
-#include "common/product/secret_list.h"
 #include "core/base/error.h"
 #include "core/loader/call.h"
 
@@ -30,7 +29,7 @@ struct memories_call {
     memories_error *failure; /* the first error that the plugin has reported */
     memories_error *defect;  /* the first rule that the plugin has broken */
     json_object *result;
-    struct secret_list secrets;   /* what host->secret has given */
+    json_object *secrets;         /* a mask of what host->secret has given, or NULL */
     json_object *nodes, *planned; /* {name: node} of the request and of its spec, once host->run has needed them */
 };
 

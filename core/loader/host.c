@@ -53,7 +53,7 @@ void call_object_clear(struct memories_call *call)
     memories_error_free(call->failure);
     memories_error_free(call->defect);
     json_object_put(call->result);
-    secret_list_clear(&call->secrets);
+    json_object_put(call->secrets);
     json_object_put(call->nodes);
     json_object_put(call->planned);
     pthread_mutex_destroy(&call->lock);
@@ -148,6 +148,8 @@ static memories_error *take_detail(struct memories_call *call, const struct memo
         return NULL;
     }
     memories_error *error = error_from_detail(detail);
+    if (error && call->environment->filter_error)
+        call->environment->filter_error(call->environment->session, error);
     const char *hint = memories_error_hint(error), *deployment = call->environment->deployment;
     if (hint && deployment && strstr(hint, deployment))
         error->hint_needs_deployment = true;
@@ -174,7 +176,6 @@ static const char *host_secret(struct memories_call *call, const char *reference
 {
     struct secrets *secrets = call->environment->secrets;
     memories_error *error = NULL;
-    size_t count;
     if (!reference) {
         call_defect(call, "asked for a secret without saying which");
         return NULL;
@@ -184,10 +185,10 @@ static const char *host_secret(struct memories_call *call, const char *reference
         call_report(call, error);
         return NULL;
     }
-    const char *text = call->environment->get_secret(secrets, reference, bytes ? bytes : &count, &error);
+    const char *text = call->environment->get_secret(secrets, reference, bytes, &error);
     pthread_mutex_lock(&call->lock);
     if (text)
-        secret_list_add(&call->secrets, text, bytes ? *bytes : count);
+        run_remember_secret(call, text);
     else
         error_move(&call->failure, error);
     pthread_mutex_unlock(&call->lock);

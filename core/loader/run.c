@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "common/base/mask.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
@@ -30,6 +31,15 @@ bool login_has_failed(const struct login *login, const struct child_result *resu
     return login->exit_code && result->code == login->exit_code;
 }
 
+/* Certificates are public, and texts of less than 8 bytes could be found by chance. */
+void run_remember_secret(struct memories_call *call, const char *text)
+{
+    bool is_public =
+        text_begins_with(text, "-----BEGIN CERTIFICATE-") || text_begins_with(text, "-----BEGIN X509 CRL-");
+    if (!is_public || strstr(text, "PRIVATE KEY"))
+        mask_add_text(call->secrets = call->secrets ? call->secrets : json_object_new_array(), text, strlen(text), 8);
+}
+
 static const char *broken_rule(struct memories_call *call, const struct memories_command *command)
 {
     if (!strcmp(call->slot, "describe") || !strcmp(call->slot, "plan") || !strcmp(call->slot, "lower"))
@@ -41,11 +51,11 @@ static const char *broken_rule(struct memories_call *call, const struct memories
     if (command->node ? call->plugin->kind != MEMORIES_PLUGIN_TOPOLOGY : command->service != NULL)
         return command->node ? "on a node, which only topologies may do" : "with a service, but without a node";
     pthread_mutex_lock(&call->lock);
-    for (size_t i = 0; i < json_count(call->environment->hidden); i++) {
-        const char *hidden = json_string_at(call->environment->hidden, i);
-        secret_list_add(&call->secrets, hidden, strlen(hidden));
-    }
-    bool has_secret = secret_list_is_in(&call->secrets, command->words);
+    for (size_t i = 0; i < json_count(call->environment->hidden); i++)
+        run_remember_secret(call, json_string_at(call->environment->hidden, i));
+    bool has_secret = false;
+    for (const char *const *word = command->words; *word; word++)
+        has_secret |= mask_finds(call->secrets, *word);
     pthread_mutex_unlock(&call->lock);
     return has_secret ? "with a secret in its words, expected it in its input" : NULL;
 }

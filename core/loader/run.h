@@ -22,5 +22,7 @@ bool login_has_failed(const struct login *login, const struct child_result *resu
 
 int32_t host_run(struct memories_call *call, const struct memories_command *const *commands, size_t count,
                  const struct memories_command_result **results);
+/* Keeps a secret out of the words of later commands. The call's lock is held. */
+void run_remember_secret(struct memories_call *call, const char *text);
 
 #endif

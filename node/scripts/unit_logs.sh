@@ -21,6 +21,8 @@ for file in *.log; do
     size=$(stat -c %s "./$file") || continue
     for known; do [ "${known%=*}" != "$name" ] || from=${known##*=}; done
     [ "${from:-0}" -le "$size" ] || from=0 # logrotate has emptied it
+    [ -z "$from" ] || # an unfinished line waits, so that a secret in it is seen whole
+        size=$((size + 1 - $({ tail -c "+$((from + 1))" "./$file" | head -c $((size - from)); echo; } | tail -n 1 | wc -c)))
     echo "=$size $name"
     if [ -n "$from" ]; then
         tail -c "+$((from + 1))" "./$file" | head -c $((size - from))

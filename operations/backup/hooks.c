@@ -137,6 +137,7 @@ static int run(struct session *session, const char *which, bool *has_ended, memo
     int failed = child_run(&child, &result);
     if (failed)
         return error_set_errno(error, failed, "can't run %s", child.arguments[0]);
+    filter_text(session, result.words);
     if (result.end != CHILD_STOPPED && login_has_failed(&login, &result))
         return explain_connection(session, which, &result, error);
     return judge(session, which, &result, has_ended, error);

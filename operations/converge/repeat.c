@@ -103,6 +103,7 @@ static int take_step(struct session *session, const struct session_steps *steps,
                                             steps->request, answer, &problem);
     if (failed && !memories_error_retryable(problem))
         return error_move(error, STEAL(problem));
+    filter_document(session, failed ? NULL : *answer);
     int refused = !failed && steps->amend ? steps->amend(*answer, steps->user_data, error) : 0;
     if (refused)
         return refused;

@@ -128,5 +128,5 @@ char *kept_logs_save(struct session *session, const memories_error *problem)
     size_t bytes = collector.text.length;
     AUTO_FREE char *text = buffer_take(&collector.text);
     free(collector.node);
-    return text && bytes ? write_kept(session, text, bytes) : NULL;
+    return text && bytes ? write_kept(session, text, filter_bytes(session, text, bytes)) : NULL;
 }

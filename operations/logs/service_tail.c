@@ -77,7 +77,7 @@ static char *read_last_lines(struct session *session, const char *service)
     if (!service_logs_open(&services, session, &wanted, take, &taken, &ignored))
         service_logs_ask(&services, &taken.is_full, &ignored);
     AUTO_FREE char *words = buffer_take(&taken.text);
-    return words && *words ? strip_times(find_last_lines(words)) : NULL;
+    return words && *words ? filter_text(session, strip_times(find_last_lines(words))) : NULL;
 }
 
 /* ---- In an error ---- */

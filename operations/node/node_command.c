@@ -33,7 +33,7 @@ int node_command_explain(struct session *session, const struct node_command *com
         error_set(error, code, "%s of %s can't %s", name, session->id, command->doing);
     else
         error_set(error, code, "memories can't log in to %s of %s", name, session->id);
-    error_output(error, "%s", result->words);
+    error_output(error, "%s", filter_text(session, result->words));
     if (has_come || !error || !*error)
         return code;
     error_hint(error, "%s%stry it with: memories exec %s --node %s -- true", login->hint ? login->hint : "",

@@ -86,7 +86,8 @@ static int ask(const struct receiver *receiver, const char *path, struct memorie
     if (flags & MAY_BE_UNKNOWN && (response->status == 404 || response->status == 503))
         return 0;
     bool is_answer = response->status == 200 || (flags & MAY_LACK_BUNDLES && response->status == 409);
-    AUTO_JSON json_object *body = json_parse(response->body ? response->body : "", "the receiver's answer", NULL);
+    AUTO_JSON json_object *body =
+        filter_document(session, json_parse(response->body ? response->body : "", "the receiver's answer", NULL));
     if (!json_object_is_type(body, json_type_object) || !is_answer)
         return refuse(receiver, response->status, body, error);
     *answer = STEAL(body);

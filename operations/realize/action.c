@@ -1,7 +1,6 @@
 /* action.c - carries out an action of the topology, see action.h */
 #include "operations/realize/action.h"
 
-#include "common/base/mask.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/backup/restore_record.h"
@@ -35,7 +34,7 @@ static json_object *take_steps(struct session *session, json_object *order, json
     const char *name = json_get_string(order, "action");
     AUTO_JSON json_object *answer = NULL;
     AUTO_FREE char *doing = text_format("running %s", name), *too_late = text_format("did not finish %s", name);
-    if (!doing || !too_late ||
+    if (!doing || !too_late || filter_learn(session, json_get(order, "secrets")) ||
         json_take_members(request, order, (const char *const[]){ "action", "arguments", "token", NULL }))
         return error_null(error);
     const struct session_steps steps = {
@@ -72,9 +71,8 @@ static json_object *run(struct session *session, json_object *order, json_object
     AUTO_JSON json_object *result = take_steps(session, order, request, &problem);
     if (result)
         return session->lease && end(session, "done", NULL, error) ? NULL : STEAL(result);
-    char *texts[] = { problem->message, problem->where, problem->cause, problem->request_id, problem->hint };
-    for (size_t i = 0; i < ARRAY_COUNT(texts); i++)
-        mask_secrets(texts[i], json_get(order, "secrets"));
+    filter_error(session, problem);
+    filter_text(session, problem->where);
     bool is_late = problem->code == MEMORIES_TIMEOUT && session_is_out_of_time(session);
     bool is_cancelled = atomic_load(&session->context->cancel);
     bool is_pending = session->lease && (is_late || is_cancelled);

@@ -6,7 +6,6 @@
 #include <time.h>
 
 #include "common/base/clock.h"
-#include "common/base/mask.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -55,12 +54,13 @@ static void on_plugin_log(const char *plugin, int32_t level, const char *text, v
 static void on_engine_event(const struct engine_event *from, void *user_data)
 {
     struct session *session = user_data;
+    AUTO_FREE char *text = filter_text(session, from->text ? strdup(from->text) : NULL);
     struct memories_event event = { .kind = from->kind,
                                     .deployment = session->id,
                                     .operation = from->operation,
                                     .key = from->key,
                                     .type = from->type,
-                                    .text = from->text,
+                                    .text = text,
                                     .done = from->done,
                                     .total = from->total,
                                     .elapsed_ms = clock_monotonic_ms() - session->began_ms };
@@ -69,15 +69,14 @@ static void on_engine_event(const struct engine_event *from, void *user_data)
 
 void session_say(struct session *session, uint32_t kind, const char *operation, const char *text)
 {
-    AUTO_FREE char *copy = text && session->environment.hidden ? strdup(text) : NULL;
-    if (session->environment.hidden && !(text = mask_secrets(copy, session->environment.hidden)))
-        return;
+    AUTO_FREE char *filtered = filter_text(session, text ? strdup(text) : NULL);
     struct memories_event event = { .kind = kind,
                                     .deployment = session->id,
                                     .operation = operation,
-                                    .text = text,
+                                    .text = filtered,
                                     .elapsed_ms = clock_monotonic_ms() - session->began_ms };
-    context_emit(session->context, &event, 0, NULL);
+    if (filtered)
+        context_emit(session->context, &event, 0, NULL);
 }
 
 void session_printf(struct session *session, uint32_t kind, const char *operation, const char *format, ...)
@@ -86,8 +85,7 @@ void session_printf(struct session *session, uint32_t kind, const char *operatio
     va_start(arguments, format);
     AUTO_FREE char *line = text_vformat(format, arguments);
     va_end(arguments);
-    if (line)
-        session_say(session, kind, operation, line);
+    session_say(session, kind, operation, line);
 }
 
 void session_tell_bytes(struct session *session, const char *operation, const char *node, int64_t done, int64_t total)
@@ -209,6 +207,7 @@ static int open_services(struct session *session, memories_error **error)
                                                       .secrets = session->secrets,
                                                       .get_secret = secrets_get,
                                                       .on_log = on_plugin_log,
+                                                      .filter_error = filter_error,
                                                       .log_in = login_for_topology,
                                                       .has_lost_lease = session_has_lost_lease,
                                                       .session = session,
@@ -256,7 +255,7 @@ int session_use_record(struct session *session, json_object *record, memories_er
     session->record = record;
     admission_learn(&session->admission, record);
     session->environment.admission = session->tunnels ? NULL : &session->admission;
-    return legacy_translate(record_spec(record)) ? error_no_memory(error) : 0;
+    return legacy_translate(record_spec(record)) || filter_learn(session, NULL) ? error_no_memory(error) : 0;
 }
 
 struct session *session_for_config(memories_context *context, json_object *record, json_object *config,
@@ -357,6 +356,7 @@ void session_free(struct session *session)
     json_object_put(session->told);
     json_object_put(session->stopped);
     json_object_put(session->warned);
+    json_object_put(session->mask);
     json_object_put(session->unseen);
     json_object_put(session->lineages);
     free(session->name);
@@ -369,7 +369,7 @@ void session_free(struct session *session)
 
 static int note_changes(struct session *session, json_object *changes, memories_error **error)
 {
-    if (json_set_all(session->record, changes))
+    if (json_set_all(session->record, changes) || filter_learn(session, NULL))
         return error_no_memory(error);
     if (record_choices(changes))
         admission_learn(&session->admission, session->record);

@@ -60,6 +60,7 @@ struct session {
     json_object *stopped;     /* what the topology has stopped for a backup, in its own words; or NULL */
     /* {text: true} of the plugins' warnings, which are told once; under the context's event_lock */
     json_object *warned;
+    json_object *mask;     /* the secrets that filter.c knows; under the same lock */
     json_object *lineages; /* as they were on record before the last request to the topology (lineages.h); or NULL */
     bool has_weighed; /* this command has found that the nodes which leave can be spared (operations/converge/copies.h)
                        */
@@ -134,7 +135,7 @@ int session_settle(struct session *session, const char *status, memories_error *
 void session_audit(struct session *session, const char *event, json_object *detail);
 /* A configuration without its secrets, as a detail for the audit trail. New reference; NULL after a warning. */
 json_object *session_shown_config(struct session *session, json_object *config);
-/* Sends an event about this deployment. */
+/* Sends an event about this deployment, without its secrets; nothing if the text is NULL. */
 void session_say(struct session *session, uint32_t kind, const char *operation, const char *text);
 /* The same with a format. Without memory nothing is sent. */
 void session_printf(struct session *session, uint32_t kind, const char *operation, const char *format, ...)
@@ -146,6 +147,15 @@ void session_tell_bytes(struct session *session, const char *operation, const ch
 void session_say_notes(struct session *session, json_object *notes);
 /* The same without warnings that are on record: they were sent before. */
 void session_say_new_notes(struct session *session, json_object *notes);
+
+/* filter.c: adds the record's secrets, its tokens and `more` (an array, or NULL) to those that are taken out of the
+ * text of nodes. Former values stay. Non-zero: no memory. */
+int filter_learn(struct session *session, json_object *more);
+/* These work in place, from any thread; all but the error may be NULL. Of a document, only prose is filtered. */
+size_t filter_bytes(const struct session *session, char *bytes, size_t count);
+char *filter_text(const struct session *session, char *text);
+json_object *filter_document(const struct session *session, json_object *document);
+void filter_error(const struct session *session, memories_error *error);
 
 /* Whether the records were refreshed a moment ago, and nothing was done since. */
 bool session_has_seen(const struct session *session);

@@ -2,6 +2,7 @@ operations_sources += \
 	%D%/balancer.c %D%/balancer.h \
 	%D%/discover.c %D%/discover.h \
 	%D%/environment.c %D%/environment.h \
+	%D%/filter.c \
 	%D%/kept_advice.c %D%/kept_advice.h \
 	%D%/lease.c \
 	%D%/lease_renewer.c %D%/lease_renewer.h \

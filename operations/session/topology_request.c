@@ -157,7 +157,7 @@ json_object *session_topology_verify(struct session *session, json_object *resou
         return NULL;
     }
     if (answer && json_object_is_type(answer, json_type_object))
-        return answer;
+        return filter_document(session, answer);
     json_object_put(answer);
     error_set(error, MEMORIES_INTERNAL, "topology %s: status gave no document", session->topology->name);
     return NULL;

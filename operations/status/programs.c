@@ -334,5 +334,5 @@ void programs_explain(struct session *session, memories_error **error)
     mark_damaged(session, shown);
     AUTO_FREE char *text = print_programs(shown, memories_error_message(*error));
     if (text)
-        error_output(error, "%s", text);
+        error_output(error, "%s", filter_text(session, text));
 }

@@ -12,6 +12,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
+#include "common/base/mask.h"
 #include "common/base/utf8.h"
 #include "common/product/log_header.h"
 #include "core/base/argument.h"
@@ -83,7 +84,10 @@ static void end_line(struct reader *reader, struct sender *sender, bool is_whole
     if (sender->time_ms > reader->latest_ms)
         reader->latest_ms = sender->time_ms;
     struct buffer *line = &sender->line;
-    size_t length = is_whole ? line->length : utf8_uncut_bytes(line->data, line->length);
+    line->length =
+        skipped + filter_bytes(reader->session, line->length ? line->data + skipped : NULL, line->length - skipped);
+    size_t kept = json_count(reader->session->mask) && line->length > 2 * MASK_OVERLAP_BYTES ? MASK_OVERLAP_BYTES : 0;
+    size_t length = is_whole ? line->length : utf8_uncut_bytes(line->data, line->length - kept);
     bool wanted = !reader->stopped && is_wanted(reader, sender);
     reader->has_lines |= wanted;
     if (wanted &&

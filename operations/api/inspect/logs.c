@@ -7,6 +7,8 @@
 #include <pthread.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
+#include "common/base/mask.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -18,6 +20,7 @@
 /* ---- One reader for both ---- */
 
 struct listener {
+    const struct session *session;
     memories_log_fn *on_log;
     void *user_data;
     atomic_bool stopped;         /* for good */
@@ -25,6 +28,8 @@ struct listener {
     bool is_interrupted;         /* the last piece was the topology's */
     bool is_midway;              /* the provider's last piece ended within a line */
     char node[256], header[512]; /* where the provider was: "==> etcd <==" of which node */
+    struct buffer held;          /* an unfinished line, in which a secret may have begun */
+    char held_node[256];
 };
 
 static bool is_header(const char *bytes, size_t count)
@@ -32,11 +37,35 @@ static bool is_header(const char *bytes, size_t count)
     return count > 8 && !memcmp(bytes, "==> ", 4) && !memcmp(bytes + count - 5, " <==\n", 5);
 }
 
-static int send(struct listener *listener, const char *node, const char *bytes, size_t count)
+static int pass(struct listener *listener, const char *node, const char *bytes, size_t count)
 {
     if (!listener->stopped && listener->on_log(node, bytes, count, listener->user_data))
         listener->stopped = true;
     return listener->stopped;
+}
+
+/* Passes on what is held, but for at most `kept` bytes of an unfinished line. */
+static int release(struct listener *listener, size_t kept)
+{
+    struct buffer *held = &listener->held;
+    size_t count = held->length = filter_bytes(listener->session, held->data, held->length);
+    while (count && held->data[count - 1] != '\n' && held->length - count < kept)
+        count--;
+    if (count)
+        pass(listener, listener->held_node, held->data, count);
+    buffer_drop(held, count);
+    return listener->stopped || held->failed;
+}
+
+static int send(struct listener *listener, const char *node, const char *bytes, size_t count)
+{
+    if (is_header(bytes, count) || (count && strcmp(node, listener->held_node)))
+        release(listener, 0);
+    if (is_header(bytes, count) || !count || !json_count(listener->session->mask))
+        return pass(listener, node, bytes, count);
+    snprintf(listener->held_node, sizeof listener->held_node, "%s", node);
+    buffer_add_bytes(&listener->held, bytes, count);
+    return release(listener, MASK_OVERLAP_BYTES);
 }
 
 /* Text of the same log continues without its header, unless another text has come in between. */
@@ -130,11 +159,13 @@ int memories_logs(memories_context *context, const char *id, const char *node, u
     if (!session)
         return error_move(error, STEAL(problem));
     const struct log_request wanted = { .node = node, .lines = lines, .follow = follow };
-    struct listener listener = { on_log, user_data, .lock = PTHREAD_MUTEX_INITIALIZER };
+    struct listener listener = { session, on_log, user_data, .lock = PTHREAD_MUTEX_INITIALIZER };
     session->environment.on_log = NULL; /* the text goes to the caller as the answer, and not as events */
     session->environment.on_stream = on_nodes;
     session->environment.user_data = &listener;
     int failed = read_logs(session, &listener, &wanted, &problem);
+    release(&listener, 0);
+    buffer_clear(&listener.held);
     pthread_mutex_destroy(&listener.lock);
     session_free(session);
     error_move(error, STEAL(problem));

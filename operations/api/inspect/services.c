@@ -129,5 +129,5 @@ memories_services *memories_services_get(memories_context *context, const char *
     json_object *services = json_ref(json_get_array(status, "services"));
     if (status && !services)
         services = list_programs(session, resources, status, error);
-    return services ? services_new(services, error) : NULL;
+    return services ? services_new(filter_document(session, services), error) : NULL;
 }

@@ -27,14 +27,8 @@ struct trace {
     struct memories_host table;
 };
 
-/* A secret that a traced plugin has got from host->secret. The list is kept as long as the process, which knows the
- * secrets anyway. */
-struct known_secret {
-    struct known_secret *next;
-    char text[];
-};
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER; /* protects the list of secrets, and keeps lines whole */
-static struct known_secret *known_secrets;
+static json_object *known_secrets; /* a mask of what traced plugins have got; it lives as long as the process */
 
 /* ---- Secrets ----------------------------------------------------------------------------------------------------- */
 
@@ -53,39 +47,18 @@ static bool is_named_like_a_secret(const char *name)
 
 static bool holds_a_secret(const char *text)
 {
-    if (strstr(text, "PRIVATE KEY-----"))
-        return true;
     pthread_mutex_lock(&lock);
-    const struct known_secret *secret = known_secrets;
-    while (secret && !strstr(text, secret->text))
-        secret = secret->next;
+    bool holds = strstr(text, "PRIVATE KEY-----") || mask_finds(known_secrets, text);
     pthread_mutex_unlock(&lock);
-    return secret;
+    return holds;
 }
 
-/* Notes a secret. Shorter texts are left out, because they would be found in many other texts. */
-static void remember_secret(const char *text, size_t length_min)
+/* Shorter texts are left out, because they would be found in many other texts. */
+static void remember_secret(const char *text, size_t bytes_min)
 {
-    struct known_secret *secret =
-        strlen(text) < length_min || holds_a_secret(text) ? NULL : malloc(sizeof *secret + strlen(text) + 1);
-    if (!secret)
-        return;
-    memcpy(secret->text, text, strlen(text) + 1);
     pthread_mutex_lock(&lock);
-    secret->next = known_secrets;
-    known_secrets = secret;
+    mask_add(known_secrets = known_secrets ? known_secrets : json_object_new_array(), text, bytes_min);
     pthread_mutex_unlock(&lock);
-}
-
-/* A secret argument of an action, and each of its lines. */
-static void remember_argument(const char *text)
-{
-    remember_secret(text, 1);
-    for (size_t length; (text = mask_next_line(text, &length)); text += length) {
-        AUTO_FREE char *line = strndup(text, length);
-        if (line)
-            remember_secret(line, 1);
-    }
 }
 
 /* A reference ("secret:node/node1/key") is not a secret. */
@@ -458,7 +431,7 @@ static int32_t trace_call(struct decorator *decorator, const struct invocation *
     if (invocation->shape == INVOCATION_INIT)
         inner.host = traced_host(trace, invocation->host);
     for (size_t i = 0; i < json_count(call->environment->hidden); i++)
-        remember_argument(json_string_at(call->environment->hidden, i));
+        remember_secret(json_string_at(call->environment->hidden, i), 1);
     write_enter(trace, invocation, call);
     int64_t began_us = clock_monotonic_us();
     int32_t code = decorator_pass(decorator, &inner, call);

@@ -215,7 +215,7 @@ START_TEST(secrets_stay_out_of_words)
     ck_assert_int_eq(secrets_renew(environment.secrets, NULL, NULL, 0, RENEW_NOTHING, NULL), 0);
     const char *key = call_host()->secret(&call, "secret:client/key", NULL);
     const char *certificate = call_host()->secret(&call, "secret:client/certificate", NULL);
-    secret_list_add(&call.secrets, "true", 4);
+    run_remember_secret(&call, "true");
     AUTO_FREE char *option = text_format("--key=%.*s", (int)strlen(key) - 1, key);
     assert_defect(COMMAND(.words = WORDS("true", option)), "ran command 1 with a secret in its words");
     ck_assert_int_eq(

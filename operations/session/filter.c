@@ -1,0 +1,66 @@
+/* filter.c - takes a deployment's secrets out of the text that comes from its nodes, see session.h */
+#include "common/base/json_walk.h"
+#include "common/base/mask.h"
+#include "core/base/cleanup.h"
+#include "core/base/file.h"
+#include "operations/pki/tokens.h"
+#include "operations/session/session.h"
+
+int filter_learn(struct session *session, json_object *more)
+{
+    json_object *tokens = tokens_of(record_spec(session->record));
+    pthread_mutex_lock(&session->context->event_lock);
+    int failed = !session->mask && !(session->mask = json_object_new_array());
+    json_each_member(record_secrets(session->record), name, value)
+        failed |= value && mask_add(session->mask, json_object_get_string(value), MASK_BYTES_MIN);
+    for (size_t i = 0; i < json_count(more); i++)
+        failed |= mask_add(session->mask, json_string_at(more, i), 1);
+    for (size_t i = 0; i < json_count(tokens); i++) { /* not by the cache: another process may yet replace them */
+        AUTO_FREE char *path =
+            text_format("%s/" TOKENS_DIRECTORY "/%s", secrets_directory(session->secrets), json_string_at(tokens, i));
+        AUTO_FREE char *token = path ? file_read(path, BUFSIZ, &(size_t){ 0 }, NULL) : NULL;
+        failed |= !path || (token && mask_add(session->mask, token, MASK_BYTES_MIN));
+    }
+    pthread_mutex_unlock(&session->context->event_lock);
+    return failed;
+}
+
+size_t filter_bytes(const struct session *session, char *bytes, size_t count)
+{
+    pthread_mutex_lock(&session->context->event_lock);
+    count = bytes && json_count(session->mask) ? mask_apply(session->mask, bytes, count) : count;
+    pthread_mutex_unlock(&session->context->event_lock);
+    return count;
+}
+
+char *filter_text(const struct session *session, char *text)
+{
+    filter_bytes(session, text, text ? strlen(text) : 0);
+    return text;
+}
+
+static int filter_string(json_object *string, void *session)
+{
+    AUTO_FREE char *text = filter_text(session, strdup(json_object_get_string(string)));
+    return !json_object_set_string(string, text ? text : "");
+}
+
+json_object *filter_document(const struct session *session, json_object *document)
+{
+    static const char *const prose[] = { "message", "output", "last_lines", "error", "warning", "warnings", NULL };
+    for (size_t i = 0; i < json_count(document); i++)
+        filter_document(session, json_at(document, i));
+    json_each_member(document, key, member)
+        if (text_is_listed(key, prose))
+            json_each_text(member, NULL, filter_string, (void *)session);
+        else
+            filter_document(session, member);
+    return document;
+}
+
+void filter_error(const struct session *session, memories_error *error)
+{
+    char *texts[] = { error->message, error->cause, error->request_id, error->hint, error->output };
+    for (size_t i = 0; error->code != MEMORIES_NO_MEMORY && i < ARRAY_COUNT(texts); i++) /* that one is a constant */
+        filter_text(session, texts[i]);
+}
