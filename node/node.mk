@@ -16,7 +16,7 @@ CLEANFILES += node/postgresql.py.c node/memories_server.py.c
 EXTRA_DIST += node/postgresql.py node/memories_server.py
 
 node_scripts = node/scripts/unit_logs.sh node/scripts/node_data.sh node/scripts/listeners.sh
-node_scripts += node/scripts/way_back.sh node/scripts/grow.sh node/scripts/space.sh
+node_scripts += node/scripts/way_back.sh node/scripts/grow.sh node/scripts/space.sh node/scripts/as_root.sh
 CLEANFILES += $(node_scripts:.sh=.sh.c)
 EXTRA_DIST += $(node_scripts)
 
@@ -54,13 +54,13 @@ updater_modules = \
 	node/updater/programs.py node/updater/recipes.py node/updater/release.py node/updater/relocate.py \
 	node/updater/routes.py node/updater/runner.py node/updater/sandbox.py node/updater/saved_build.py \
 	node/updater/settings.py node/updater/state.py node/updater/store.py node/updater/timetable.py \
-	node/updater/space.py node/updater/trees.py node/updater/update.py
+	node/updater/restrictions.py node/updater/space.py node/updater/trees.py node/updater/update.py
 CLEANFILES += node/receiver.py node/receiver.py.c node/updater.py node/updater.py.c
 EXTRA_DIST += node/strip.awk node/receiver/receiver.py node/pack.py node/updater_stub.py $(updater_modules)
 strip_python = $(AM_V_GEN)$(MKDIR_P) $(@D) && $(AWK) -f $(srcdir)/node/strip.awk $< > $@.tmp && mv $@.tmp $@
 node/receiver.py: node/receiver/receiver.py node/strip.awk
 	$(strip_python)
-node/updater.py: node/pack.py node/updater_stub.py $(updater_modules) node/scripts/space.sh
+node/updater.py: node/pack.py node/updater_stub.py $(updater_modules) node/scripts/space.sh node/scripts/as_root.sh
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SYSTEM_PYTHON) -I $^ > $@.tmp && mv $@.tmp $@
 
 CLEANFILES += node/nvme_name.py node/nvme_name.py.c

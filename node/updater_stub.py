@@ -24,7 +24,7 @@ def mount_zip() -> None:
 mount_zip()
 if sys.argv[1] == "run":
     from updater.runner import run_as_requested
-    os._exit(run_as_requested(sys.argv[2]))  # Relays may still be reading.
+    os._exit(run_as_requested(*sys.argv[2:]))  # Relays may still be reading.
 elif sys.argv[1] == "run-versions":
     from updater.master import run_versions
     run_versions(sys.argv[2], sys.argv[3])

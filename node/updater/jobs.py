@@ -87,11 +87,11 @@ def order_for(node: Node, request: Request) -> Order:
     require(service in services, f"{service} is not a service of the application, which has: {', '.join(services)}")
     account, variables = in_place_of(node, service)
     order = Order(name, (job or request).command, job.timeout_s if job else 0, bool(request.terminal), account,
-                  {**variables, **services[service].environment}, settings.tree if settings.tree_name else layout.data,
-                  settings.tree_name, held="")
+                  {**variables, **services[service].environment},
+                  settings.tree if settings.tree_name and not request.in_data else layout.data, settings.tree_name, "")
     if not layout.has_systemd:
         return order
-    return replace(order, held=f"/etc/systemd/system/{layout.unit('')}.d/held.conf",
+    return replace(order, held=f"/etc/systemd/system/{layout.unit('')}.d/held.conf", service_unit=layout.unit(service),
                    unit=f"/etc/systemd/system/{layout.unit('memories-receiver')}")
 
 

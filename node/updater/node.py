@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import copy
+import re
 import threading
 import time
 from contextlib import contextmanager
@@ -9,7 +10,7 @@ from typing import Callable, Iterator
 
 from .accounts import Accounts
 from .layout import Layout
-from .processes import ProcessTable
+from .processes import ProcessTable, Program
 from .state import State, load_state, save_state
 from .store import Store
 
@@ -21,7 +22,7 @@ class Node:
         self.state = load_state(layout)
         self.accounts = Accounts(layout)
         self.store = Store(layout)
-        self.processes = ProcessTable()
+        self.processes = ProcessTable(self.variables_for_root)
         self.update_lock = threading.Lock()  # held while settings are put into force
         self.warnings: list[str] = []  # for the sender of these settings
         self.make_way: Callable[[int], bool] = lambda missing_bytes: False  # see Handler.make_way
@@ -34,6 +35,13 @@ class Node:
         if changed != self.state:
             save_state(changed)
             self.state = changed
+
+    def variables_for_root(self, program: Program) -> dict[str, str]:
+        """Without those that lead to code which another account, or a build, has written; as in as_root.sh."""
+        layout, built = self.layout, [self.layout.trees, self.layout.app] if self.state.settings.build else []
+        places = [layout.data, layout.log, *built] if program.name in self.accounts.of_service else []
+        return {name: value for name, value in program.environment.items() if not any(path in value for path in places)
+                or not re.fullmatch("LD_.*|(PYTHON)?(PATH|HOME)|BASH_ENV|NODE_(PATH|OPTIONS)", name)}
 
     def warn(self, text: str) -> None:
         if text not in self.warnings:

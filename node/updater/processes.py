@@ -9,7 +9,7 @@ import select
 import threading
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import IO
+from typing import IO, Callable
 
 from .base import load, members_of, parse, read, try_to_write
 from .settings import Service
@@ -76,7 +76,8 @@ class Process:
 
 
 class ProcessTable:
-    def __init__(self) -> None:
+    def __init__(self, variables_for_root: Callable[[Program], dict[str, str]]) -> None:
+        self.variables_for_root = variables_for_root
         self.change = threading.Condition()  # guards the other members, and tells of their changes
         self.programs: dict[str, Program] = {}  # what each launcher gets
         # What has started last: by the name of a service, as COMMAND, or as run/PID for a runner.
@@ -94,7 +95,7 @@ class ProcessTable:
         with self.change:
             self.programs = dict(wanted)
             self.change.notify_all()
-            try_to_write("variables", marshal.dumps({name: each.environment for name, each in wanted.items()}))
+            try_to_write("variables", marshal.dumps({name: self.variables_for_root(wanted[name]) for name in wanted}))
 
     def stamp_of(self, name: str) -> str | None:
         """Of the program that the service has started last."""

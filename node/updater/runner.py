@@ -1,4 +1,4 @@
-"""`updater.py run REQUEST`: the process around a job, or around a command of `memories run`.
+"""`updater.py run REQUEST [COMMAND…]`: the process around a job, or around a command under a service's account.
 
 It is root's, and starts in %c/shipping/private. jobs.py tells it the account, the directory and the variables. As a
 process of its own it outlives a change of the updater.
@@ -21,6 +21,7 @@ from dataclasses import dataclass, field
 from typing import Any, Callable
 
 from .base import Refusal, members_of, parse, write_fully
+from .restrictions import restrict_like
 
 RUN_SOCKET = "run.socket"
 RUN_REFUSED = 125  # The exit codes are those of timeout(1).
@@ -41,6 +42,7 @@ class Request:
     command: list[str] = field(default_factory=list)
     service: str = ""
     terminal: bool = False
+    in_data: bool = False  # it starts in %d, not in the tree
 
 
 @dataclass(frozen=True)
@@ -66,6 +68,7 @@ class Order:
     # With systemd: the receiver's unit, and the file that holds the services off. See `hold` in node_data.sh.
     held: str
     unit: str = ""
+    service_unit: str = ""
 
 
 @dataclass(frozen=True)
@@ -158,6 +161,8 @@ class Runner:
     def start(self, until_ended: ExitStack) -> subprocess.Popen[bytes]:
         order, master = self.order, -1
         options: dict[str, Any] = dict(vars(order.account))
+        if order.account.user:
+            restrict_like(order.service_unit)
         with ExitStack() as until_started:
             if order.job:
                 options.update(stdin=subprocess.DEVNULL, stdout=self.open_logged(1, until_started),
@@ -256,12 +261,12 @@ class Runner:
         return code
 
 
-def ask_for_order(receiver: socket.socket, request: str) -> tuple[Order, list[int]]:
+def ask_for_order(receiver: socket.socket, request: object) -> tuple[Order, list[int]]:
     deadline = time.monotonic() + RECEIVER_START_S
     while receiver.connect_ex(RUN_SOCKET) and time.monotonic() < deadline:
         time.sleep(0.1)
     try:
-        receiver.sendall(json.dumps(json.loads(request)).encode() + b"\n")
+        receiver.sendall(json.dumps(request).encode() + b"\n")
         descriptors = socket.recv_fds(receiver, 1, 2)[1]
         with receiver.makefile("rb") as lines:
             answer = json.loads(lines.readline())
@@ -272,11 +277,11 @@ def ask_for_order(receiver: socket.socket, request: str) -> tuple[Order, list[in
     return parse(Order, answer, account=parse(Credentials, answer["account"])), descriptors
 
 
-def run_as_requested(request: str) -> int:
+def run_as_requested(request: str, *command: str) -> int:
     os.umask(0o22)
     receiver = socket.socket(socket.AF_UNIX)
     try:
-        order, descriptors = ask_for_order(receiver, request)
+        order, descriptors = ask_for_order(receiver, {"command": command, **json.loads(request)})
     except Refusal as refusal:
         write_fully(2, f"memories: {refusal.message}\n".encode(errors="replace"))
         return RUN_REFUSED

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import os
+import pkgutil
 import subprocess
 import time
 from contextlib import suppress
@@ -83,6 +84,8 @@ class Update:
 
     def run_commands(self) -> None:
         node, commands = self.node, self.settings.commands
+        as_root = (pkgutil.get_data(__package__, "as_root.sh") or b"").decode()
+        guard = ["sh", "-c", as_root, "memories"] if node.accounts.owners else []
         for index, command in enumerate(commands):
             if node.state.done[index:index + 1] == [command]:
                 continue
@@ -90,7 +93,7 @@ class Update:
             with node.changing() as state:  # The command may undo what former ones have done, also if it fails.
                 state.done = commands[:index]
             try:
-                run(node, what, command, COMMAND_TIMEOUT_S, tell=self.begin(what))
+                run(node, what, guard + command, COMMAND_TIMEOUT_S, tell=self.begin(what))
             finally:
                 if node.accounts.owners:
                     node.accounts.give_data()

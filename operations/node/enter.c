@@ -46,9 +46,13 @@ const char *const *exec_words(const struct memories_exec_options *options)
 
 static int add_command(struct execution *execution, const char *node)
 {
-    bool is_shipped = execution->variables == EXEC_PROGRAM_VARIABLES &&
-                      shipment_of(names_find(record_nodes(execution->session->record), node));
-    return execution->restart ? 0 : login_add_words(execution->words, is_shipped, exec_words(execution->options));
+    json_object *planned = names_find(record_nodes(execution->session->record), node);
+    bool is_direct = execution->variables == EXEC_PROGRAM_VARIABLES, is_persons = is_direct && !execution->login;
+    bool is_guarded = is_persons && !json_get(execution->result, "container") &&
+                      json_find_having(json_get(json_get(planned, "bootstrap"), "services"), "user");
+    const char *const guard[] = { is_guarded ? "/bin/sh" : NULL, "-c", script_as_root, "memories", NULL };
+    return !execution->restart && (login_add_words(execution->words, is_direct && shipment_of(planned), guard) ||
+                                   login_add_words(execution->words, false, exec_words(execution->options)));
 }
 
 /* ---- In a container ---- */
@@ -149,10 +153,7 @@ static int choose_for_service(struct execution *execution, memories_error **erro
 static json_object *choose_node(struct execution *execution, memories_error **error)
 {
     const char *name = execution->node ? execution->node : execution->options->node, *id = execution->session->id;
-    json_object *node = name ? names_find(execution->nodes, name) : NULL;
-    for (size_t i = 0; !name && !node && i < json_count(execution->nodes); i++)
-        if (is_ready(json_object_array_get_idx(execution->nodes, i)))
-            node = json_object_array_get_idx(execution->nodes, i);
+    json_object *node = name ? names_find(execution->nodes, name) : json_find(execution->nodes, "state", "ready");
     if (node && is_ready(node))
         return node;
     if (name && !node) {
@@ -245,8 +246,7 @@ int exec_check(struct session *session, memories_error **error)
     AUTO_JSON json_object *result = json_object_new_object();
     const struct memories_exec_options options = MEMORIES_EXEC_OPTIONS_INIT;
     struct execution execution = { .session = session, .options = &options, .words = words, .result = result };
-    json_object *outputs = json_object_new_object();
-    if (json_set(node, "outputs", outputs) || json_set_string(outputs, "address", "node"))
+    if (json_set_string(json_set_new_object(node, "outputs"), "address", "node"))
         return error_no_memory(error);
     /* The node does not exist yet, so most failures mean nothing. Only "this can never work" counts. */
     int failed = ask_provider(&execution, node, &problem);

@@ -6,6 +6,8 @@
 #include "common/base/child.h"
 #include "operations/session/login.h"
 
+extern const char script_as_root[]; /* node/scripts/as_root.sh */
+
 /* Whether a login has to know the node's host key already. */
 enum exec_trust {
     EXEC_KNOWN_MACHINE,

@@ -4,7 +4,6 @@ operations_sources += \
 	%D%/care.c \
 	%D%/doctor.c \
 	%D%/environment.c \
-	%D%/exec.c \
 	%D%/log_lines.c \
 	%D%/log_merge.c %D%/log_merge.h \
 	%D%/logs.c \

@@ -1,4 +1,4 @@
-/* run.c - the command lines that have node/updater/runner.py run a program or a job, see memories/run.h */
+/* run.c - the command lines that run a program on a node: as root, in a container, or by node/updater/runner.py */
 #include <memories/run.h>
 
 #include "core/base/argument.h"
@@ -47,48 +47,68 @@ static int check(const struct session *session, json_object *shipment, const cha
 }
 
 /* New string; NULL without memory. */
-static char *write_request(const struct memories_exec_options *options, const char *job)
+static char *write_request(const struct memories_exec_options *options, const char *job, bool is_in_data)
 {
     AUTO_JSON json_object *request = json_object_new_object();
     if (job)
         return json_set_string(request, "job", job) ? NULL : json_text(request);
     int failed = login_add_words(json_set_new_array(request, "command"), false, exec_words(options)) ||
                  json_set_string(request, "service", options->service) ||
+                 (is_in_data && json_set_bool(request, "in_data", true)) ||
                  json_set_bool(request, "terminal", options->flags & MEMORIES_EXEC_TERMINAL);
     return failed ? NULL : json_text(request);
 }
 
-static char *describe(memories_context *context, const char *id, struct memories_exec_options options, const char *job,
-                      memories_error **error)
+/* A build's programs come first in its services' PATH, so root must not get their variables. */
+static bool needs_account(json_object *node, const char *service)
 {
-    context_begin(context);
-    AUTO_SESSION struct session *session = session_find(context, id, error);
-    json_object *shipment = session ? shipment_of(json_at(record_nodes(session->record), 0)) : NULL;
-    if (!session || check(session, shipment, options.service, job, error))
-        return NULL;
-    AUTO_FREE char *request = write_request(&options, job);
-    if (!request)
-        return error_null(error);
-    options.command = (const char *const[]){ "sh", "-c", start_runner, "sh", request, NULL };
-    options.service = json_get_string(json_at(json_get(shipment, "services"), 0), "name"); /* any launcher will do */
-    AUTO_JSON json_object *result = exec_describe(session, &options, EXEC_LAUNCHER_VARIABLES, error);
-    if (result)
-        json_object_object_del(result, "service");
-    return json_result(result, error);
+    json_object *launcher = service ? names_find(json_get(json_get(node, "bootstrap"), "services"), service) : NULL;
+    return json_get(shipment_of(node), "build") && json_get(launcher, "user") && !json_says(launcher, "user", "root") &&
+           !json_get_bool(launcher, "apart", false);
 }
 
-char *memories_run_command(memories_context *context, const char *id, const struct memories_exec_options *given,
-                           memories_error **error)
+static char *describe(memories_context *context, const char *id, const struct memories_exec_options *given,
+                      const char *job, bool is_exec, memories_error **error)
 {
     struct memories_exec_options options = MEMORIES_EXEC_OPTIONS_INIT;
     if (argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_exec_options, command), given,
                          "struct memories_exec_options", error) ||
         argument_flags(options.flags, MEMORIES_EXEC_INPUT | MEMORIES_EXEC_TERMINAL, error))
         return NULL;
-    return describe(context, id, options, NULL, error);
+    context_begin(context);
+    AUTO_SESSION struct session *session = session_find(context, id, error);
+    json_object *node = session ? json_at(record_nodes(session->record), 0) : NULL, *shipment = shipment_of(node);
+    if (session && is_exec && !needs_account(node, options.service)) {
+        AUTO_JSON json_object *result = exec_describe(session, &options, EXEC_PROGRAM_VARIABLES, error);
+        return json_result(result, error);
+    }
+    if (!session || check(session, shipment, options.service, job, error))
+        return NULL;
+    AUTO_FREE char *request = write_request(&options, job, is_exec);
+    if (!request)
+        return error_null(error);
+    options.command = (const char *const[]){ "sh", "-c", start_runner, "sh", request, NULL };
+    if (!is_exec) /* any launcher will do */
+        options.service = json_get_string(json_at(json_get(shipment, "services"), 0), "name");
+    AUTO_JSON json_object *result = exec_describe(session, &options, EXEC_LAUNCHER_VARIABLES, error);
+    if (result && !is_exec)
+        json_object_object_del(result, "service");
+    return json_result(result, error);
+}
+
+char *memories_exec_command(memories_context *context, const char *id, const struct memories_exec_options *given,
+                            memories_error **error)
+{
+    return describe(context, id, given, NULL, true, error);
+}
+
+char *memories_run_command(memories_context *context, const char *id, const struct memories_exec_options *given,
+                           memories_error **error)
+{
+    return describe(context, id, given, NULL, false, error);
 }
 
 char *memories_job_command(memories_context *context, const char *id, const char *job, memories_error **error)
 {
-    return argument_given(job, "job", error) ? NULL : describe(context, id, memories_exec_options_init(), job, error);
+    return argument_given(job, "job", error) ? NULL : describe(context, id, NULL, job, false, error);
 }

@@ -23,6 +23,7 @@ umask 077
 # Root must not write where a service can lay links. In a rootless node, that service's files seem to be root's.
 if [ "$EUID" = 0 ]; then
     become=(setpriv --reuid "$(stat -c %u postgres/run)" --regid "$(stat -c %g postgres/run)" --groups "$(stat -c %g .),$(stat -c %g ..)")
+    [ ! -O postgres/run ] || [ -O . ] || { echo "postgres/run is not a directory of PostgreSQL's account" >&2 && exit 1; }
     [ ! -O postgres/run ] || become=(unshare --map-user=nobody)
     exec "${become[@]}" bash --norc -c "$BASH_EXECUTION_STRING" bash "$@"
 fi

@@ -55,21 +55,12 @@ static void add_program(struct spec *spec, json_object *workload)
     spec->failed |= !content || json_set_string(file, "path", PROGRAM) || json_set_string(file, "content", content);
 }
 
-/* The user's own command, if there is one, is "$@" of the line. */
-static void wrap_hook(struct spec *spec, json_object *backup, const char *which, const char *line)
-{
-    AUTO_JSON json_object *own = json_ref(json_get(backup, which));
-    json_object *command = json_set_new_array(backup, which);
-    SPEC_ADD_WORDS(spec, command, "sh", "-c", line, "sh");
-    spec->failed |= json_add_all(command, own);
-}
-
 /* The dump is taken while the user's commands hold the other files still, so that both fit each other. */
 static void add_backup(struct spec *spec, json_object *workload)
 {
     json_object *backup = json_ensure_object(workload, "backup");
-    wrap_hook(spec, backup, "before", "\"$@\" && " RUN "dump");
-    wrap_hook(spec, backup, "after", "\"$@\"; code=$?; " RUN "tidy && exit $code");
+    backup_wrap(spec, backup, "before", "\"$@\" && " RUN "dump");
+    backup_wrap(spec, backup, "after", "\"$@\"; code=$?; " RUN "tidy && exit $code");
     spec->failed |= json_set_string(backup, "service", SERVICE) || json_set_string(backup, "left_out", LIVE) ||
                     json_set_int(backup, "timeout_s", json_get_int(backup, "timeout_s", DUMP_TIMEOUT_S));
 }

@@ -144,6 +144,8 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     if (!code)
         code = check_workload(wish);
     if (!code)
+        code = backup_expand(spec, wish->workload);
+    if (!code)
         code = database_expand(spec, wish->workload);
     used_add(spec, wish->workload, "environment");
     if (!code)

@@ -45,6 +45,13 @@ int32_t command_check(struct spec *spec, json_object *value, const char *where);
  * Returns where "exec " can be put into the line; NULL if it is not certain that the line would mean the same. */
 const char *shell_line_exec_place(const char *line);
 
+/* ---- backup.c: workload.backup ---- */
+
+/* After forms_expand: has the commands run under the account of `service`, if there is that key. */
+int32_t backup_expand(struct spec *spec, json_object *workload);
+/* Puts a line for sh around "before" or "after". The former command, if there is one, is its "$@". */
+void backup_wrap(struct spec *spec, json_object *backup, const char *which, const char *line);
+
 /* ---- database.c: the key `database`: PostgreSQL as one more service (node/postgresql.py) ---- */
 
 /* Without the key, neither adds anything. */

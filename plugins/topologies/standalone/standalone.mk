@@ -1,6 +1,7 @@
 standalone_json = plugins/topologies/standalone/standalone.json
 noinst_LTLIBRARIES += plugins/topologies/standalone/libstandalone.la
 plugins_topologies_standalone_libstandalone_la_SOURCES = \
+	plugins/topologies/standalone/backup.c \
 	plugins/topologies/standalone/balancing.c \
 	plugins/topologies/standalone/build.c \
 	plugins/topologies/standalone/database.c \

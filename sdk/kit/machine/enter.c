@@ -25,8 +25,5 @@ int setup_enter(struct memories_call *call, const struct layout *layout, json_ob
         return json_add_string(words, "systemctl") || json_add_string(words, "restart") ||
                json_add_string(words, "--") ||
                json_add_string(words, plugin_format(call, "%s-%s.service", layout->stem, restarted));
-    int failed = service && add_variables(call, layout, service, words);
-    for (size_t i = 0; !failed && i < json_count(command); i++)
-        failed = json_add(words, json_ref(json_at(command, i)));
-    return failed;
+    return (service && add_variables(call, layout, service, words)) || json_add_all(words, command);
 }

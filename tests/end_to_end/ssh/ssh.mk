@@ -12,6 +12,7 @@ system_tests += %D%/life.sh
 system_tests += %D%/metrics.sh
 system_tests += %D%/outside.sh
 system_tests += %D%/returning.sh
+system_tests += %D%/root.sh
 system_tests += %D%/router.sh
 system_tests += %D%/standalones.sh
 system_tests += %D%/preflight.sh

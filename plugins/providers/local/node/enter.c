@@ -97,8 +97,9 @@ static char **environment_of(const struct child_setup *setup, const char *search
     if (!all || !term)
         return NULL;
     all[0] = term;
-    for (size_t i = 0; i < count; i++)
-        all[i + 1] = own[i];
+    for (size_t i = 0, used = 1; i < count; i++) /* root looks for no code in an account's directory */
+        if (!has_users || !strstr(own[i], setup->home) || (strncmp(own[i], "PATH=", 5) && strncmp(own[i], "LD_", 3)))
+            all[used++] = own[i];
     return child_environment(&borrowed, search_path, NULL, all);
 }
 

@@ -1,0 +1,14 @@
+# shellcheck shell=sh disable=SC3067
+# as_root.sh COMMAND… - runs a user's command; if root does so in a service's directory, no variable leads to code there,
+# and Python imports nothing from it for -c, -m or its prompt. PYTHONSAFEPATH would also hide the modules beside a script.
+[ -O / ] && [ ! -O . ] || exec "$@"
+for memories_name in LD_LIBRARY_PATH LD_PRELOAD PATH HOME BASH_ENV PYTHONPATH PYTHONHOME NODE_PATH NODE_OPTIONS; do
+    eval "case \${$memories_name-} in *\"\$PWD\"* | .* | *:.*) unset $memories_name ;; esac"
+done
+export PATH="${PATH:-/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin}" HOME="${HOME:-/root}"
+export PYTHONPATH="/run/memories-node/python${PYTHONPATH:+:$PYTHONPATH}"
+(mkdir -p "${PYTHONPATH%%:*}" && cd "${PYTHONPATH%%:*}" && echo 'import importlib.machinery, os, sys
+if sys.argv[0] in ("", "-", "-c", "-m") and not os.geteuid() and os.stat(".").st_uid:
+    sys.path_importer_cache[os.getcwd()] = importlib.machinery.FileFinder(os.devnull)' >$$ &&
+    mv $$ sitecustomize.py) || export PYTHONSAFEPATH=1
+exec "$@"
