@@ -13,7 +13,7 @@ crash_cppflags = $(AM_CPPFLAGS) -DMEMORIES_CRASH_POINTS
 # tests/tiers.txt says how often a test runs.
 sanitized_tests = $(check_PROGRAMS)
 plain_tests = tests/assertions.sh tests/failed_tests.sh tests/floors.sh tests/lists.sh tests/pool.sh tests/style.sh tests/tiers.sh
-plain_tests += tests/lint.sh tests/manual.sh tests/packages.sh tests/relocation.sh tests/tarball.sh tests/version.sh
+plain_tests += tests/lint.sh tests/manual.sh tests/packages.sh tests/relocation.sh tests/security.sh tests/tarball.sh tests/version.sh
 system_tests =
 
 include tests/plugins/plugins.mk
@@ -36,7 +36,7 @@ TESTS = $(sanitized_tests)
 else
 TESTS = $(system_tests) $(plain_tests) $(sanitized_tests)
 endif
-EXTRA_DIST += tests/assert.sh tests/durations.txt tests/env.sh tests/manual.py tests/tiers.txt
+EXTRA_DIST += tests/assert.sh tests/durations.txt tests/env.sh tests/manual.py tests/security.py tests/security.txt tests/tiers.txt
 EXTRA_DIST += $(filter %.sh,$(sanitized_tests) $(plain_tests) $(system_tests))
 
 # Lines of LIST TEST.

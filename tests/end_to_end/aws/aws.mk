@@ -2,7 +2,7 @@
 sanitized_tests += %D%/data_disk.sh %D%/in_place.sh
 sanitized_tests += %D%/addresses.sh %D%/calls.sh %D%/capacity.sh %D%/disturbed.sh %D%/doctor.sh %D%/fault.sh \
 	%D%/killed.sh %D%/kit.sh %D%/life.sh %D%/plan.sh %D%/recover.sh
-plain_tests += %D%/balancer.sh %D%/policy.sh %D%/refused.sh
+plain_tests += %D%/agent_signature.sh %D%/balancer.sh %D%/policy.sh %D%/refused.sh
 system_tests += %D%/balancer_booted.sh %D%/booted.sh %D%/doubt.sh %D%/moto.sh %D%/recover_swarmed.sh %D%/refusals.sh \
 	%D%/schema.sh %D%/simulator.sh %D%/static_ips.sh %D%/swarmed.sh %D%/walk.sh
 system_tests += %D%/trial_booted.sh
