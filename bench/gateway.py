@@ -1,4 +1,4 @@
-"""Measures a node's gateway with wrk, before a target that answers at once; see gateway.sh."""
+"""Measures a node's gateway with h2load, before a target that answers at once; see gateway.sh."""
 import concurrent.futures
 import contextlib
 import json
@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-ROUNDS = 3
+ROUNDS = 5
 CLIENTS = 32
 SITE_ROUNDS = 9
 IDLE_S = 2
@@ -28,6 +28,39 @@ frontend target
     bind 127.0.0.1:{port}
     http-request return status 200 content-type text/plain string ok
 """
+BARE = """
+defaults
+    mode http
+    timeout client 1m
+    timeout connect 3s
+    timeout server 1m
+frontend site
+    bind 127.0.0.1:{port} ssl crt {pair} alpn h2,http/1.1
+    log stdout format raw local0
+    option httplog
+    option forwardfor
+    default_backend target
+backend target
+    http-reuse always
+    server target 127.0.0.1:{target}
+"""
+CADDY = """{{
+    admin off
+    auto_https off
+    servers {{
+        protocols h1 h2
+    }}
+}}
+https://:{port} {{
+    bind 127.0.0.1
+    tls {pair} {pair}
+    log {{
+        output stdout
+    }}
+    reverse_proxy 127.0.0.1:{target}
+}}
+"""
+CLIENTS_BY_KIND = {"GET by HTTP/1.1": "--h1", "GET by HTTP/2": "-m1", "POST by HTTP/2": "-m1 -d /etc/debian_version"}
 
 
 def free_port() -> int:
@@ -55,8 +88,9 @@ def answers(port: int, scheme: str) -> bool:
 
 @contextlib.contextmanager
 def running(command: list[str], directory: str, port: int, scheme: str = "http") -> Iterator[int]:
-    with subprocess.Popen(command, cwd=directory, env={**os.environ, "TMPDIR": directory},
-                          stderr=subprocess.DEVNULL) as process:
+    places = dict.fromkeys(("TMPDIR", "XDG_CONFIG_HOME", "XDG_DATA_HOME"), directory)
+    with tempfile.TemporaryFile(dir=directory) as log, subprocess.Popen(
+            command, cwd=directory, env=os.environ | places, stdout=log, stderr=subprocess.DEVNULL) as process:
         try:
             wait_until(lambda: answers(port, scheme))
             yield process.pid
@@ -76,59 +110,55 @@ def children(pid: int) -> list[int]:
     return [int(child) for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
 
 
-@contextlib.contextmanager
-def gateway(program: str, protocol: str, port: int, target: int) -> Iterator[int]:
-    """Its second HAProxy has the target in its file."""
-    routes = [{"port": port, "protocol": protocol, "targets": [f"127.0.0.1:{target}"]}]
-    with tempfile.TemporaryDirectory(dir="/tmp") as directory:
-        file = Path(directory, "routes.json")
-        file.write_text(json.dumps({"routes": routes}))
-        with running([program, "--ingress", str(file), "--port", "0"], directory, port) as pid:
-            first = children(pid)
-            time.sleep(1)
-            file.write_text(json.dumps({"routes": routes, "hold_s": 60}))
-            wait_until(lambda: first[0] not in children(pid))
-            yield pid
-
-
 def processor_s(pids: list[int]) -> float:
     threads = (thread for pid in pids for thread in Path(f"/proc/{pid}/task").iterdir())
     return sum(int((thread / "schedstat").read_text().split()[0]) for thread in threads) / 1e9
 
 
-def measure(port: int, pids: list[int], seconds: int, scheme: str = "http") -> tuple[float, float]:
+def measure(port: int, pids: list[int], seconds: int, client: str) -> tuple[float, float]:
     """Requests a second, and microseconds of these processes for each."""
     before = processor_s(pids)
-    report = subprocess.check_output(["wrk", "-t1", f"-c{CLIENTS}", f"-d{seconds}s", "--timeout", "30s",
-                                      "-H", f"Host: {HOST}", f"{scheme}://127.0.0.1:{port}/api/notes"], text=True)
-    count = re.search(r"([1-9]\d*) requests in", report)
-    if not count or "errors" in report or "Non-2xx" in report:
+    report = subprocess.check_output(["h2load", f"-c{CLIENTS}", f"-D{seconds}", *client.split(), "--connect-to",
+                                      f"127.0.0.1:{port}", f"https://{HOST}/api/notes"], text=True)
+    count = re.search(r"([1-9]\d*) succeeded, 0 failed, 0 errored", report)
+    if not count:
         sys.exit(report)
     return int(count[1]) / seconds, (processor_s(pids) - before) * 1e6 / int(count[1])
 
 
-def compare(program: str, protocol: str, target: int, seconds: int) -> None:
+def start_contenders(stack: contextlib.ExitStack, program: str, target: int) -> dict[str, tuple[int, list[int]]]:
+    """The port and the processes of each. All have the same certificate, and write their log to a file."""
+    directory = stack.enter_context(tempfile.TemporaryDirectory(dir="/tmp"))
+    pair = Path(directory, "pair.pem")
+    pair.write_bytes(subprocess.check_output(MAKE_PAIR.split(), stderr=subprocess.DEVNULL))
+    own, bare, caddy = free_port(), free_port(), free_port()
+    route = {"names": [HOST], "targets": [f"127.0.0.1:{target}"], "certificate": str(pair)}
+    sites = {"http_port": free_port(), "https_port": own, "default_certificate": str(pair), "routes": [route]}
+    Path(directory, "routes.json").write_text(json.dumps({"routes": [], "sites": sites}))
+    Path(directory, "bare.cfg").write_text(BARE.format(port=bare, pair=pair, target=target))
+    Path(directory, "Caddyfile").write_text(CADDY.format(port=caddy, pair=pair, target=target))
+    contenders = {}
+    for name, port, command in (
+            ("the gateway", own, [program, "--ingress", "routes.json", "--port", "0"]),
+            ("HAProxy that reuses connections", bare, ["haproxy", "-db", "-f", "bare.cfg"]),
+            ("Caddy", caddy, ["caddy", "run", "--config", "Caddyfile", "--adapter", "caddyfile"])):
+        pid = stack.enter_context(running(command, directory, port, "https"))
+        contenders[name] = port, [pid, *children(pid)]
+    return contenders
+
+
+def compare_peers(program: str, target: int, seconds: int) -> None:
+    """They take turns, and a ratio is the median of those of the rounds."""
     with contextlib.ExitStack() as stack:
-        port = free_port()
-        parent = stack.enter_context(gateway(program, protocol, port, target))
-        contenders = {"the gateway": (port, [parent, *children(parent)])}
-        same = Path(f"/proc/{children(parent)[0]}/cwd/haproxy.cfg").read_text()
-        files = {"HAProxy with the same file": same}
-        if protocol == "http":
-            reusing = same.replace("option http-server-close", "").replace("http-reuse never", "http-reuse always")
-            files["HAProxy that reuses connections"] = reusing
-        for name, text in files.items():
-            port = free_port()
-            contenders[name] = port, [stack.enter_context(haproxy(re.sub(r"fd@\d+", f"127.0.0.1:{port}", text), port))]
-        began_s, parent_s = time.monotonic(), processor_s([parent])
-        rounds = [[measure(*contender, seconds) for contender in contenders.values()] for _ in range(ROUNDS)]
-        for name, results in zip(contenders, zip(*rounds)):
-            rate, cost = map(statistics.median, zip(*results))
-            print(f"{protocol:5} {name:32} {rate:8.0f} requests/s {cost:6.1f} µs each")
-        share = (processor_s([parent]) - parent_s) / (time.monotonic() - began_s)
-        pages = int(Path(f"/proc/{parent}/statm").read_text().split()[1])
-        megabytes = pages * os.sysconf("SC_PAGESIZE") / 1e6
-        print(f"{protocol:5} the steering process alone: {share:.2%} of a processor, {megabytes:.1f} MB", flush=True)
+        contenders = start_contenders(stack, program, target)
+        for kind, client in CLIENTS_BY_KIND.items():
+            rounds = [[measure(port, pids, seconds, client) for port, pids in contenders.values()]
+                      for _ in range(ROUNDS)]
+            for i, name in enumerate(contenders):
+                rate, cost = map(statistics.median, zip(*(results[i] for results in rounds)))
+                ratio = statistics.median(results[0][1] / results[i][1] for results in rounds)
+                print(f"{kind:15} {name:32} {rate:6.0f} requests/s {cost:6.1f} µs each; the gateway: {ratio:.2f} times that",
+                      flush=True)
 
 
 def settings_with_tls(pair: str, thumbprint: str, target: int) -> dict[str, tuple[int, dict[str, object]]]:
@@ -153,7 +183,7 @@ def measure_beyond_idle(port: int, pids: list[int], seconds: int) -> tuple[float
     before = processor_s(pids)
     time.sleep(IDLE_S)
     idle = (processor_s(pids) - before) / IDLE_S
-    rate, cost = measure(port, pids, seconds, "https")
+    rate, cost = measure(port, pids, seconds, "--h1")
     return cost - idle * 1e6 / rate, idle
 
 
@@ -182,11 +212,8 @@ def compare_sites(program: str, target: int, seconds: int) -> None:
 def main() -> None:
     program, seconds, target = os.path.abspath(sys.argv[1]), int(sys.argv[2]), free_port()
     with haproxy(TARGET.format(port=target), target):
-        for subject in sys.argv[3:] or ("http", "auto", "tcp", "sites"):
-            if subject == "sites":
-                compare_sites(program, target, seconds)
-            else:
-                compare(program, subject, target, seconds)
+        for subject in sys.argv[3:] or ("peers", "sites"):
+            {"peers": compare_peers, "sites": compare_sites}[subject](program, target, seconds)
 
 
 if __name__ == "__main__":

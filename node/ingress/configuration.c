@@ -349,7 +349,7 @@ static void write_entry(struct buffer *text, const struct settings *settings, co
     if (!initial || !settings->reuses_connections)
         return;
     size_t count = 2 * servers_count_role(&initial->wanted, route_role(route)) + SPARE_KEPT_SLOTS;
-    if (route->target_count && route->targets->endpoint.family == AF_UNSPEC)
+    if (route_follows_name(route))
         count += SPARE_KEPT_SLOTS_OF_NAME;
     buffer_printf(text,
                   "    server-template %s- %zu " UNUSED_ADDRESS " disabled backup pool-purge-delay 100ms tcp-ut 12s",

@@ -12,7 +12,7 @@
 
 #define COUNT_VARIABLE "proc.kept_%u" /* of the servers in ENTRY_SERVERS_FILE */
 #define TURN_VARIABLE "proc.turn_%u"
-#define BUSY_REQUESTS_PER_S 5  /* with fewer, a kept connection has been closed by the time of the next request */
+#define BUSY_REQUESTS_PER_S 6 /* with fewer, a kept connection has been closed by the time of the next request */
 #define CONNECT_TIMEOUT_MS 500 /* also the pause after a failed connection */
 #define TICK_MS 20             /* by which HAProxy's clocks may differ */
 
@@ -38,7 +38,7 @@ void entry_write_relay(struct buffer *text)
                "    mode http\n"
                "    bind unix@relay.sock accept-proxy\n"
                "    option httpclose\n" ENTRY_HISTORY
-               ":again\n" ANSWER(502, "ended") " if { fc_pp_unique_id -m reg :[0-9]+:again }\n"
+               ":again\n" ANSWER(502, "ended") " if { fc_pp_unique_id -m reg :[0-9].*:again }\n"
                                                "    http-request set-var(txn.first_ms) fc_pp_unique_id,field(2,:) if { "
                                                "fc_pp_unique_id -m reg :[0-9] }\n");
     buffer_printf(text,
@@ -46,6 +46,31 @@ void entry_write_relay(struct buffer *text)
                   "if { var(txn.first_ms) -m found } !{ date(0,ms),sub(txn.first_ms) %d:%d }\n"
                   "    use_backend http-%%[fc_pp_unique_id,word(2,-:)]\n",
                   CONNECT_TIMEOUT_MS - TICK_MS, 3 * CONNECT_TIMEOUT_MS);
+}
+
+/* Begins a rule that chooses the next server in turn. */
+static void write_choice(struct buffer *text, unsigned id)
+{
+    buffer_printf(text,
+                  "    http-request set-var(txn.kept) var(" TURN_VARIABLE "),add(1),mod(" COUNT_VARIABLE "),"
+                  "set-var(" TURN_VARIABLE "),map_int(" ENTRY_SERVERS_FILE ")",
+                  id, id, id, id);
+}
+
+/* The targets behind a name come and go by themselves, so there each read needs its second attempt. That goes to
+ * another target if there is one. */
+static void write_reads(struct buffer *text, const struct ingress_route *route)
+{
+    write_choice(text, route->id);
+    buffer_printf(text, " if { method GET HEAD OPTIONS } { be_sess_rate ge %d } || is_repeated\n",
+                  route_follows_name(route) ? 0 : BUSY_REQUESTS_PER_S);
+    write_choice(text, route->id);
+    buffer_add(text, " if is_repeated { fc_pp_unique_id,field(3,:),strcmp(txn.kept) eq 0 }\n"
+                     "    acl is_kept var(txn.kept) -m found\n"
+                     "    http-request set-var(txn.tried_ms) date(0,ms) if is_kept\n"
+                     "    retry-on conn-failure empty-response\n"
+                     "    http-request disable-l7-retry unless is_kept !is_repeated\n"
+                     "    use-server %[var(txn.kept)] if is_kept\n");
 }
 
 /* The relay is the only server that HAProxy chooses by itself, so it takes each second attempt. `safe` gives the first
@@ -58,21 +83,12 @@ void entry_write_backend(struct buffer *text, const struct ingress_route *route,
                   "    http-reuse safe\n"
                   "    timeout connect %dms\n"
                   "    retries 1\n"
-                  "    retry-on conn-failure empty-response\n"
                   "    acl is_repeated fe_name -m str relay\n",
                   mode_name(MODE_ENTRY), route->id, CONNECT_TIMEOUT_MS);
     site_policy_write(text, route);
     if (settings->reuses_connections)
-        buffer_printf(text,
-                      "    http-request set-var(txn.kept) var(" TURN_VARIABLE "),add(1),mod(" COUNT_VARIABLE
-                      "),set-var(" TURN_VARIABLE "),map_int(" ENTRY_SERVERS_FILE ") "
-                      "if { method GET HEAD OPTIONS } { be_sess_rate gt %d } || is_repeated\n",
-                      route->id, route->id, route->id, route->id, BUSY_REQUESTS_PER_S);
-    buffer_printf(text,
-                  "    http-request set-var(txn.tried_ms) date(0,ms) if { var(txn.kept) -m found }\n"
-                  "    http-request disable-l7-retry unless { var(txn.kept) -m found } !is_repeated\n"
-                  "    use-server %%[var(txn.kept)] if { var(txn.kept) -m found }\n"
-                  "    server " SERVER_NAME " unix@relay.sock send-proxy-v2 proxy-v2-options unique-id\n",
+        write_reads(text, route);
+    buffer_printf(text, "    server " SERVER_NAME " unix@relay.sock send-proxy-v2 proxy-v2-options unique-id\n",
                   role_name(ROLE_RELAY), (size_t)0);
 }
 

@@ -18,9 +18,9 @@
 #include "common/base/buffer.h"
 #include "node/ingress/stats.h"
 
-/* The text of a line for each frontend that leads to an entry. It tells the relay the entry, and when a read has had
- * its first attempt there. */
-#define ENTRY_HISTORY "    unique-id-format %b:%[var(txn.tried_ms)]"
+/* The text of a line for each frontend that leads to an entry. It tells the relay the entry, and when and where a read
+ * has had its first attempt. */
+#define ENTRY_HISTORY "    unique-id-format %b:%[var(txn.tried_ms)]:%[var(txn.kept)]"
 
 /* Names a route's servers by numbers from 0. It has to be cleared before one of them is taken out. */
 #define ENTRY_SERVERS_FILE "kept-%u.map"

@@ -18,6 +18,7 @@
 
 /* An HAProxy that has sent no statistics for so long hangs. */
 #define SILENCE_MS 15000
+#define PASSES_MAX 3
 
 /* HAProxy warns of each change of a server, so its messages are passed on only when it has failed. */
 static void read_messages(const struct generation *generation, struct buffer *text)
@@ -176,28 +177,21 @@ static bool is_check_outdated(struct known_route *known, const struct ingress_ro
 }
 
 /* A route that the settings have no more gets no requests, since nobody follows its addresses. */
-static int reconcile_backends(struct generation *generation, const struct desired_state *desired, bool *has_changed,
-                              struct problem *problem)
+static int reconcile_backend(struct generation *generation, const struct backend *backend,
+                             const struct desired_state *desired, bool *has_changed, struct problem *problem)
 {
     static const struct servers none;
-    for (size_t i = 0; i < generation->stats.backend_count; i++) {
-        const struct backend *backend = &generation->stats.backends[i];
-        struct known_route *known = find_known(generation, backend);
-        const struct ingress_route *route = known ? route_find_counterpart(desired->settings, &known->route) : NULL;
-        const struct servers *wanted = route ? &desired->wanted[route - desired->settings->routes] : &none;
-        const struct backend *model = route ? stats_find(desired->newest, route->id) : NULL;
-        const char *directory = generation->scratch.path;
-        bool is_outdated = model && is_check_outdated(known, route);
-        if (backend->mode == MODE_ENTRY) {
-            if (reconcile_entry(directory, backend, stats_find(&generation->stats, backend->id), wanted,
-                                desired->are_targets_held, has_changed, problem))
-                return problem->status;
-        } else if ((is_outdated && reconcile_health(directory, backend, model, has_changed, problem)) ||
-                   reconcile_servers(directory, backend, wanted, desired->are_targets_held, has_changed, problem)) {
-            return problem->status;
-        }
-    }
-    return 0;
+    const char *directory = generation->scratch.path;
+    struct known_route *known = find_known(generation, backend);
+    const struct ingress_route *route = known ? route_find_counterpart(desired->settings, &known->route) : NULL;
+    const struct servers *wanted = route ? &desired->wanted[route - desired->settings->routes] : &none;
+    if (backend->mode == MODE_ENTRY)
+        return reconcile_entry(directory, backend, stats_find(&generation->stats, backend->id), wanted,
+                               desired->are_targets_held, has_changed, problem);
+    const struct backend *model = route ? stats_find(desired->newest, route->id) : NULL;
+    if (model && is_check_outdated(known, route) && reconcile_health(directory, backend, model, has_changed, problem))
+        return problem->status;
+    return reconcile_servers(directory, backend, wanted, desired->are_targets_held, has_changed, problem);
 }
 
 static int list_kept_servers(struct generation *generation, struct problem *problem)
@@ -219,15 +213,25 @@ static int read_stats(struct generation *generation, struct problem *problem)
     return failed;
 }
 
+/* An entry follows what the statistics say of another backend, so fresh ones may call for a further pass. */
 int generation_reconcile(struct generation *generation, const struct desired_state *desired, bool retires,
                          struct problem *problem)
 {
     bool has_changed = retires && !generation->is_retired;
     generation->has_stats = false;
     if (read_stats(generation, problem) || (has_changed && retire(generation, problem)) ||
-        set_closing(generation, retires || desired->is_closing, problem) ||
-        reconcile_backends(generation, desired, &has_changed, problem) ||
-        (has_changed && read_stats(generation, problem)) || list_kept_servers(generation, problem))
+        set_closing(generation, retires || desired->is_closing, problem))
+        return problem->status;
+    for (int pass = 0; pass < PASSES_MAX; pass++, has_changed = false) {
+        for (size_t i = 0; i < generation->stats.backend_count; i++)
+            if (reconcile_backend(generation, &generation->stats.backends[i], desired, &has_changed, problem))
+                return problem->status;
+        if (!has_changed)
+            break;
+        if (read_stats(generation, problem))
+            return problem->status;
+    }
+    if (list_kept_servers(generation, problem))
         return problem->status;
     generation->has_stats = true;
     return 0;

@@ -72,21 +72,22 @@ static const char *shorten(const char *address, char text[INET6_ADDRSTRLEN])
     return inet_ntop(family, bytes, text, INET6_ADDRSTRLEN);
 }
 
-/* The ending is HAProxy's "termination state": who has ended the request, and in which phase. */
+/* The ending is HAProxy's "termination state". Its first letter says who has ended the request: the client (C, or c for
+ * a timeout), a rule (L), HAProxy (P), or nobody (-). From D as its second, the target's answer had begun. */
 static const char *find_cause(const char *const *fields)
 {
-    const char *ending = fields[ENDING];
+    char who = *fields[ENDING];
     unsigned status = (unsigned)strtoul(fields[STATUS], NULL, 10);
-    bool is_by_rule = *ending == 'L', is_own = *ending != '-' && !strpbrk(ending + !!*ending, "DL");
-    const char *cause =
-        is_own || !strcmp(fields[SENDER], ANSWER_SENDER) ? answers_find_cause(status, is_by_rule) : NULL;
-    if (cause && (*ending != 'C' || !strcmp(ending, "CR")))
+    if (who == 'C' || (who == 'c' && status != 408))
+        return "The client has left, or stalled.";
+    bool has_failed_early = who && who != '-' && fields[ENDING][1] != 'D';
+    bool is_own = who == 'L' || who == 'P' || has_failed_early || !strcmp(fields[SENDER], ANSWER_SENDER);
+    const char *cause = is_own ? answers_find_cause(status, who == 'L') : NULL;
+    if (cause || who == '-')
         return cause;
-    if (is_by_rule)
-        return status == 308 ? "The gateway has redirected it." : "The gateway has answered the authority's challenge.";
-    if (*ending == '-')
-        return NULL;
-    return *ending == 'C' || *ending == 'c' ? "The client has left, or stalled." : "The answer has been cut off.";
+    if (who != 'L')
+        return "The answer has been cut off.";
+    return status == 308 ? "The gateway has redirected it." : "The gateway has answered the authority's challenge.";
 }
 
 /* Nothing that a visitor has sent can pass for another field. */

@@ -70,6 +70,12 @@ static void sort_and_drop_repeated(struct servers *servers)
     servers->count = kept;
 }
 
+bool route_follows_name(const struct ingress_route *route)
+{
+    return route->target_count && route->targets->endpoint.family == AF_UNSPEC &&
+           !endpoint_is_loopback(&route->targets->endpoint);
+}
+
 enum role route_role(const struct ingress_route *route)
 {
     if (route->primary_check_port)

@@ -45,6 +45,8 @@ int server_compare(const void *left, const void *right);
 bool servers_of_route(const struct ingress_route *route, const struct names *names, struct arena *arena,
                       struct servers *servers);
 
+bool route_follows_name(const struct ingress_route *route);
+
 /* That of the route's targets, as against its fallbacks. */
 enum role route_role(const struct ingress_route *route);
 

@@ -4,6 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/service/program/text_file.h"
 #include "node/ingress/configuration.h"
+#include "node/ingress/request_log.h"
 #include "node/ingress/routes.h"
 #include "node/ingress/site_rules.h"
 
@@ -31,6 +32,7 @@ static void check_route(const struct settings *settings, const struct ingress_ro
     demand_plain(route->path);
     demand_plain(route->check);
     demand_plain(route->check_host);
+    demand_plain(route->redirect_to);
     for (size_t i = 0; i < route->name_count; i++) {
         demand_plain(route->names[i]);
         if (!sites_find_name(&settings->sites, route->names[i]) ||
@@ -51,10 +53,24 @@ static void check_settings(const char *text)
         struct haproxy_setup setup = { .settings = &settings, .open_files = INGRESS_OPEN_FILES_MIN };
         for (size_t i = 0; i < settings.route_count; i++)
             check_route(&settings, &settings.routes[i]);
+        if (settings.trusted_proxies &&
+            settings.trusted_proxies[strspn(settings.trusted_proxies, "0123456789abcdefABCDEF.:/\n")])
+            abort();
         ingress_write_configuration(&files, &setup, NULL);
         site_rules_write_routes(&files, &settings);
     }
     settings_clear(&settings);
+}
+
+/* The same text as a record of HAProxy's log, which gives one line or none. */
+static void check_record(const char *text)
+{
+    AUTO_BUFFER struct buffer line = { 0 };
+    AUTO_FREE char *record = strndup(text, strcspn(text, "\n"));
+    if (record)
+        request_log_word(record, &line);
+    if (!line.failed && line.length && strchr(line.data, '\n') != line.data + line.length - 1)
+        abort();
 }
 
 /* Each byte is also replaced by some that mean something to HAProxy, so that a small corpus reaches each check. */
@@ -64,6 +80,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (!text)
         return 0;
     check_settings(text);
+    check_record(text);
     for (char *at = text; *at && size <= VARIED_BYTES_MAX; at++) {
         char original = *at;
         for (const char *other = " #'\\"; (*at = *other); other++)

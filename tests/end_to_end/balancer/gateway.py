@@ -230,6 +230,20 @@ class Targets(Case):
             self.assertEqual(Pending(kept, method, "/mute").answer()["status"], 502)
             self.assertEqual(target.requests.count((method, "/mute")), 1)
 
+    def test_a_read_survives_one_of_the_targets_behind_a_name(self):
+        resolver, port = Resolver(), self.reserve_port()
+        first, second = self.target("a", "127.0.0.2", port).start(), self.target("b", "127.0.0.3", port).start()
+        resolver.addresses = [first.host]
+        self.start().set({"port": self.port, "targets": [f"tasks.shop:{port}"]}, resolver=resolver.address)
+        self.gateway.await_route(working=1)
+        pending = self.send("GET", "/slow")
+        wait_until(lambda: first.requests)
+        resolver.addresses = [first.host, second.host]
+        self.gateway.await_route(working=2)
+        second.may_answer.set()
+        first.kill()
+        self.assertEqual(pending.answer()["name"], "b")
+
     def test_dead_targets_are_passed_over(self):
         targets = [self.target(name).start() for name in "abc"]
         self.serve(*targets)
