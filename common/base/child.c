@@ -19,6 +19,7 @@
 #include "common/base/clock.h"
 #include "common/base/encoding.h"
 #include "common/base/io.h"
+#include "common/base/json.h"
 #include "common/base/spawn.h"
 #include "common/base/text.h"
 
@@ -314,6 +315,14 @@ int child_run(const struct child *child, struct child_result *result)
 {
     child_run_all(child, 1, result);
     return result->start_error;
+}
+
+const char **child_arguments(json_object *words)
+{
+    const char **arguments = calloc(json_count(words) + 1, sizeof *arguments);
+    for (size_t i = 0; arguments && i < json_count(words); i++)
+        arguments[i] = json_string_at(words, i);
+    return arguments;
 }
 
 bool child_is_found(const char *program)

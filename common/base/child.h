@@ -12,6 +12,8 @@
 #define CHILD_WORDS_BYTES 4096
 #define CHILDREN_AT_ONCE 32
 
+struct json_object;
+
 struct child {
     const char *const *arguments; /* the first one is searched for in PATH, the last one is NULL */
     int input;                    /* an open file that becomes its standard input; 0: it has nothing to read */
@@ -58,6 +60,10 @@ int child_run(const struct child *child, struct child_result *result);
 /* The same for many, in their order: CHILDREN_AT_ONCE side by side, or fewer if the limit of open files is low. One
  * without `arguments` is skipped. */
 void child_run_all(const struct child *children, size_t count, struct child_result *results);
+
+/* An array of strings as `arguments`. The caller frees the list; its words live as long as the array. NULL without
+ * memory. */
+const char **child_arguments(struct json_object *words);
 
 /* Whether this program can be found and run. */
 bool child_is_found(const char *program);

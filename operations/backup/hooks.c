@@ -122,7 +122,7 @@ static int run(struct session *session, const char *which, bool *has_ended, memo
     if (is_before && !command)
         return 0;
     AUTO_JSON json_object *prepared = prepare(session, is_before ? HOOK_BEFORE : HOOK_AFTER, command);
-    AUTO_FREE const char **words = prepared ? exec_argv(prepared) : NULL;
+    AUTO_FREE const char **words = prepared ? child_arguments(prepared) : NULL;
     AUTO_LOGIN struct login login = { 0 };
     const struct node_command asked = { .words = words, .service = json_get_string(hooks, "service") };
     if (!words || login_open(&login, session, &asked, error))
@@ -149,7 +149,7 @@ static int open_way_back(struct session *session, struct way_back **way, memorie
     if (!json_count(command))
         return 0;
     AUTO_JSON json_object *prepared = prepare(session, HOOK_AFTER_WHEN_DUE, command);
-    AUTO_FREE const char **words = prepared ? exec_argv(prepared) : NULL;
+    AUTO_FREE const char **words = prepared ? child_arguments(prepared) : NULL;
     const struct node_command asked = { .words = words,
                                         .service = json_get_string(hooks, "service"),
                                         .doing = "prepare the workload's command after a backup" };

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/child.h"
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
@@ -190,7 +191,7 @@ struct step {
 static int take_step_there(struct session *session, json_object *node, const struct step *step, memories_error **error)
 {
     AUTO_JSON json_object *words = make_command(session, node, step->name);
-    AUTO_FREE const char **arguments = words ? exec_argv(words) : NULL;
+    AUTO_FREE const char **arguments = words ? child_arguments(words) : NULL;
     if (!arguments)
         return error_no_memory(error);
     /* The host keys of machines that were just created can't be known yet. */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/child.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -130,7 +131,7 @@ static int read_node(struct reading *reading, const char *node, memories_error *
 {
     AUTO_JSON json_object *sizes = json_object_new_object();
     AUTO_JSON json_object *words = command_for(reading, json_get_object(reading->sizes, node));
-    AUTO_FREE const char **arguments = words ? exec_argv(words) : NULL;
+    AUTO_FREE const char **arguments = words ? child_arguments(words) : NULL;
     if (!sizes || !arguments)
         return error_no_memory(error);
     struct unit_logs_parser parser = { .environment = &reading->session->environment, .node = node, .sizes = sizes };

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/base/child.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "core/base/error.h"
@@ -161,7 +162,7 @@ static int keep_words(struct login *login, const char *const *words, memories_er
     int failed = !(login->answer = json_object_new_array());
     for (; !failed && *words; words++)
         failed = json_add_string(login->answer, *words);
-    login->arguments = failed ? NULL : exec_argv(login->answer);
+    login->arguments = failed ? NULL : child_arguments(login->answer);
     return login->arguments ? 0 : error_no_memory(error);
 }
 

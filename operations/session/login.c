@@ -1,6 +1,7 @@
 /* login.c - asks the provider for the way into a node, see login.h */
 #include "operations/session/login.h"
 
+#include "common/base/child.h"
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -16,14 +17,6 @@
 #define OPTIONAL_CONNECT_S 2
 
 extern const char schema_enter[];
-
-const char **exec_argv(json_object *command)
-{
-    const char **words = calloc(json_count(command) + 1, sizeof *words);
-    for (size_t i = 0; words && i < json_count(command); i++)
-        words[i] = json_string_at(command, i);
-    return words;
-}
 
 /* A provider that does not tell how its way fails uses ssh, unless its nodes are on this machine. */
 static void read_failures(struct login *login, const struct plugin *provider)
@@ -121,7 +114,7 @@ int login_ask(struct login *login, struct session *session, const struct login_r
     if (!json_count(command))
         return error_set(error, MEMORIES_INTERNAL, "provider %s: enter gave no command", provider->name);
     read_failures(login, provider);
-    login->arguments = exec_argv(command);
+    login->arguments = child_arguments(command);
     return login->arguments ? 0 : error_no_memory(error);
 }
 

@@ -25,8 +25,5 @@ json_object *login_for_tunnel(json_object *node, json_object *words, void *user_
 int login_add_words(json_object *words, bool is_shipped, const char *const *command);
 /* Whether this session works on the deployment, and the node is so new that its host key can't be known yet. */
 bool login_is_new_machine(const struct session *session, json_object *node);
-/* The words as child.h needs them. The caller frees the list; its words live as long as the array. NULL without memory.
- */
-const char **exec_argv(json_object *command);
 
 #endif

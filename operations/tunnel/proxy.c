@@ -11,6 +11,7 @@
 #include <sys/eventfd.h>
 
 #include "common/base/array.h"
+#include "common/base/child.h"
 #include "common/base/clock.h"
 #include "common/base/hex.h"
 #include "core/base/cleanup.h"
@@ -35,10 +36,8 @@ static struct tunnel *tunnel_of(struct link *link)
 static void start_link(struct tunnel *tunnel)
 {
     json_object *command = json_get(tunnel->way, "command");
-    size_t count = json_count(command);
-    AUTO_FREE const char **words = count && link_may_start(&tunnel->link) ? calloc(count + 1, sizeof *words) : NULL;
-    for (size_t i = 0; words && i < count; i++)
-        words[i] = json_string_at(command, i);
+    AUTO_FREE const char **words =
+        json_count(command) && link_may_start(&tunnel->link) ? child_arguments(command) : NULL;
     if (words)
         link_start(&tunnel->link, words);
 }

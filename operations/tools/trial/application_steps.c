@@ -48,7 +48,7 @@ static int run_for_number(struct trial *trial, const char *line, int64_t *number
     const struct memories_exec_options options = { .size = sizeof options, .command = words };
     AUTO_JSON json_object *way =
         trial_document(memories_run_command(trial->context, trial->id, &options, error), error);
-    AUTO_FREE const char **arguments = way ? exec_argv(json_get_array(way, "command")) : NULL;
+    AUTO_FREE const char **arguments = way ? child_arguments(json_get_array(way, "command")) : NULL;
     if (!arguments)
         return way ? error_no_memory(error) : MEMORIES_FAILED;
     AUTO_BUFFER struct buffer output = { 0 };
