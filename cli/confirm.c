@@ -1,11 +1,11 @@
 /* confirm.c - asks the person at the terminal, see confirm.h */
 #include "cli/confirm.h"
 
-#include <stdarg.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/variadic.h"
 #include "common/product/wrap.h"
 
 static FILE *terminal; /* NULL: answers come from standard input */
@@ -45,10 +45,7 @@ static bool read_yes(void)
 
 bool confirm_ask(const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    char *question = text_vformat(format, arguments);
-    va_end(arguments);
+    char *question = VARIADIC_TEXT(format);
     if (!question)
         return false;
     struct wrap wrap;

@@ -25,6 +25,7 @@
 #include "common/base/hex.h"
 #include "common/base/json.h"
 #include "common/base/utf8.h"
+#include "common/base/variadic.h"
 
 /* A notice's line has to fit into a remark. */
 #define TEXT_BYTES_MAX (MEMORIES_REMARK_BYTES_MAX - 200)
@@ -216,10 +217,7 @@ static void begin(struct subject subject, const char *key, const char *text)
 
 void incident_begin(struct subject subject, const char *key, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
     if (!enter(subject))
         return;
     begin(subject, key, text);

@@ -1,6 +1,8 @@
 /* act.c - a duty changes something, see act.h */
 #include "agent/visit/act.h"
 
+#include "common/base/variadic.h"
+
 #define FIRST_PAUSE_MS MINUTE_MS
 #define LONGEST_PAUSE_MS HOUR_MS
 /* Of an act, in real time. */
@@ -85,10 +87,7 @@ static void finish(struct visit *visit, enum act_outcome outcome)
 
 void act_succeed(struct visit *visit, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *result = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *result = VARIADIC_TEXT(format);
     finish(visit, ACT_DONE);
     if (result)
         visit_remark(visit, "%s", result);
@@ -96,10 +95,7 @@ void act_succeed(struct visit *visit, const char *format, ...)
 
 void act_fail(struct visit *visit, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *why = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *why = VARIADIC_TEXT(format);
     log_line(LOG_ERR, visit->id, "%s; the next attempt is in %s", why ? why : "out of memory",
              clock_duration_text(pause_ms(visit)).text);
     incident_begin(visit_subject(visit), visit->duty, "the agent has failed in %s: %s", visit->reason,

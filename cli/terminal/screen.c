@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include <wchar.h>
 
+#include "common/base/variadic.h"
 #include "common/product/wrap.h"
 
 static bool unicode, terminal_capable;
@@ -169,10 +170,7 @@ void text_put_line(FILE *stream, const char *lead, const char *text)
 
 void text_format_line(FILE *stream, const char *lead, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    char *text = text_vformat(format, arguments);
-    va_end(arguments);
+    char *text = VARIADIC_TEXT(format);
     text_put_line(stream, lead, text ? text : "out of memory");
     free(text);
 }

@@ -49,6 +49,7 @@ base_sources += %D%/text.c
 base_sources += %D%/text.h
 base_sources += %D%/utf8.c
 base_sources += %D%/utf8.h
+base_sources += %D%/variadic.h
 
 noinst_LTLIBRARIES += common/base/libbase.la
 common_base_libbase_la_SOURCES = $(base_sources)

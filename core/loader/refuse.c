@@ -1,9 +1,8 @@
 /* refuse.c - the reasons for not loading a plugin, as errors, see refuse.h */
 #include "core/loader/refuse.h"
 
-#include <stdarg.h>
-
 #include "common/base/text.h"
+#include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 
 static const struct {
@@ -32,10 +31,7 @@ const char *load_failure_name(enum load_failure failure)
 enum load_failure refuse(enum load_failure failure, const char *path, const char *hint, memories_error **error,
                          const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
     error_set(error, failures[failure].code, "%s", text ? text : "can't be loaded");
     if (path)
         error_where(error, "%s", path);

@@ -6,11 +6,11 @@
  */
 #include <errno.h>
 #include <json-c/linkhash.h>
-#include <stdarg.h>
 #include <stdlib.h>
 
 #include "common/base/array.h"
 #include "common/base/buffer.h"
+#include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -19,10 +19,7 @@
 
 int compiler_fail(struct compiler *compiler, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *said = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *said = VARIADIC_TEXT(format);
     if (!said)
         return error_no_memory(compiler->error);
     error_set(compiler->error, MEMORIES_INTERNAL, "%s is wrong: %s", compiler->name, said);

@@ -8,6 +8,7 @@
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
 #include "common/base/path.h"
+#include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -175,10 +176,7 @@ void backup_output_close(struct backup_output *output)
 
 void backup_output_warn(struct backup_output *output, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
     if (text && !json_add_string(output->warnings, text))
         session_say(output->session, MEMORIES_EVENT_WARNING, "backup", text);
 }

@@ -5,13 +5,13 @@
  * refused, because other programs may read them differently. The files of other programs are read more leniently.
  */
 #include <ctype.h>
-#include <stdarg.h>
 #include <stdint.h>
 #include <string.h>
 #include <yaml.h>
 
 #include "common/base/encoding.h"
 #include "common/base/text.h"
+#include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -40,10 +40,7 @@ static int fail(struct reader *reader, yaml_mark_t mark, const char *format, ...
 
 static int fail(struct reader *reader, yaml_mark_t mark, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *said = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *said = VARIADIC_TEXT(format);
     if (!said)
         return error_no_memory(reader->error);
     error_set(reader->error, MEMORIES_INVALID, "%s", said);

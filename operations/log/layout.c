@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "common/base/hex.h"
+#include "common/base/variadic.h"
 #include "operations/log/envelope.h"
 
 #define NUMBER_DIGITS 12
@@ -31,10 +32,7 @@ int layout_new_mark(char mark[TEAM_MARK_BYTES], memories_error **error)
 static PRINTF_LIKE(1, 2) struct object_name name_of(const char *format, ...)
 {
     struct object_name name;
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(name.text, sizeof name.text, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(name.text, sizeof name.text, format);
     return name;
 }
 

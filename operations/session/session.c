@@ -7,6 +7,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
+#include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -81,10 +82,7 @@ void session_say(struct session *session, uint32_t kind, const char *operation, 
 
 void session_printf(struct session *session, uint32_t kind, const char *operation, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *line = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *line = VARIADIC_TEXT(format);
     session_say(session, kind, operation, line);
 }
 

@@ -11,6 +11,7 @@
 #include "common/base/encoding.h"
 #include "common/base/fs.h"
 #include "common/base/hex.h"
+#include "common/base/variadic.h"
 #include "common/product/names.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -225,10 +226,7 @@ int state_of(memories_context *context, struct state **state, memories_error **e
 
 void state_warn(const struct state *state, const char *id, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
     context_say(state->context, MEMORIES_EVENT_WARNING, id, "state", text);
 }
 

@@ -5,6 +5,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/io.h"
+#include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -85,14 +86,9 @@ void check_advise(struct check *check, const char *slot, const char *hint, const
 
 void check_skip(struct check *check, const char *format, ...)
 {
-    struct buffer reason = { 0 };
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(&reason, format, arguments);
-    va_end(arguments);
-    AUTO_FREE char *text = buffer_take(&reason);
+    AUTO_FREE char *reason = VARIADIC_TEXT(format);
     AUTO_JSON json_object *line = json_object_new_object();
-    say(check, json_set_string(line, "skip", text) ? NULL : line);
+    say(check, json_set_string(line, "skip", reason) ? NULL : line);
     check->skipped = true;
 }
 

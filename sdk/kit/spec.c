@@ -1,11 +1,11 @@
 /* spec.c - the frame of a spec, its nodes and their machines, see spec.h; the network is in spec_network.c */
 #include "sdk/kit/spec.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/variadic.h"
 #include "sdk/kit/balancer.h"
 
 /* The keys that describe a machine, in the words of all clouds. Each provider reads those that it knows. */
@@ -114,10 +114,7 @@ void spec_add_words(struct spec *spec, json_object *array, const char *const *wo
 void spec_warn(struct spec *spec, const char *format, ...)
 {
     char text[512];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(text, sizeof text, format);
     spec->failed |= json_add_string(spec->warnings, text);
 }
 

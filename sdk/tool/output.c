@@ -1,9 +1,9 @@
 /* output.c - prints errors and results, for people or as JSON */
-#include <stdarg.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/variadic.h"
 #include "common/product/wrap.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -39,10 +39,7 @@ int tool_report_no_memory(const struct tool_request *request)
 
 int tool_report_usage(const struct tool_request *request, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
     memories_error *error = NULL;
     error_set(&error, MEMORIES_INVALID, "%s", text ? text : "wrong command line");
     const char *command = request->command ? request->command->name : "";

@@ -3,16 +3,15 @@
 
 #include <stdio.h>
 
+#include "common/base/variadic.h"
+
 void input_warn(struct input *input, enum warning kind, const char *format, ...)
 {
     if (input->warnings[kind].count++)
         return;
     struct problem *first = &input->warnings[kind].first;
     char message[sizeof first->message];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(message, sizeof message, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(message, sizeof message, format);
     problem_invalid(first, NULL, "%s", message);
     input_locate(input, first);
 }

@@ -4,13 +4,13 @@
  * Up to the revision 2025-11-25 a client begins with `initialize`. From 2026-07-28 on, each request names its revision
  * and repeats its method in headers. The specification calls these eras legacy and modern (basic/versioning).
  */
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/variadic.h"
 #include "common/product/shipped_version.h"
 #include "server/mcp/arguments.h"
 #include "server/mcp/quota.h"
@@ -117,10 +117,7 @@ __attribute__((format(printf, 4, 5))) static bool refuse(struct call *call, int 
                                                          const char *format, ...)
 {
     char message[sizeof call->request->problem.message];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(message, sizeof message, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(message, sizeof message, format);
 
     struct buffer *answer = begin_answer(call);
     call->request->status = status;

@@ -1,11 +1,11 @@
 /* request.c - what a route may ask of its request, see request.h */
 #include "common/service/http/request.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/variadic.h"
 #include "common/service/http/exchange.h"
 
 const char *request_header(const struct request *request, const char *name)
@@ -28,10 +28,7 @@ int request_socket(const struct request *request)
 
 void request_add_header(struct request *request, const char *name, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
     char *value = text ? arena_copy(&request->arena, text, strlen(text)) : NULL;
     struct header *header = arena_take(&request->arena, 1, sizeof *header), **last = &request->exchange->headers;
     name = arena_copy(&request->arena, name, strlen(name));

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/base/utf8.h"
+#include "common/base/variadic.h"
 
 /* A client's bytes, or a cut, may have left sequences that are not UTF-8. */
 static void mend(char *text)
@@ -45,10 +46,7 @@ int problem_invalid(struct problem *problem, const char *where, const char *form
 int problem_within(struct problem *problem, const char *format, ...)
 {
     char where[2 * sizeof problem->where];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(where, sizeof problem->where, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(where, sizeof problem->where, format);
     if (*problem->where && *problem->where != '[')
         strcat(where, ".");
     strcat(where, problem->where);

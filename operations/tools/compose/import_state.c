@@ -1,6 +1,7 @@
 /* import_state.c - the notes, the error and the memory of an import, see compose.h */
 #include <string.h>
 
+#include "common/base/variadic.h"
 #include "operations/config/config.h"
 #include "operations/tools/compose/compose.h"
 
@@ -15,10 +16,7 @@ void import_check(struct import *import, int failed)
 
 void import_fail(struct import *import, const char *key, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *message = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *message = VARIADIC_TEXT(format);
     import_check(import, !message);
     if (import->error)
         return;
@@ -29,10 +27,7 @@ void import_fail(struct import *import, const char *key, const char *hint, const
 
 void import_note(struct import *import, const char *key, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
     json_object *note = json_object_new_object();
     import_check(import, json_add(import->notes, note) || !text || json_set_string(note, "key", key) ||
                              json_set_string(note, "text", text) || json_set_string(note, "hint", hint));

@@ -13,6 +13,7 @@
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
 #include "common/base/text.h"
+#include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
@@ -59,12 +60,7 @@ bool trial_pause(const struct trial *trial, int64_t deadline_ms)
 
 int trial_saw(char **text, memories_error **error, const char *format, ...)
 {
-    struct buffer seen = { 0 };
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(&seen, format, arguments);
-    va_end(arguments);
-    *text = buffer_take(&seen);
+    *text = VARIADIC_TEXT(format);
     return *text ? 0 : error_no_memory(error);
 }
 

@@ -1,10 +1,10 @@
 /* doctor.c - checks this machine: root, namespaces, and the programs that deployments need */
-#include <stdarg.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/variadic.h"
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/node/search_path.h"
@@ -18,10 +18,7 @@ __attribute__((format(printf, 5, 6))) static int add(json_object *checks, const 
                                                      const char *hint, const char *format, ...)
 {
     char text[2 * PROBLEM_TEXT_BYTES];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(text, sizeof text, format);
     json_object *check = json_add_new_object(checks);
     return json_set_string(check, "name", name) | json_set_string(check, "status", status) |
            json_set_string(check, "text", text) | (hint && *hint ? json_set_string(check, "hint", hint) : 0);

@@ -1,7 +1,6 @@
 /* notes.c - notes on keys of a configuration that have no effect on this machine, see notes.h */
 #include "plugins/providers/local/notes.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/statvfs.h>
@@ -12,6 +11,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/base/variadic.h"
 #include "plugins/providers/local/files.h"
 
 #define BYTES_PER_GB 1e9
@@ -20,10 +20,7 @@
 int notes_add(json_object *notes, const char *where, const char *format, ...)
 {
     char text[1024];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(text, sizeof text, format);
     json_object *note = json_add_new_object(notes);
     return json_set_string(note, "where", where) | json_set_string(note, "text", text);
 }

@@ -7,6 +7,7 @@
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/variadic.h"
 #include "plugins/topologies/swarmed/swarmed.h"
 #include "sdk/kit/header.h"
 #include "sdk/kit/http.h"
@@ -36,10 +37,7 @@ const char *swarm_format(struct swarm *swarm, const char *format, ...)
 void swarm_wait(struct swarm *swarm, const char *format, ...)
 {
     char text[512];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(text, sizeof text, format);
     swarm->waiting = swarm_format(swarm, "%s", text);
 }
 

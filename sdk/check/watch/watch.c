@@ -7,6 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
@@ -51,10 +52,7 @@ static void report(const struct memories_call *call, const char *rule, const cha
     AUTO_FREE char *key = text_format("%s %s", call->slot, rule);
     if (!is_new(reported, key))
         return;
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *message = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *message = VARIADIC_TEXT(format);
     check_break(&(struct check){ .report = watched->report }, rule, call->slot, hint, "%s", message ? message : rule);
 }
 

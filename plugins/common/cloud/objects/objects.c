@@ -1,7 +1,6 @@
 /* objects.c - a batch of operations on objects of a cloud's API, and how they are answered, see objects.h */
 #include "plugins/common/cloud/objects/objects.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/base/variadic.h"
 #include "plugins/common/cloud/slots.h"
 
 /* How long other parts of a cloud may take to learn of a change. */
@@ -202,10 +202,7 @@ void object_fail_with(const struct objects *objects, struct object *object, int3
                       const char *format, ...)
 {
     char message[512];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(message, sizeof message, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(message, sizeof message, format);
     object_fail(objects, object,
                 &(struct memories_error_detail){
                     .size = sizeof(struct memories_error_detail), .code = code, .message = message, .hint = hint });

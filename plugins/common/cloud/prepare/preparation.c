@@ -1,12 +1,12 @@
 /* preparation.c - the preflight of a cloud's provider, see preparation.h */
 #include "plugins/common/cloud/prepare/preparation.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/variadic.h"
 #include "plugins/common/cloud/names.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/disks.h"
@@ -94,10 +94,7 @@ int32_t preparation_run(struct preparation *preparation, const struct preparatio
 void preparation_note(struct preparation *preparation, const char *where, const char *format, ...)
 {
     char text[1024];
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text, sizeof text, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(text, sizeof text, format);
     json_object *note = json_add_new_object(preparation->notes);
     preparation->failed |= json_set_string(note, "where", where) | json_set_string(note, "text", text);
 }
