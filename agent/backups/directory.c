@@ -1,7 +1,6 @@
 /* directory.c - whether a directory can take backups, see directory.h */
 #include "agent/backups/directory.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
@@ -11,6 +10,7 @@
 
 #include "agent/base/text.h"
 #include "common/base/cleanup.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/product/own_files.h"
 
@@ -85,12 +85,9 @@ void directory_remove_drafts(const char *path)
     if (!slash || access(path, F_OK) == 0)
         return;
     AUTO_FREE char *directory = strndup(path, (size_t)(slash - path) + 1);
-    DIR *entries = directory ? opendir(directory) : NULL;
-    if (!entries)
-        return;
+    AUTO_DIR DIR *entries = directory ? opendir(directory) : NULL;
     size_t length = strlen(slash + 1);
-    for (const struct dirent *entry; (entry = readdir(entries));)
+    for (const struct dirent *entry; (entry = entries_next(entries));)
         if (strncmp(entry->d_name, slash + 1, length) == 0 && is_draft_ending(entry->d_name + length))
             unlinkat(dirfd(entries), entry->d_name, 0);
-    closedir(entries);
 }

@@ -1,7 +1,6 @@
 /* series.c - the names of a deployment's backups, see series.h */
 #include "agent/backups/series.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <string.h>
@@ -14,6 +13,7 @@
 #include "agent/base/text.h"
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/entries.h"
 #include "common/base/json.h"
 #include "common/base/path.h"
 #include "common/product/own_files.h"
@@ -108,10 +108,8 @@ static int add_entries(struct reading *reading, DIR *entries)
 
 static bool read_directory(struct reading *reading, char **why)
 {
-    DIR *entries = opendir(reading->directory);
+    AUTO_DIR DIR *entries = opendir(reading->directory);
     int failed = entries ? add_entries(reading, entries) : errno;
-    if (entries)
-        closedir(entries);
     if (failed)
         *why = text_format("can't read %s: %s", reading->directory, strerror(failed));
     return !failed;

@@ -1,13 +1,13 @@
 /* saved.c - what the duties of one lane remember of one deployment, see saved.h */
 #include "agent/visit/saved.h"
 
-#include <dirent.h>
 #include <pthread.h>
 #include <string.h>
 
 #include "agent/base/files.h"
 #include "agent/base/log.h"
 #include "common/base/cleanup.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/base/json.h"
 
@@ -100,14 +100,13 @@ json_object *saved_peek(const struct saved *saved, const struct settings *settin
 json_object *saved_ids(const struct settings *settings)
 {
     AUTO_FREE char *path = text_format("%s/deployments", settings->directory);
-    DIR *directory = path ? opendir(path) : NULL;
+    AUTO_DIR DIR *directory = path ? opendir(path) : NULL;
     if (!directory)
         return NULL;
     json_object *ids = json_object_new_array();
     for (struct dirent *entry; (entry = readdir(directory));)
         if (entry->d_name[0] != '.')
             json_add_string(ids, entry->d_name);
-    closedir(directory);
     return ids;
 }
 

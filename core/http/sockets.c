@@ -1,7 +1,6 @@
 /* sockets.c - keeps programs that the host program starts from inheriting libcurl's sockets, see sockets.h */
 #include "core/http/sockets.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <linux/sockios.h>
 #include <stdbool.h>
@@ -9,6 +8,7 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
+#include "common/base/entries.h"
 #include "core/base/cleanup.h"
 
 static curl_socket_t open_socket(void *user_data, curlsocktype purpose, struct curl_sockaddr *address)
@@ -62,11 +62,8 @@ static bool is_woken(int fd, CURLM *multi)
 
 void sockets_guard_multi(CURLM *multi)
 {
-    DIR *directory = opendir("/proc/self/fd");
-    if (!directory)
-        return;
-    for (struct dirent *entry; (entry = readdir(directory));)
+    AUTO_DIR DIR *directory = opendir("/proc/self/fd");
+    for (struct dirent *entry; (entry = entries_next(directory));)
         if (*entry->d_name != '.' && is_woken(atoi(entry->d_name), multi))
             fcntl(atoi(entry->d_name), F_SETFD, FD_CLOEXEC);
-    closedir(directory);
 }

@@ -1,7 +1,6 @@
 /* source.c - a backup that is to be restored, see source.h */
 #include "operations/archive/source.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
@@ -11,6 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/base/entries.h"
 #include "common/base/io.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
@@ -36,13 +36,10 @@ static void remove_if_abandoned(const char *parent, const char *name)
 
 static void sweep(const char *parent)
 {
-    DIR *entries = opendir(parent);
-    if (!entries)
-        return;
-    for (struct dirent *entry; (entry = readdir(entries));)
+    AUTO_DIR DIR *entries = opendir(parent);
+    for (struct dirent *entry; (entry = entries_next(entries));)
         if (!strncmp(entry->d_name, COPY_PREFIX, strlen(COPY_PREFIX)))
             remove_if_abandoned(parent, entry->d_name);
-    closedir(entries);
 }
 
 char *backup_private_directory(const char *parent, int *lock, memories_error **error)

@@ -6,7 +6,6 @@
  */
 #include "operations/data/marker.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -16,6 +15,7 @@
 
 #include <openssl/rand.h>
 
+#include "common/base/entries.h"
 #include "common/base/hex.h"
 #include "common/base/io.h"
 #include "core/base/cleanup.h"
@@ -55,14 +55,11 @@ static struct lineage draw(void)
 static bool has_files(const char *path)
 {
     static const char *const no_data[] = { ".", "..", "lost+found", ARCHIVE_MARKER, NULL };
-    DIR *entries = opendir(path);
-    const struct dirent *entry = entries ? readdir(entries) : NULL;
-    while (entry && text_is_listed(entry->d_name, no_data))
-        entry = readdir(entries);
-    bool has = entry != NULL;
-    if (entries)
-        closedir(entries);
-    return has;
+    AUTO_DIR DIR *entries = opendir(path);
+    for (const struct dirent *entry; (entry = entries_next(entries));)
+        if (!text_is_listed(entry->d_name, no_data))
+            return true;
+    return false;
 }
 
 static struct lineage read_from(int fd)

@@ -1,7 +1,6 @@
 /* kept_logs.c - the last log lines of a deployment that failed and is removed, see kept_logs.h */
 #include "operations/logs/kept_logs.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 #include <unistd.h>
 
 #include "common/base/buffer.h"
+#include "common/base/entries.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
@@ -57,11 +57,11 @@ static void keep_services(struct session *session, struct collector *collector, 
 static void remove_oldest(const char *directory)
 {
     for (;;) {
-        DIR *entries = opendir(directory);
+        AUTO_DIR DIR *entries = opendir(directory);
         char oldest[sizeof(((struct dirent *)0)->d_name)] = "";
         struct timespec oldest_time = { 0 };
         size_t count = 0;
-        for (struct dirent *entry; entries && (entry = readdir(entries));) {
+        for (struct dirent *entry; (entry = entries_next(entries));) {
             struct stat info;
             if (fstatat(dirfd(entries), entry->d_name, &info, AT_SYMLINK_NOFOLLOW) || !S_ISREG(info.st_mode))
                 continue;
@@ -72,10 +72,7 @@ static void remove_oldest(const char *directory)
                 oldest_time = info.st_mtim;
             }
         }
-        bool is_done = !entries || count <= FILES_KEPT || unlinkat(dirfd(entries), oldest, 0);
-        if (entries)
-            closedir(entries);
-        if (is_done)
+        if (!entries || count <= FILES_KEPT || unlinkat(dirfd(entries), oldest, 0))
             return;
     }
 }

@@ -5,13 +5,13 @@
  * and folders get the permissions of the place's own directory, so that a group can share it. The provider ssh keeps
  * the same layout.
  */
-#include <dirent.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "common/base/clock.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
 #include "core/base/cleanup.h"
@@ -216,7 +216,7 @@ static int add_names(const struct access *access, const char *folder, struct pla
     AUTO_FREE char *path = text_format("%s/%s", access->place->address, folder);
     if (!path)
         return error_no_memory(error);
-    DIR *entries = opendir(path);
+    AUTO_DIR DIR *entries = opendir(path);
     if (!entries)
         return errno == ENOENT || errno == ENOTDIR ? 0 : fail("list", path, error);
     int failed = 0;
@@ -233,7 +233,6 @@ static int add_names(const struct access *access, const char *folder, struct pla
     }
     if (!failed && errno)
         failed = fail("list", path, error);
-    closedir(entries);
     return failed;
 }
 

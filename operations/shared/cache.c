@@ -1,7 +1,6 @@
 /* cache.c - the rows of shared deployments as this machine last saw them, see cache.h */
 #include "operations/shared/cache.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <openssl/sha.h>
 #include <stdio.h>
@@ -9,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "common/base/clock.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -104,15 +104,13 @@ int64_t cache_time_ms(const struct state *state, const struct log *log)
 static bool has_files(const char *top, const char *folder)
 {
     AUTO_FREE char *path = path_below(top, folder, NULL);
-    DIR *directory = path ? opendir(path) : NULL;
+    AUTO_DIR DIR *directory = path ? opendir(path) : NULL;
     if (!directory)
         return !path || (errno != ENOENT && errno != ENOTDIR);
-    const struct dirent *entry;
-    while ((entry = readdir(directory)) && entry->d_name[0] == '.')
-        continue;
-    bool is_found = entry;
-    closedir(directory);
-    return is_found;
+    for (const struct dirent *entry; (entry = readdir(directory));)
+        if (entry->d_name[0] != '.')
+            return true;
+    return false;
 }
 
 bool cache_is_empty(const char *directory)
@@ -126,8 +124,8 @@ static int each_file(const char *top, bool is_former, cache_visit_fn *visit, voi
     int result = 0;
     for (size_t i = 0; !result && i < ARRAY_COUNT(folders); i++) {
         AUTO_FREE char *parent = path_below(top, folders[i], NULL);
-        DIR *directory = parent ? opendir(parent) : NULL;
-        for (const struct dirent *entry; !result && directory && (entry = readdir(directory));) {
+        AUTO_DIR DIR *directory = parent ? opendir(parent) : NULL;
+        for (const struct dirent *entry; !result && (entry = entries_next(directory));) {
             const char *name = entry->d_name, *dot = strrchr(name, '.');
             AUTO_FREE char *path = *name != '.' ? path_below(parent, name, NULL) : NULL;
             struct cache_file file = { .path = path, .is_former = is_former };
@@ -138,8 +136,6 @@ static int each_file(const char *top, bool is_former, cache_visit_fn *visit, voi
             if (path)
                 result = strcmp(folders[i], FORMER) ? visit(&file, data) : each_file(path, true, visit, data);
         }
-        if (directory)
-            closedir(directory);
     }
     return result;
 }

@@ -1,7 +1,6 @@
 /* secrets.c - the keys, certificates and tokens of a shared deployment, see secrets.h */
 #include "operations/shared/secrets.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <openssl/sha.h>
 #include <stdio.h>
@@ -9,6 +8,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/base/hex.h"
 #include "core/base/cleanup.h"
@@ -265,7 +265,7 @@ int shared_secrets_remove_all(memories_context *context, memories_error **error)
     AUTO_FREE char *path = context_secrets_directory(context, "");
     if (!own || !path)
         return own ? error_no_memory(error) : MEMORIES_FAILED;
-    DIR *directory = opendir(path);
+    AUTO_DIR DIR *directory = opendir(path);
     if (!directory)
         return errno == ENOENT ? 0 : error_set_errno(error, errno, "can't list %s", path);
     int failed = 0;
@@ -274,6 +274,5 @@ int shared_secrets_remove_all(memories_context *context, memories_error **error)
         if (*entry->d_name != '.' && has_stamp(context, entry->d_name) && !json_find(own, "id", entry->d_name))
             failed = copy ? directory_remove(copy, error) : error_no_memory(error);
     }
-    closedir(directory);
     return failed;
 }

@@ -1,7 +1,6 @@
 /* scratch.c - a program's temporary directory. It holds a lock on it, so one without a lock is abandoned. */
 #include "common/service/program/scratch.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 
 #define SCRATCH_PREFIX "memories-server-tmp."
@@ -28,10 +28,8 @@ static int lock_scratch(const char *path)
 
 static void remove_abandoned(const char *parent)
 {
-    DIR *directory = opendir(parent);
-    if (!directory)
-        return;
-    for (struct dirent *entry; (entry = readdir(directory));) {
+    AUTO_DIR DIR *directory = opendir(parent);
+    for (struct dirent *entry; (entry = entries_next(directory));) {
         char path[SCRATCH_PATH_BYTES];
         if (strncmp(entry->d_name, SCRATCH_PREFIX, strlen(SCRATCH_PREFIX)) ||
             snprintf(path, sizeof path, "%s/%s", parent, entry->d_name) >= (int)sizeof path)
@@ -40,7 +38,6 @@ static void remove_abandoned(const char *parent)
         if (lock >= 0)
             fs_remove_tree(path, NULL);
     }
-    closedir(directory);
 }
 
 int scratch_ensure(struct scratch *scratch, struct problem *problem)

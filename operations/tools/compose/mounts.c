@@ -1,9 +1,9 @@
 /* mounts.c - `volumes`, `configs` and `secrets` of a service, see compose.h */
-#include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/entries.h"
 #include "common/base/fnv.h"
 #include "common/base/utf8.h"
 #include "core/base/secret.h"
@@ -106,9 +106,9 @@ static json_object *add_source(const struct mount *mount, const char *source, co
  * other things than files and directories. */
 static bool list_files(struct import *import, const char *root, const char *below, json_object *files, int *room)
 {
-    DIR *directory = opendir(import_format(import, "%s%s", root, below));
+    AUTO_DIR DIR *directory = opendir(import_format(import, "%s%s", root, below));
     bool is_whole = directory != NULL;
-    for (struct dirent *entry; is_whole && (entry = readdir(directory));) {
+    for (struct dirent *entry; is_whole && (entry = entries_next(directory));) {
         if (compose_is_among(entry->d_name, ". .. .gitkeep .gitignore"))
             continue;
         const char *path = import_format(import, "%s/%s", below, entry->d_name);
@@ -121,8 +121,6 @@ static bool list_files(struct import *import, const char *root, const char *belo
         else
             is_whole = is_whole && S_ISDIR(status.st_mode) && list_files(import, root, path, files, room);
     }
-    if (directory)
-        closedir(directory);
     return is_whole;
 }
 

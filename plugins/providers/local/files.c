@@ -1,7 +1,6 @@
 /* files.c - files and directories of the provider */
 #include "plugins/providers/local/files.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
 #include "common/base/text.h"
@@ -148,7 +148,7 @@ static int add_name(struct local_names *names, size_t *capacity, const char *nam
 int32_t local_directory_list(const char *path, struct local_names *names, struct problem *problem)
 {
     *names = (struct local_names){ 0 };
-    DIR *entries = opendir(path);
+    AUTO_DIR DIR *entries = opendir(path);
     if (!entries)
         return errno == ENOENT ? 0 : problem_set_errno(problem, errno, "can't list %s", path);
     size_t capacity = 0;
@@ -156,7 +156,6 @@ int32_t local_directory_list(const char *path, struct local_names *names, struct
     for (struct dirent *entry; !failed && (entry = readdir(entries));)
         if (entry->d_name[0] != '.')
             failed = add_name(names, &capacity, entry->d_name);
-    closedir(entries);
     if (failed) {
         local_names_clear(names);
         return problem_no_memory(problem);

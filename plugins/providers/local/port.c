@@ -7,7 +7,6 @@
 #include "plugins/providers/local/port.h"
 
 #include <arpa/inet.h>
-#include <dirent.h>
 #include <errno.h>
 #include <netinet/in.h>
 #include <stdio.h>
@@ -16,6 +15,7 @@
 #include <sys/socket.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/entries.h"
 #include "plugins/providers/local/node/process.h"
 
 #define LISTENING 0x0a
@@ -82,10 +82,8 @@ static void clear_if_equal(void *wanted, uint64_t inode)
 static void describe_holder(const struct listener *listener, char *text, size_t size)
 {
     snprintf(text, size, "a process of the user with id %u", listener->uid);
-    DIR *processes = opendir("/proc");
-    if (!processes)
-        return;
-    for (struct dirent *entry; (entry = readdir(processes));) {
+    AUTO_DIR DIR *processes = opendir("/proc");
+    for (struct dirent *entry; (entry = entries_next(processes));) {
         pid_t pid = atoi(entry->d_name);
         uint64_t wanted = listener->inode;
         process_each_socket(pid, clear_if_equal, &wanted);
@@ -95,7 +93,6 @@ static void describe_holder(const struct listener *listener, char *text, size_t 
         snprintf(text, size, "%.*s (process %d)", (int)strcspn(name, "\n"), name, pid);
         break;
     }
-    closedir(processes);
 }
 
 int32_t port_problem(struct problem *problem, enum port_state state, uint16_t port)

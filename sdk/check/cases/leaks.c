@@ -1,7 +1,7 @@
 /* leaks.c - the case that repeats good and refused calls, as the agent does for months, and watches what grows */
-#include <dirent.h>
 #include <malloc.h>
 
+#include "common/base/entries.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -41,13 +41,10 @@ static int64_t heap_bytes(void)
 
 static int64_t open_files(void)
 {
-    DIR *directory = opendir("/proc/self/fd");
+    AUTO_DIR DIR *directory = opendir("/proc/self/fd");
     int64_t count = 0;
-    if (!directory)
-        return 0;
-    while (readdir(directory))
+    while (entries_next(directory))
         count++;
-    closedir(directory);
     return count;
 }
 

@@ -1,7 +1,6 @@
 /* download.c - a map whose file comes from a URL, see download.h */
 #include "server/worker/vector/download.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <pthread.h>
@@ -13,6 +12,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
+#include "common/base/entries.h"
 #include "common/base/fnv.h"
 #include "common/base/io.h"
 #include "common/service/support/problem.h"
@@ -193,13 +193,10 @@ static void delete_other_files(const struct download *download)
     char prefix[NAME_MAX];
     snprintf(prefix, sizeof prefix, FILE_PREFIX_FORMAT, download->settings->name);
     const char *own = strrchr(download->path.data, '/') + 1;
-    DIR *directory = opendir(download->choice.directory);
-    if (!directory)
-        return;
-    for (struct dirent *entry; (entry = readdir(directory));)
+    AUTO_DIR DIR *directory = opendir(download->choice.directory);
+    for (struct dirent *entry; (entry = entries_next(directory));)
         if (!strncmp(entry->d_name, prefix, strlen(prefix)) && strcmp(entry->d_name, own))
             unlinkat(dirfd(directory), entry->d_name, 0);
-    closedir(directory);
 }
 
 int download_open(const struct source_settings *settings, const struct layer_choice *choice, int64_t refresh_s,

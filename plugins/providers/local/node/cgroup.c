@@ -1,7 +1,6 @@
 /* cgroup.c - a node's cgroup in every hierarchy that is mounted, see cgroup.h */
 #include "plugins/providers/local/node/cgroup.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -13,6 +12,7 @@
 #include <sys/stat.h>
 
 #include "common/base/clock.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/record.h"
@@ -343,17 +343,14 @@ typedef void child_fn(int parent, const char *name, int child);
 static void each_child(int directory, child_fn *act)
 {
     int copy = openat(directory, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    DIR *entries = copy < 0 ? NULL : fdopendir(copy);
-    if (!entries)
-        return;
-    for (struct dirent *entry; (entry = readdir(entries));) {
+    AUTO_DIR DIR *entries = copy < 0 ? NULL : fdopendir(copy);
+    for (struct dirent *entry; (entry = entries_next(entries));) {
         if (entry->d_type != DT_DIR || entry->d_name[0] == '.')
             continue;
         AUTO_FD int child = openat(directory, entry->d_name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
         if (child >= 0)
             act(directory, entry->d_name, child);
     }
-    closedir(entries);
 }
 
 static void thaw_tree(int parent, const char *name, int directory)

@@ -1,7 +1,6 @@
 /* namespace.c - the namespaces of a node in namespace isolation, see namespace.h */
 #include "plugins/providers/local/node/namespace.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -11,6 +10,7 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 
+#include "common/base/entries.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
@@ -243,14 +243,10 @@ static void keep_cgroups(int former, json_object *notes)
 /* Mounts only the hierarchies in which the node has a cgroup: in the others it would see and change the machine's. */
 static int32_t mount_sys(const struct cgroups *groups, bool rootless, json_object *notes, struct problem *error)
 {
-    DIR *former = opendir(CGROUP_ROOT);
+    AUTO_DIR DIR *former = opendir(CGROUP_ROOT);
     umount2("/sys", MNT_DETACH);
-    if (mount("sysfs", "/sys", "sysfs", PLAIN_MOUNT, NULL)) {
-        int number = errno;
-        if (former)
-            closedir(former);
-        return problem_set_errno(error, number, "can't mount the node's /sys");
-    }
+    if (mount("sysfs", "/sys", "sysfs", PLAIN_MOUNT, NULL))
+        return problem_set_errno(error, errno, "can't mount the node's /sys");
     if (rootless && former)
         keep_cgroups(dirfd(former), notes);
     bool covered = false;
@@ -267,8 +263,6 @@ static int32_t mount_sys(const struct cgroups *groups, bool rootless, json_objec
     }
     if (former && covered)
         copy_links(former);
-    if (former)
-        closedir(former);
     return MEMORIES_OK;
 }
 

@@ -1,7 +1,6 @@
 /* process.c - holds a process that is not a child of this one, see process.h */
 #include "plugins/providers/local/node/process.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -11,6 +10,7 @@
 #include <sys/pidfd.h>
 
 #include "common/base/clock.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "plugins/providers/local/node/base.h"
 
@@ -41,17 +41,14 @@ void process_each_socket(pid_t pid, void (*visit)(void *context, uint64_t inode)
 {
     char path[32], link[64];
     snprintf(path, sizeof path, "/proc/%d/fd", pid);
-    DIR *descriptors = opendir(path);
-    if (!descriptors)
-        return;
-    for (struct dirent *entry; (entry = readdir(descriptors));) {
+    AUTO_DIR DIR *descriptors = opendir(path);
+    for (struct dirent *entry; (entry = entries_next(descriptors));) {
         ssize_t length = readlinkat(dirfd(descriptors), entry->d_name, link, sizeof link - 1);
         unsigned long long inode;
         link[length < 0 ? 0 : length] = '\0';
         if (sscanf(link, "socket:[%llu]", &inode) == 1)
             visit(context, inode);
     }
-    closedir(descriptors);
 }
 
 bool process_is_halted(pid_t pid)

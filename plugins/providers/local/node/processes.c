@@ -2,11 +2,11 @@
 #include "plugins/providers/local/node/processes.h"
 
 #include <ctype.h>
-#include <dirent.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/array.h"
+#include "common/base/entries.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/process.h"
 
@@ -38,14 +38,11 @@ static int append_children(struct process_list *list, pid_t pid)
 {
     char path[32];
     snprintf(path, sizeof path, "/proc/%d/task", pid);
-    DIR *threads = opendir(path);
-    if (!threads)
-        return 0;
+    AUTO_DIR DIR *threads = opendir(path);
     int failed = 0;
-    for (struct dirent *entry; !failed && (entry = readdir(threads));)
+    for (struct dirent *entry; !failed && (entry = entries_next(threads));)
         if (isdigit((unsigned char)entry->d_name[0]))
             failed = append_children_of_thread(list, pid, entry->d_name);
-    closedir(threads);
     return failed;
 }
 

@@ -2,7 +2,6 @@
 #include "plugins/providers/local/node/sweep.h"
 
 #include <ctype.h>
-#include <dirent.h>
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
@@ -11,6 +10,7 @@
 #include <string.h>
 
 #include "common/base/clock.h"
+#include "common/base/entries.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/process.h"
@@ -102,7 +102,7 @@ static bool await_dying(struct dying *dying, int64_t deadline_ms)
 /* Kills each marked process once; *found tells whether there was one. False when some don't end. */
 static bool kill_marked(const char *const *directories, size_t count, int64_t deadline_ms, bool *found)
 {
-    DIR *processes = opendir("/proc");
+    AUTO_DIR DIR *processes = opendir("/proc");
     if (!processes)
         return true;
     struct dying dying = { .count = 0 };
@@ -123,7 +123,6 @@ static bool kill_marked(const char *const *directories, size_t count, int64_t de
         if (dying.count == DYING_MAX)
             all = await_dying(&dying, deadline_ms) && all;
     }
-    closedir(processes);
     return await_dying(&dying, deadline_ms) && all;
 }
 

@@ -1,0 +1,21 @@
+/* entries.h - goes through a directory, which is closed at the end of its scope */
+#ifndef COMMON_BASE_ENTRIES_H
+#define COMMON_BASE_ENTRIES_H
+
+#include <dirent.h>
+#include <stddef.h>
+
+static inline void cleanup_dir(DIR **directory)
+{
+    if (*directory)
+        closedir(*directory);
+}
+#define AUTO_DIR __attribute__((cleanup(cleanup_dir)))
+
+/* As readdir. A directory that could not be opened, NULL, has none. */
+static inline struct dirent *entries_next(DIR *directory)
+{
+    return directory ? readdir(directory) : NULL;
+}
+
+#endif
