@@ -1,10 +1,6 @@
 server_main_sources =
-server_main_sources += %D%/credentials.c
-server_main_sources += %D%/credentials.h
 server_main_sources += %D%/directories.c
 server_main_sources += %D%/directories.h
-server_main_sources += %D%/front.c
-server_main_sources += %D%/front.h
 server_main_sources += %D%/guard.c
 server_main_sources += %D%/guard.h
 server_main_sources += %D%/main.c

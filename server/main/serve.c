@@ -6,19 +6,27 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "common/product/shipped_version.h"
+#include "common/service/gateway/gateway.h"
+#include "common/service/http/tokens.h"
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
 #include "server/api/api.h"
-#include "server/main/credentials.h"
 #include "server/main/directories.h"
-#include "server/main/front.h"
 #include "server/main/guard.h"
 #include "server/main/routes.h"
 
 #define TUNNEL_PATH_BYTES (SCRATCH_PATH_BYTES + 32)
 #define REPLICA_TEND_PAUSE_MS 1000
+/* GDAL reads ten notes a request, as fast as it gets them, and takes a refusal for their end. */
+#define DEFAULT_RATE 20000
+#define DEFAULT_WRITE_RATE 10000
+/* All servers and workers of a deployment have this name. */
+#define WORKER_CERTIFICATE_NAME "memories-server"
+
+enum tunnel { TUNNEL_LOG, TUNNEL_WORKER };
 
 struct server {
     const struct options *options;
@@ -39,6 +47,64 @@ static const char *what_is_missing(const struct server *server)
     if (server->options->gateway && !*server->daemon.haproxy)
         return "HAProxy is not installed: apt-get install haproxy, and restart the server";
     return NULL;
+}
+
+static int plan_other_service(const struct options *options, struct arena *arena, struct gateway_settings *settings,
+                              struct problem *problem)
+{
+    const struct gateway_rule rules[] = {
+        { "GET", options->health_path, RIGHT_NONE, OPEN_BODY_BYTES_MAX, false },
+        { "GET", NULL, RIGHT_READ, BULK_BYTES_MAX, false },
+        { "OPTIONS", NULL, RIGHT_READ, BULK_BYTES_MAX, false },
+        { NULL, NULL, RIGHT_WRITE, BULK_BYTES_MAX, false },
+    };
+    struct gateway_rule *copy = arena_take(arena, 1, sizeof rules);
+    struct endpoint *servers = arena_take(arena, options->gateway_for.count, sizeof *servers);
+    if (!copy || !servers)
+        return problem_no_memory(problem);
+    memcpy(copy, rules, sizeof rules);
+    size_t first = options->health_path ? 0 : 1;
+    settings->rules = copy + first;
+    settings->rule_count = sizeof rules / sizeof rules[0] - first;
+    for (size_t i = 0; i < options->gateway_for.count; i++)
+        endpoint_parse(options->gateway_for.items[i], &servers[i]);
+    settings->servers = servers;
+    settings->server_count = options->gateway_for.count;
+    return 0;
+}
+
+static int plan_log_tunnel(const struct options *options, struct arena *arena, struct gateway_tunnel *tunnel,
+                           struct problem *problem)
+{
+    *tunnel = (struct gateway_tunnel){ .name = options->upstream_name,
+                                       .authority = options->authority,
+                                       .client = { options->client_certificate, options->client_key } };
+    endpoint_parse(options_upstream(options), &tunnel->upstream);
+    if (!tunnel->name && !(tunnel->name = arena_copy(arena, tunnel->upstream.host, strlen(tunnel->upstream.host))))
+        return problem_no_memory(problem);
+    return 0;
+}
+
+/* Sets all that daemon_start_gateway does not. The settings' parts lie in the arena. */
+static int plan_gateway(const struct options *options, struct arena *arena, struct gateway_settings *settings,
+                        struct problem *problem)
+{
+    *settings = (struct gateway_settings){
+        .identity = { options->certificate, options->key },
+        .site = { .certificate = options->site_certificate },
+        .takes_plain_tokens = options->plain,
+        .rate = options->rate ? options->rate : DEFAULT_RATE,
+        .write_rate = options->write_rate ? options->write_rate : DEFAULT_WRITE_RATE,
+        .timeout_s = options->request_timeout_s,
+        .health_path = options->health_path,
+        .requests_max = SERVICE_REQUESTS_MAX,
+        .tunnels[TUNNEL_WORKER] = { .name = WORKER_CERTIFICATE_NAME, .authority = options->worker_authority },
+    };
+    if (options->worker_authority)
+        endpoint_parse(options->worker, &settings->tunnels[TUNNEL_WORKER].upstream);
+    if (options->authority && plan_log_tunnel(options, arena, &settings->tunnels[TUNNEL_LOG], problem))
+        return problem->status;
+    return options->gateway_for.count ? plan_other_service(options, arena, settings, problem) : 0;
 }
 
 static const char *tunnel_path(const struct server *server, enum tunnel tunnel, char path[TUNNEL_PATH_BYTES])
@@ -137,7 +203,7 @@ static int start_gateway(struct server *server, struct problem *problem)
     if (options->proxy_port &&
         daemon_listen_for_proxies(&server->daemon, options->address, options->proxy_port, problem))
         return problem->status;
-    if (front_plan(options, &server->daemon.arena, &settings, problem))
+    if (plan_gateway(options, &server->daemon.arena, &settings, problem))
         return problem->status;
     return daemon_start_gateway(&server->daemon, &settings, served_tables(server), problem);
 }
@@ -168,12 +234,28 @@ static int start_own_service(struct server *server, struct problem *problem)
     return start_service(server, problem);
 }
 
+/* The tokens that the options and the environment name. */
+static int read_client_tokens(const struct options *options, struct tokens *tokens, struct problem *problem)
+{
+    AUTO_FREE char *lines = NULL;
+    AUTO_FREE char *digests = NULL;
+    if (options->tokens && (text_file_read(options->tokens, &lines, problem) || tokens_parse(tokens, lines, problem)))
+        return FAIL(problem, "--tokens %s: %s", options->tokens, problem->message);
+    if (options->digests &&
+        (text_file_read(options->digests, &digests, problem) || tokens_parse_digests(tokens, digests, problem)))
+        return FAIL(problem, "--digests %s: %s", options->digests, problem->message);
+    if (options->tokens && tokens_check(tokens, problem))
+        return FAIL(problem, "--tokens %s: %s", options->tokens, problem->message);
+    const char *secret = text_of_variable("MEMORIES_SERVER_TOKEN");
+    return secret ? tokens_add_secret(tokens, "MEMORIES_SERVER_TOKEN", secret, problem) : 0;
+}
+
 static int start(struct server *server, struct problem *problem)
 {
     const struct options *options = server->options;
     if (options->data && access(options->data, R_OK | W_OK | X_OK))
         return FAIL(problem, "--data %s: %m", options->data);
-    if (credentials_read_tokens(options, &server->daemon.tokens, problem) ||
+    if (read_client_tokens(options, &server->daemon.tokens, problem) ||
         daemon_listen(&server->daemon, options->address, options->port, problem))
         return problem->status;
     if ((options->gateway || options->gateway_for.count) && !haproxy_find_program(server->daemon.haproxy))

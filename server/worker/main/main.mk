@@ -4,7 +4,5 @@ worker_main_sources += %D%/confinement.h
 worker_main_sources += %D%/main.c
 worker_main_sources += %D%/options.c
 worker_main_sources += %D%/options.h
-worker_main_sources += %D%/routes.c
-worker_main_sources += %D%/routes.h
 worker_main_sources += %D%/serve.c
 worker_main_sources += %D%/serve.h

@@ -1,4 +1,4 @@
-/* serve.c - puts the worker together, runs it, and takes it apart; see serve.h */
+/* serve.c - puts the worker and its routes together, runs it, and takes it apart; see serve.h */
 #include "server/worker/main/serve.h"
 
 #include <stdio.h>
@@ -7,14 +7,78 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/product/shipped_version.h"
+#include "common/service/http/relayed.h"
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
 #include "server/worker/fetch/fetch.h"
 #include "server/worker/main/confinement.h"
-#include "server/worker/main/routes.h"
+#include "server/worker/models/models.h"
+#include "server/worker/sources/sources.h"
 
 #define REQUEST_TIMEOUT_S 10
 #define ANY_RATE 1000000000 /* the servers' gateways limit the clients */
+
+/* The context of all routes. No request changes it. */
+struct worker {
+    struct settings settings; /* first, since it is the context of the models' routes */
+    struct sources *sources;
+    int64_t started_ms; /* of the monotonic clock */
+    bool has_landlock;
+};
+
+#ifdef HAVE_GDAL
+#define HAS_GDAL "true"
+#else
+#define HAS_GDAL "false"
+#endif
+
+static int answer_health(struct request *request)
+{
+    request_add_header(request, WORKER_HEALTH_HEADER, "ready");
+    buffer_add(&request->answer, "{\"status\":\"ok\"}");
+    return 0;
+}
+
+static int answer_info(struct request *request)
+{
+    const struct worker *worker = request->context;
+    buffer_printf(&request->answer,
+                  "{\"role\":\"worker\",\"version\":\"" SHIPPED_VERSION "\",\"gdal\":" HAS_GDAL
+                  ",\"landlock\":%s,\"uptime_s\":%lld}",
+                  worker->has_landlock ? "true" : "false",
+                  (long long)(clock_monotonic_ms() - worker->started_ms) / 1000);
+    return 0;
+}
+
+static int answer_sources(struct request *request)
+{
+    const struct worker *worker = request->context;
+    return sources_answer_list(worker->sources, request);
+}
+
+static int answer_source(struct request *request)
+{
+    const struct worker *worker = request->context;
+    return sources_answer(worker->sources, request);
+}
+
+static const struct route probe_routes[] = {
+    { .method = "GET", .path = "/healthz", .answer = answer_health },
+    { .method = "GET", .path = "/v1/info", .answer = answer_info },
+    { 0 },
+};
+
+static const struct route own_routes[] = {
+    { .method = "GET", .path = WORKER_READY_PATH, .right = RIGHT_READ, .answer = answer_health },
+    { .method = "GET", .path = "/v1/sources", .right = RIGHT_READ, .answer = answer_sources },
+    { .method = "GET", .path = "/v1/sources/*", .right = RIGHT_READ, .answer = answer_source, .is_abortable = true },
+    /* The same with a note's place, which is too long for a URL. */
+    { .method = "POST", .path = "/v1/sources/*", .right = RIGHT_READ, .answer = answer_source, .is_abortable = true },
+    { 0 },
+};
+
+/* All but the probes. The last one is NULL. */
+static const struct route *const worker_tables[] = { own_routes, model_routes, NULL };
 
 struct program {
     const struct options *options;

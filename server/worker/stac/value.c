@@ -1,12 +1,14 @@
 /* value.c - the route value: a measure over a place for each overpass, or its picture for one */
 #include <string.h>
 
+#include "common/base/clock.h"
 #include "server/notes/parameters.h"
 #include "server/worker/stac/evidence.h"
 #include "server/worker/stac/findings.h"
 #include "server/worker/stac/numbers.h"
-#include "server/worker/stac/series.h"
+#include "server/worker/stac/sample.h"
 
+#define THREADS_MAX 4 /* that measure a series, with the request's own */
 #define PNG_MEDIA_TYPE "image/png"
 #define VALUES_MAX 100
 #define PICTURE_SIDE_DEFAULT 256
@@ -150,10 +152,63 @@ static const struct sample *find_common_failure(const struct sample *samples, si
     return is_first_page && failed_count == count ? samples : NULL;
 }
 
+struct series {
+    struct sample *samples;
+    size_t count;
+    atomic_size_t next;
+    atomic_bool is_refused; /* the question itself is wrong, as by a box that is too large */
+};
+
+static void *measure_samples(void *context)
+{
+    struct series *series = context;
+    for (size_t i; !series->is_refused && (i = series->next++) < series->count;) {
+        struct sample *sample = &series->samples[i];
+        if (sample->is_done || (i && clock_monotonic_ms() >= sample->question->late_ms))
+            continue;
+        sample_measure(sample);
+        if (sample->problem.status == 400)
+            series->is_refused = true;
+    }
+    return NULL;
+}
+
+static bool is_for_next_page(const struct sample *sample)
+{
+    return !sample->is_done || sample->problem.status == 503 || sample->problem.status == 504;
+}
+
+/* Measures prepared samples, several at a time, as far as the time goes. Returns how many of them, from the first on,
+ * have their statistics or a problem of their own. The others have run out of time, and are for the next page. The
+ * first always counts, so that paging goes on. */
+static size_t measure_series(struct sample *samples, size_t count)
+{
+    size_t open_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        sample_recall(&samples[i]);
+        open_count += !samples[i].is_done;
+    }
+
+    struct series series = { .samples = samples, .count = count };
+    pthread_t helpers[THREADS_MAX - 1];
+    size_t helper_count = 0;
+    while (helper_count + 1 < open_count && helper_count + 1 < THREADS_MAX &&
+           pthread_create(&helpers[helper_count], NULL, measure_samples, &series) == 0)
+        helper_count++;
+    measure_samples(&series);
+    while (helper_count)
+        pthread_join(helpers[--helper_count], NULL);
+
+    size_t done_count = count ? 1 : 0;
+    while (done_count < count && !is_for_next_page(&samples[done_count]))
+        done_count++;
+    return done_count;
+}
+
 static int answer_series(struct request *request, const struct stac_source *source, const struct order *order,
                          const struct findings *findings, struct sample *samples, size_t count)
 {
-    size_t done_count = series_measure(samples, count);
+    size_t done_count = measure_series(samples, count);
     bool has_more = findings->has_more || done_count < count;
     struct bookmark next = findings->next;
     if (done_count < count) {
