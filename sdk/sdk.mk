@@ -45,7 +45,6 @@ sdk_memories_plugin_SOURCES = \
 	sdk/tool/check.c \
 	sdk/tool/child.c sdk/tool/child.h \
 	sdk/tool/commands.c \
-	sdk/tool/debian.c sdk/tool/debian.h \
 	sdk/tool/doctor.c \
 	sdk/tool/dump.c \
 	sdk/tool/elf.c sdk/tool/elf.h \

@@ -3,17 +3,19 @@
 
 #include <fnmatch.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <memories/version.h>
 
 #include "agent/base/text.h"
-#include "agent/notices/recipients.h"
+#include "agent/notices/mime.h"
 #include "agent/systemd/paths.h"
 #include "agent/web/web.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/product/commit.h"
+#include "common/service/program/text_file.h"
 
 static const char usage[] = "Usage: memories agent [OPTION...]\n"
                             "Looks after the deployments of a state directory: see memories-agent(1).\n";
@@ -58,6 +60,34 @@ static void read_listen(struct options *options)
         wrong_usage("--link asks an agent that already runs: give it in a command of its own");
 }
 
+static void check_mail_addresses(const struct option_values *addresses)
+{
+    for (size_t i = 0; i < addresses->count; i++)
+        if (!mime_is_address(addresses->items[i]))
+            wrong_usage("--mail %s: expected one address, such as operator@example.com or root", addresses->items[i]);
+}
+
+static bool is_url(const char *text, const char *scheme)
+{
+    return strncmp(text, scheme, strlen(scheme)) == 0 && text[strlen(scheme)];
+}
+
+/* The URL in the file of an option such as "--webhook-file", which the caller frees. NULL if `path` is. */
+static char *read_url(const char *option, const char *path)
+{
+    if (path && (is_url(path, "https://") || is_url(path, "http://")))
+        wrong_usage("%s takes the name of a file that has the URL, since others can read a command line", option);
+    char *url = NULL;
+    struct problem problem;
+    int failed = path ? text_file_read_token(option, path, &url, &problem) : 0;
+    if (!path || (!failed && (is_url(url, "https://") || is_url(url, "http://"))))
+        return url;
+    free(url);
+    if (failed)
+        wrong_usage("%s", problem.message);
+    wrong_usage("%s %s: expected a URL that begins with https:// or http://", option, path);
+}
+
 void options_read(struct options *options, int count, char **arguments)
 {
     *options = (struct options){ 0 };
@@ -77,9 +107,9 @@ void options_read(struct options *options, int count, char **arguments)
     };
     command_line_read(&line, count, arguments);
     read_listen(options);
-    recipients_check_addresses(&options->mail);
-    options->webhook = recipients_read_url("--webhook-file", options->webhook_file);
-    options->heartbeat = recipients_read_url("--heartbeat-file", options->heartbeat_file);
+    check_mail_addresses(&options->mail);
+    options->webhook = read_url("--webhook-file", options->webhook_file);
+    options->heartbeat = read_url("--heartbeat-file", options->heartbeat_file);
     if (options->installs && options->uninstalls)
         wrong_usage("--install and --uninstall exclude each other");
     if (options->installs && !list_for_unit(options, &line)) {

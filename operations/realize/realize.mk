@@ -11,7 +11,6 @@ operations_sources += \
 	%D%/power.c %D%/power.h \
 	%D%/realize.c %D%/realize.h \
 	%D%/release.c %D%/release.h \
-	%D%/remains.c %D%/remains.h \
 	%D%/renew.c %D%/renew.h \
 	%D%/reservation.c %D%/reservation.h \
 	%D%/restarts.c %D%/restarts.h \

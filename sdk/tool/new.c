@@ -15,12 +15,12 @@
 #include "common/base/buffer.h"
 #include "common/base/clock.h"
 #include "common/base/http_date.h"
+#include "common/base/text.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/loader/name.h"
-#include "sdk/tool/debian.h"
 #include "sdk/tool/tool.h"
 
 #define TEMPLATE_BYTES_MAX (1u << 20)
@@ -143,6 +143,41 @@ static int make_project(const struct project *project, memories_error **error)
         directory_remove(project->directory, NULL);
     }
     return failed;
+}
+
+/* "memories-provider-my-cloud" for the provider my_cloud. A package's name has no "_" (Debian Policy, 5.6.1), and apt
+ * takes a "-" at its end for the wish to remove it. New string; NULL without memory. */
+static char *debian_package_name(const char *kind, const char *name)
+{
+    size_t length = strlen(name);
+    while (length && name[length - 1] == '_')
+        length--;
+    char *package = text_format("memories-%s-%.*s", kind, (int)length, name);
+    for (char *at = package; at && (at = strchr(at, '_'));)
+        *at = '-';
+    return package;
+}
+
+/* NULL unless it is one line. */
+static const char *line_in(const char *variable)
+{
+    const char *value = secure_getenv(variable);
+    return value && *value && !strpbrk(value, "\r\n") ? value : NULL;
+}
+
+/* "NAME <ADDRESS>", from the variables that Debian's tools read, with placeholders for what they lack. DEBEMAIL may
+ * have a name before the address, over which DEBFULLNAME goes: see dch(1). */
+static char *debian_maintainer(const char *package)
+{
+    const char *name = line_in("DEBFULLNAME"), *mail = line_in("DEBEMAIL");
+    if (!mail)
+        mail = line_in("EMAIL");
+    const char *bracket = mail ? strchr(mail, '<') : NULL;
+    if (!name && bracket && bracket > mail)
+        return strdup(mail);
+    AUTO_FREE char *authors = text_format("The authors of %s", package);
+    const char *address = bracket ? bracket + 1 : mail ? mail : "nobody@example.invalid";
+    return authors ? text_format("%s <%.*s>", name ? name : authors, (int)strcspn(address, ">"), address) : NULL;
 }
 
 int tool_new(const struct tool_request *request)
