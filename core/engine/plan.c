@@ -571,10 +571,8 @@ struct plan *plan_make(const struct plan_request *request, memories_error **erro
     if (graph_check(request->desired, request->resource_types, error))
         return NULL;
     struct plan *plan = calloc(1, sizeof *plan);
-    if (!plan) {
-        error_no_memory(error);
-        return NULL;
-    }
+    if (!plan)
+        return error_null(error);
     struct planner planner = { .request = request, .plan = plan, .error = error };
     int failed = make(&planner);
     json_object_put(planner.index);

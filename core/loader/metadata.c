@@ -147,10 +147,8 @@ json_object *metadata_read(const char *path, memories_error **error)
         return NULL;
     }
     AUTO_FREE struct window *window = calloc(1, sizeof *window);
-    if (!window) {
-        error_no_memory(error);
-        return NULL;
-    }
+    if (!window)
+        return error_null(error);
     int number = 0;
     json_object *metadata = scan(fd, window, &number);
     if (number)

@@ -174,10 +174,8 @@ static json_object *rows(struct store *store, sqlite3_stmt *statement, bool brie
     int code;
     while ((code = sqlite3_step(statement)) == SQLITE_ROW) {
         json_object *record = row(store, statement, brief);
-        if (!record || json_add(list, record)) {
-            error_no_memory(error);
-            return NULL;
-        }
+        if (!record || json_add(list, record))
+            return error_null(error);
     }
     if (code != SQLITE_DONE) {
         database_error(store, "read the deployments", error);
@@ -250,10 +248,8 @@ json_object *store_deployment_find(struct store *store, const char *id, memories
 json_object *store_deployment_list(struct store *store, bool brief, memories_error **error)
 {
     AUTO_FREE char *sql = select_sql(brief, "ORDER BY created_at_ms, id");
-    if (!sql) {
-        error_no_memory(error);
-        return NULL;
-    }
+    if (!sql)
+        return error_null(error);
     pthread_mutex_lock(&store->lock);
     sqlite3_stmt *statement = database_prepare(store, sql, error);
     json_object *list = statement ? rows(store, statement, brief, error) : NULL;

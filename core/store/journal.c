@@ -22,26 +22,16 @@ static json_object *resource_row(sqlite3_stmt *statement)
     return STEAL(resource);
 }
 
-/* The outputs stay text, because they are only compared. */
-static json_object *version_row(sqlite3_stmt *statement)
+/* The columns under their names. Outputs stay text, because they are only compared. */
+static json_object *plain_row(sqlite3_stmt *statement)
 {
-    static const char *const names[] = { "key", "state", "token", "outputs", "generation" };
-    AUTO_JSON json_object *version = json_object_new_object();
-    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
-        if (put_column(version, names[i], statement, (int)i))
+    AUTO_JSON json_object *row = json_object_new_object();
+    for (int i = 0; i < sqlite3_column_count(statement); i++) {
+        const char *name = sqlite3_column_name(statement, i);
+        if (!name || put_column(row, name, statement, i))
             return NULL;
-    return STEAL(version);
-}
-
-static json_object *journal_row(sqlite3_stmt *statement)
-{
-    static const char *const names[] = { "sequence", "key",   "operation", "token", "generation",
-                                         "attempt",  "state", "error",     "at_ms", "finished_at_ms" };
-    AUTO_JSON json_object *line = json_object_new_object();
-    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
-        if (put_column(line, names[i], statement, (int)i))
-            return NULL;
-    return STEAL(line);
+    }
+    return STEAL(row);
 }
 
 static json_object *audit_row(sqlite3_stmt *statement)
@@ -55,23 +45,6 @@ static json_object *audit_row(sqlite3_stmt *statement)
     return STEAL(entry);
 }
 
-static json_object *doubt_row(sqlite3_stmt *statement)
-{
-    AUTO_JSON json_object *doubt = json_object_new_object();
-    if (put_column(doubt, "key", statement, 0) || put_column(doubt, "token", statement, 1) ||
-        put_column(doubt, "at_ms", statement, 2))
-        return NULL;
-    return STEAL(doubt);
-}
-
-static json_object *generation_row(sqlite3_stmt *statement)
-{
-    AUTO_JSON json_object *row = json_object_new_object();
-    if (put_column(row, "key", statement, 0) || put_column(row, "generation", statement, 1))
-        return NULL;
-    return STEAL(row);
-}
-
 static json_object *collect(struct store *store, sqlite3_stmt *statement, json_object *(*read_row)(sqlite3_stmt *),
                             memories_error **error)
 {
@@ -79,10 +52,8 @@ static json_object *collect(struct store *store, sqlite3_stmt *statement, json_o
     int code;
     while ((code = sqlite3_step(statement)) == SQLITE_ROW) {
         json_object *entry = read_row(statement);
-        if (!entry || json_add(list, entry)) {
-            error_no_memory(error);
-            return NULL;
-        }
+        if (!entry || json_add(list, entry))
+            return error_null(error);
     }
     if (code != SQLITE_DONE) {
         database_error(store, "read the store", error);
@@ -128,37 +99,39 @@ json_object *store_node_versions(struct store *store, const char *deployment, me
 {
     return list_rows(store,
                      "SELECT key, state, token, outputs,"
-                     " (SELECT generation FROM deployments WHERE id = ?1)"
+                     " (SELECT generation FROM deployments WHERE id = ?1) AS generation"
                      " FROM resources WHERE deployment = ?1 AND node IS NOT NULL ORDER BY position",
-                     deployment, version_row, error);
+                     deployment, plain_row, error);
 }
 
 json_object *store_journal_list(struct store *store, const char *deployment, int64_t last, memories_error **error)
 {
-    return list_limited(store,
-                        "SELECT sequence, key, operation, token, generation, attempt, state, error, at_ms, finished_at_ms"
-                        " FROM (SELECT * FROM journal WHERE deployment = ?1 ORDER BY sequence DESC LIMIT ?2)"
-                        " ORDER BY sequence",
-                        deployment, last, journal_row, error);
+    return list_limited(
+        store,
+        "SELECT sequence, key, operation, token, generation, attempt, state, error, at_ms, finished_at_ms"
+        " FROM (SELECT * FROM journal WHERE deployment = ?1 ORDER BY sequence DESC LIMIT ?2)"
+        " ORDER BY sequence",
+        deployment, last, plain_row, error);
 }
 
 json_object *store_journal_from(struct store *store, const char *deployment, int64_t sequence, memories_error **error)
 {
-    return list_limited(store,
-                        "SELECT sequence, key, operation, token, generation, attempt, state, error, at_ms, finished_at_ms"
-                        " FROM journal WHERE deployment = ?1 AND sequence >= ?2 ORDER BY sequence",
-                        deployment, sequence, journal_row, error);
+    return list_limited(
+        store,
+        "SELECT sequence, key, operation, token, generation, attempt, state, error, at_ms, finished_at_ms"
+        " FROM journal WHERE deployment = ?1 AND sequence >= ?2 ORDER BY sequence",
+        deployment, sequence, plain_row, error);
 }
 
 json_object *store_doubt_list(struct store *store, const char *deployment, memories_error **error)
 {
     return list_rows(store,
-                     "SELECT key, token, max(coalesce(finished_at_ms, at_ms)) FROM journal"
+                     "SELECT key, token, max(coalesce(finished_at_ms, at_ms)) AS at_ms FROM journal"
                      " WHERE deployment = ?1 AND " JOURNAL_IS_UNANSWERED " AND token NOT IN"
                      "  (SELECT token FROM journal WHERE deployment = ?1 AND token IS NOT NULL"
                      "   AND " JOURNAL_IS_ANSWERED ")"
                      " GROUP BY key, token ORDER BY min(sequence)",
-                     deployment, doubt_row, error);
+                     deployment, plain_row, error);
 }
 
 json_object *store_audit_list(struct store *store, const char *deployment, int64_t last, memories_error **error)
@@ -178,25 +151,18 @@ json_object *store_audit_last_backup(struct store *store, const char *deployment
                      deployment, audit_row, error);
 }
 
-static json_object *id_row(sqlite3_stmt *statement)
-{
-    AUTO_JSON json_object *row = json_object_new_object();
-    return put_column(row, "id", statement, 0) ? NULL : STEAL(row);
-}
-
 /* [{"id"}] of the deployment with this name that was deleted last, or []. */
 static json_object *deleted_by_name(struct store *store, const char *name, memories_error **error)
 {
     /* The detail is compared as text, because SQLite before 3.38 may lack the functions for JSON. */
     AUTO_JSON json_object *detail = json_object_new_object();
     AUTO_FREE char *text = json_set_string(detail, "name", name) ? NULL : json_text(detail);
-    if (!text) {
-        error_no_memory(error);
-        return NULL;
-    }
+    if (!text)
+        return error_null(error);
     return list_rows(
-        store, "SELECT deployment FROM audit WHERE event = 'deleted' AND detail = ?1 ORDER BY sequence DESC LIMIT 1",
-        text, id_row, error);
+        store,
+        "SELECT deployment AS id FROM audit WHERE event = 'deleted' AND detail = ?1 ORDER BY sequence DESC LIMIT 1",
+        text, plain_row, error);
 }
 
 char *store_audit_find_deleted(struct store *store, const char *name)
@@ -207,8 +173,9 @@ char *store_audit_find_deleted(struct store *store, const char *name)
 
 int store_audit_knows_deleted(struct store *store, const char *id_or_name, bool *knows, memories_error **error)
 {
-    static const char by_id_sql[] = "SELECT deployment FROM audit WHERE deployment = ?1 AND event = 'deleted' LIMIT 1";
-    AUTO_JSON json_object *by_id = list_rows(store, by_id_sql, id_or_name, id_row, error);
+    static const char by_id_sql[] =
+        "SELECT deployment AS id FROM audit WHERE deployment = ?1 AND event = 'deleted' LIMIT 1";
+    AUTO_JSON json_object *by_id = list_rows(store, by_id_sql, id_or_name, plain_row, error);
     AUTO_JSON json_object *by_name = by_id ? deleted_by_name(store, id_or_name, error) : NULL;
     *knows = json_count(by_id) || json_count(by_name);
     return by_name ? 0 : MEMORIES_FAILED;
@@ -239,16 +206,15 @@ json_object *store_audit_after(struct store *store, const char *deployment, int6
 
 json_object *store_generation_map(struct store *store, const char *deployment, memories_error **error)
 {
-    AUTO_JSON json_object *rows = list_rows(
-        store, "SELECT key, max(generation) FROM journal WHERE deployment = ?1 AND operation = 'create' GROUP BY key",
-        deployment, generation_row, error);
+    AUTO_JSON json_object *rows = list_rows(store,
+                                            "SELECT key, max(generation) AS generation FROM journal"
+                                            " WHERE deployment = ?1 AND operation = 'create' GROUP BY key",
+                                            deployment, plain_row, error);
     AUTO_JSON json_object *map = rows ? json_object_new_object() : NULL;
     for (size_t i = 0; i < json_count(rows); i++) {
         json_object *row = json_object_array_get_idx(rows, i);
-        if (json_set_int(map, json_get_string(row, "key"), json_get_int(row, "generation", 0))) {
-            error_no_memory(error);
-            return NULL;
-        }
+        if (json_set_int(map, json_get_string(row, "key"), json_get_int(row, "generation", 0)))
+            return error_null(error);
     }
     return STEAL(map);
 }

@@ -161,10 +161,8 @@ struct elf *elf_read(const char *path, memories_error **error)
 {
     struct elf *elf = calloc(1, sizeof *elf);
     struct reader reader = { .path = path, .elf = elf, .error = error };
-    if (!elf) {
-        error_no_memory(error);
-        return NULL;
-    }
+    if (!elf)
+        return error_null(error);
     reader.bytes = elf->bytes = file_read(path, FILE_BYTES_MAX, &reader.size, error);
     if (elf->bytes && !read_sections(&reader))
         return elf;
