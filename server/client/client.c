@@ -1,7 +1,6 @@
 /* client.c - sends HTTP/1.1 requests to one server on this machine, see client.h */
 #include "server/client/client.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -14,6 +13,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
+#include "common/base/tcp.h"
 #include "common/service/support/endpoint.h"
 
 #define KEPT_MAX 16
@@ -24,8 +24,7 @@
 union address {
     struct sockaddr any;
     struct sockaddr_un path;
-    struct sockaddr_in v4;
-    struct sockaddr_in6 v6;
+    union ip_address ip;
 };
 
 struct client {
@@ -56,19 +55,11 @@ static bool take_path(struct client *client, const char *path)
 static bool take_endpoint(struct client *client, const char *text)
 {
     struct endpoint endpoint;
-    union address *address = &client->address;
     if (!endpoint_parse(text, &endpoint))
         return false;
-    uint16_t port = htons((uint16_t)endpoint.port);
-    if (endpoint.family == AF_INET6) {
-        address->v6 = (struct sockaddr_in6){ .sin6_family = AF_INET6, .sin6_port = port };
-        client->address_bytes = sizeof address->v6;
-        return inet_pton(AF_INET6, endpoint.host, &address->v6.sin6_addr) == 1;
-    }
-    address->v4 = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = port };
-    client->address_bytes = sizeof address->v4;
     const char *host = strcmp(endpoint.host, "localhost") ? endpoint.host : "127.0.0.1";
-    return inet_pton(AF_INET, host, &address->v4.sin_addr) == 1;
+    client->address_bytes = ip_address_parse(host, endpoint.port, &client->address.ip);
+    return client->address_bytes;
 }
 
 static int prepare(struct client *client, const char *address, const char *headers, struct problem *problem)

@@ -25,18 +25,10 @@ static bool has_same_text(const struct note *one, const struct note *other)
     return length == other_length && !memcmp(text, other_text, length);
 }
 
-static bool has_tag(const struct note *note, const struct tag *tag)
-{
-    for (size_t i = 0; i < note->tag_count; i++)
-        if (!strcmp(note->tags[i].name, tag->name) && !strcmp(note->tags[i].value, tag->value))
-            return true;
-    return false;
-}
-
 static bool has_same_tags(const struct note *one, const struct note *other)
 {
     for (size_t i = 0; i < one->tag_count; i++)
-        if (!has_tag(other, &one->tags[i]))
+        if (!note_has_tag(other, &one->tags[i]))
             return false;
     return one->tag_count == other->tag_count;
 }

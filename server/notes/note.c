@@ -268,3 +268,11 @@ size_t note_written_bytes(const struct note *note, struct buffer *scratch)
     write_model(scratch, note);
     return scratch->length + strlen(vector_label) + vector_base64_bytes(note->dimensions);
 }
+
+bool note_has_tag(const struct note *note, const struct tag *tag)
+{
+    for (size_t i = 0; i < note->tag_count; i++)
+        if (!strcmp(note->tags[i].name, tag->name) && !strcmp(note->tags[i].value, tag->value))
+            return true;
+    return false;
+}

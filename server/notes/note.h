@@ -96,5 +96,6 @@ void tags_write(struct buffer *buffer, const struct tag *tags, size_t count);
 bool note_has_lists(const struct note *note);
 /* The note for releases that know no lists: each tag has its first value. They lie in `firsts`. */
 struct note note_without_lists(const struct note *note, struct tag firsts[NOTE_TAG_NAMES_MAX]);
+bool note_has_tag(const struct note *note, const struct tag *tag);
 
 #endif

@@ -7,6 +7,7 @@
 
 #include <math.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "server/notes/geometry.h"
 
@@ -138,19 +139,9 @@ static void visit(const char *place, struct visitor *visitor)
     walk_geometry(&(struct walk){ .reader = json_reader_of(place, strlen(place)), .visitor = visitor });
 }
 
-static double lesser(double a, double b)
-{
-    return a < b ? a : b;
-}
-
-static double greater(double a, double b)
-{
-    return a > b ? a : b;
-}
-
 static struct box box_around(struct point a, struct point b)
 {
-    return (struct box){ lesser(a.x, b.x), lesser(a.y, b.y), greater(a.x, b.x), greater(a.y, b.y) };
+    return (struct box){ MIN(a.x, b.x), MIN(a.y, b.y), MAX(a.x, b.x), MAX(a.y, b.y) };
 }
 
 /* ---- Bounds ---- */
@@ -171,14 +162,14 @@ static bool is_empty(const struct box *box)
 static void widen(struct box *box, struct box by)
 {
     if (!is_empty(&by))
-        *box = (struct box){ lesser(box->west, by.west), lesser(box->south, by.south), greater(box->east, by.east),
-                             greater(box->north, by.north) };
+        *box = (struct box){ MIN(box->west, by.west), MIN(box->south, by.south), MAX(box->east, by.east),
+                             MAX(box->north, by.north) };
 }
 
 static void bound_box(struct bounding *bounding, struct box box)
 {
-    widen(&bounding->western, (struct box){ greater(box.west, -180), box.south, lesser(box.east, 0), box.north });
-    widen(&bounding->eastern, (struct box){ greater(box.west, 0), box.south, lesser(box.east, 180), box.north });
+    widen(&bounding->western, (struct box){ MAX(box.west, -180), box.south, MIN(box.east, 0), box.north });
+    widen(&bounding->eastern, (struct box){ MAX(box.west, 0), box.south, MIN(box.east, 180), box.north });
 }
 
 static void bound_edge(struct visitor *visitor, struct point from, struct point to, bool is_of_ring)
@@ -209,8 +200,8 @@ bool place_box(const char *place, struct box *box)
     size_t count = place_bounds(place, bounds);
     *box = bounds[0];
     if (count == 2)
-        *box = (struct box){ bounds[1].west, lesser(box->south, bounds[1].south), box->east,
-                             greater(box->north, bounds[1].north) };
+        *box = (struct box){ bounds[1].west, MIN(box->south, bounds[1].south), box->east,
+                             MAX(box->north, bounds[1].north) };
     return count;
 }
 

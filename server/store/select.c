@@ -269,18 +269,10 @@ static bool scan_narrowest(struct scan *scan, const struct filter *filter, size_
     }
 }
 
-static bool has_tag(const struct note *note, const struct tag *tag)
-{
-    for (size_t i = 0; i < note->tag_count; i++)
-        if (!strcmp(note->tags[i].name, tag->name) && !strcmp(note->tags[i].value, tag->value))
-            return true;
-    return false;
-}
-
 bool select_passes(const struct filter *filter, const struct note *note)
 {
     for (size_t i = 0; i < filter->tag_count; i++)
-        if (!has_tag(note, &filter->tags[i]))
+        if (!note_has_tag(note, &filter->tags[i]))
             return false;
     if ((filter->period && (!note->time || !period_meets(&note->period, filter->period))) ||
         (filter->created && !period_has_writing(filter->created, note->created_us)) ||

@@ -56,10 +56,7 @@ static const char *observed_status(const char *recorded, json_object *resources)
 static bool is_settled(const char *status)
 {
     static const char *const settled[] = { "running", "stopped", "degraded", "starting" };
-    for (size_t i = 0; i < ARRAY_COUNT(settled); i++)
-        if (!strcmp(status, settled[i]))
-            return true;
-    return false;
+    return text_is_among(status, settled, ARRAY_COUNT(settled));
 }
 
 /* The status to show. If the record says "deploying" and no process holds its lease, the work was interrupted. */

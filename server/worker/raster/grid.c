@@ -12,6 +12,7 @@
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/text.h"
 
 #define EDGE_DEGREES 1e-12 /* around a box, for what rounding moves off its edges */
 #define BIAS_PIXELS 1e-9
@@ -77,10 +78,7 @@ static bool is_cylindrical(OGRSpatialReferenceH system)
         SRS_PT_EQUIRECTANGULAR, SRS_PT_MILLER_CYLINDRICAL,
     };
     const char *projection = OSRGetAttrValue(system, "PROJECTION", 0);
-    for (size_t i = 0; projection && i < ARRAY_COUNT(projections); i++)
-        if (!strcmp(projection, projections[i]))
-            return true;
-    return false;
+    return text_is_among(projection, projections, ARRAY_COUNT(projections));
 }
 
 /* From one longitude to the next in a cylindrical system; or 0. The map ends within at most one of two such steps. */

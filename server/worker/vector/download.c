@@ -6,6 +6,7 @@
 #include <pthread.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "common/base/buffer.h"
@@ -112,11 +113,6 @@ static int64_t load_kept_file(struct download *download)
     return age_s < 0 ? 0 : download->refresh_s - age_s;
 }
 
-static int64_t lesser(int64_t a, int64_t b)
-{
-    return a < b ? a : b;
-}
-
 static void *refresh(void *context)
 {
     struct download *download = context;
@@ -134,8 +130,8 @@ static void *refresh(void *context)
     }
     download->problem = has_failed ? problem : (struct problem){ 0 };
     download->due_ms =
-        clock_monotonic_ms() + 1000 * (has_failed ? lesser(download->retry_s, download->refresh_s) : fresh_s);
-    download->retry_s = has_failed ? lesser(2 * download->retry_s, RETRY_MAX_S) : RETRY_MIN_S;
+        clock_monotonic_ms() + 1000 * (has_failed ? MIN(download->retry_s, download->refresh_s) : fresh_s);
+    download->retry_s = has_failed ? MIN(2 * download->retry_s, RETRY_MAX_S) : RETRY_MIN_S;
     download->is_fetching = false;
     pthread_cond_broadcast(&download->changed);
     pthread_mutex_unlock(&download->mutex);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/text.h"
 #include "server/notes/parameters.h"
 
 #define GEOJSON_MEDIA_TYPE "application/geo+json"
@@ -38,10 +39,7 @@ static bool parse_id(const char *text, int64_t *id)
 
 static bool is_own(const char *name)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(own_parameters); i++)
-        if (!strcmp(name, own_parameters[i]))
-            return true;
-    return false;
+    return text_is_among(name, own_parameters, ARRAY_COUNT(own_parameters));
 }
 
 static int refuse_name(const struct fields *fields, struct problem *problem)
