@@ -7,6 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/api/rest.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/api/query.h"
@@ -162,16 +163,9 @@ static json_object *parse(const struct aws_request *request, const struct memori
                           bool *no_memory)
 {
     *no_memory = false;
-    if (request->service->protocol != AWS_PROTOCOL_JSON)
-        return xml_to_json(response->body, response->body_bytes, no_memory);
-    if (!response->body_bytes)
-        return json_object_new_object();
-    json_object *document = json_tokener_parse(response->body);
-    if (!json_object_is_type(document, json_type_object)) {
-        json_object_put(document);
-        return NULL;
-    }
-    return document;
+    if (request->service->protocol == AWS_PROTOCOL_JSON)
+        return rest_parse(response);
+    return xml_to_json(response->body, response->body_bytes, no_memory);
 }
 
 static struct memories_error_detail make_error(struct memories_call *call, const struct aws_request *request,

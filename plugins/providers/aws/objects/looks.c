@@ -36,17 +36,6 @@ static int32_t add_recorded(const struct objects *objects, struct snapshot *snap
     return code;
 }
 
-static int add_missing(json_object *names, json_object *more)
-{
-    int failed = 0;
-    for (size_t i = 0; i < json_count(more); i++) {
-        const char *name = json_string_at(more, i);
-        if (name && !json_has_string(names, name))
-            failed |= json_add_string(names, name);
-    }
-    return failed;
-}
-
 /* Takes a list once for each name that any object has for it, however many objects have the same. */
 static int32_t add_each(const struct objects *objects, struct snapshot *snapshot, const struct kind *kind)
 {
@@ -54,8 +43,8 @@ static int32_t add_each(const struct objects *objects, struct snapshot *snapshot
     int failed = !names;
     for (size_t i = 0; i < objects->count; i++)
         if (objects->items[i].kind == kind)
-            failed |= add_missing(names, json_get_array(objects->items[i].inputs, kind->listed_by_each)) |
-                      add_missing(names, json_get_array(objects->items[i].outputs, kind->listed_by_each));
+            failed |= json_add_missing(names, json_get_array(objects->items[i].inputs, kind->listed_by_each)) |
+                      json_add_missing(names, json_get_array(objects->items[i].outputs, kind->listed_by_each));
     return failed ? plugin_no_memory(objects->call)
                   : snapshot_add_each(snapshot, aws_of(objects), objects->region, kind->list, names);
 }
