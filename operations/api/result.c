@@ -53,8 +53,15 @@ static void *document_new(size_t size, json_object *json, memories_error **error
         return document;
     json_object_put(json);
     free(document);
-    error_no_memory(error);
-    return NULL;
+    return error_null(error);
+}
+
+/* Frees what document_new has returned, or NULL. */
+static void document_free(void *result)
+{
+    if (result)
+        document_clear(result);
+    free(result);
 }
 
 /* The document of any result. NULL has no fields. */
@@ -90,10 +97,7 @@ memories_deployment *deployment_new(json_object *json, memories_error **error)
 
 void memories_deployment_free(memories_deployment *deployment)
 {
-    if (!deployment)
-        return;
-    document_clear(&deployment->document);
-    free(deployment);
+    document_free(deployment);
 }
 
 const char *memories_deployment_json(const memories_deployment *deployment)
@@ -212,8 +216,7 @@ memories_deployment_list *deployment_list_new(json_object *array, memories_error
     if (list->items)
         return list;
     memories_deployment_list_free(list);
-    error_no_memory(error);
-    return NULL;
+    return error_null(error);
 }
 
 size_t memories_deployment_list_count(const memories_deployment_list *list)
@@ -237,9 +240,8 @@ void memories_deployment_list_free(memories_deployment_list *list)
         return;
     for (size_t i = 0; list->items && i < memories_deployment_list_count(list); i++)
         document_clear(&list->items[i].document);
-    document_clear(&list->document);
     free(list->items);
-    free(list);
+    document_free(list);
 }
 
 /* ---- Cluster status ---- */
@@ -251,10 +253,7 @@ memories_cluster_status *cluster_status_new(json_object *json, memories_error **
 
 void memories_cluster_status_free(memories_cluster_status *status)
 {
-    if (!status)
-        return;
-    document_clear(&status->document);
-    free(status);
+    document_free(status);
 }
 
 const char *memories_cluster_status_json(const memories_cluster_status *status)
@@ -314,10 +313,7 @@ memories_services *services_new(json_object *array, memories_error **error)
 
 void memories_services_free(memories_services *services)
 {
-    if (!services)
-        return;
-    document_clear(&services->document);
-    free(services);
+    document_free(services);
 }
 
 const char *memories_services_json(const memories_services *services)
@@ -388,9 +384,8 @@ void memories_metrics_free(memories_metrics *metrics)
 {
     if (!metrics)
         return;
-    document_clear(&metrics->document);
     free(metrics->names);
-    free(metrics);
+    document_free(metrics);
 }
 
 const char *memories_metrics_json(const memories_metrics *metrics)
