@@ -14,6 +14,7 @@
 #include "cli/terminal/table.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/base/variadic.h"
 #include "common/product/wrap.h"
 
 enum { JSON_FORM = JSON_C_TO_STRING_NOSLASHESCAPE, DEPTH_MAX = 128 };
@@ -210,14 +211,8 @@ void report_advice(const struct program *program, const char *format, ...)
 {
     if (program_has(program, OPTION_QUIET) || program_has(program, OPTION_JSON))
         return;
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
-    va_list arguments;
-    va_start(arguments, format);
-    vfprintf(out, format, arguments);
-    va_end(arguments);
-    fputc('\n', out);
-    wrap_end(&wrap);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
+    wrap_printf(stderr, "%s\n", text ? text : "out of memory");
 }
 
 /* ---- Results ---- */

@@ -6,21 +6,16 @@
 #include <stdio.h>
 
 #include "agent/base/text.h"
+#include "common/base/cleanup.h"
+#include "common/base/variadic.h"
 #include "common/product/wrap.h"
 
 /* Writes a line to standard error, and returns false. */
 PRINTF_LIKE(1, 2) static inline bool complain(const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
     fflush(stdout);
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
-    fputs("memories-agent: ", out);
-    vfprintf(out, format, arguments);
-    fputs("\n", out);
-    wrap_end(&wrap);
-    va_end(arguments);
+    wrap_printf(stderr, "memories-agent: %s\n", text ? text : "out of memory");
     return false;
 }
 

@@ -3,11 +3,11 @@
 
 #include <errno.h>
 #include <getopt.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/variadic.h"
 #include "common/product/wrap.h"
 #include "common/service/program/sockets.h"
 
@@ -24,15 +24,8 @@ __attribute__((noreturn)) static void point_to_help(void)
 
 void wrong_usage(const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    struct wrap wrap;
-    FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);
-    fprintf(out, "%s: ", program_invocation_short_name);
-    vfprintf(out, format, arguments);
-    fputs("\n", out);
-    wrap_end(&wrap);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
+    wrap_printf(stderr, "%s: %s\n", program_invocation_short_name, text ? text : "out of memory");
     point_to_help();
 }
 
