@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "common/base/io.h"
 
@@ -26,4 +27,15 @@ size_t node_jobs_failed(const struct node_job *nodes, size_t count)
     for (size_t i = 0; i < count; i++)
         failed += nodes[i].result != MEMORIES_OK;
     return failed;
+}
+
+void node_detach(void)
+{
+    if (chdir("/") || setsid() < 0)
+        _exit(1);
+    int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+    for (int fd = STDIN_FILENO; null >= 0 && fd <= STDERR_FILENO; fd++)
+        dup2(null, fd);
+    if (null >= 0)
+        close(null);
 }

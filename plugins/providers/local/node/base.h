@@ -35,6 +35,10 @@ size_t node_jobs_failed(const struct node_job *nodes, size_t count);
 
 /* The address of a socket in an open directory. It goes by /proc, because it can have 107 bytes only. */
 struct sockaddr_un node_socket_address(int directory, const char *name);
+/* Leaves the terminal, standard output and the working directory, which would prevent its file system from being
+ * unmounted. */
+void node_detach(void);
+
 /* Writes to a file in place, for /proc and cgroups. */
 int node_write_file(int directory, const char *path, const char *content);
 

@@ -66,20 +66,6 @@ static int report(int fd, const struct problem *error)
 
 /* --- the supervisor's side -------------------------------------------------------------------------------------- */
 
-/* Closes the launcher's descriptors in the supervisor, which has no terminal and no standard output. */
-static void detach(struct launch *launch)
-{
-    close(launch->change);
-    if (chdir("/") || setsid() < 0)
-        _exit(1);
-    prctl(PR_SET_CHILD_SUBREAPER, 1);
-    int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-    for (int fd = STDIN_FILENO; null >= 0 && fd <= STDERR_FILENO; fd++)
-        dup2(null, fd);
-    if (null >= 0)
-        close(null);
-}
-
 static struct supervisor *begin(struct launch *launch, pid_t host_pid, struct problem *error)
 {
     if (launch->definition.namespaces &&
@@ -123,7 +109,9 @@ static int supervise(struct launch *launch, int go, int answer)
     if (read(go, &host_pid, sizeof host_pid) != (ssize_t)sizeof host_pid)
         return 1;
     close(go);
-    detach(launch);
+    close(launch->change); /* it is the launcher's */
+    node_detach();
+    prctl(PR_SET_CHILD_SUBREAPER, 1);
     struct supervisor *supervisor = begin(launch, host_pid, &error);
     report(answer, supervisor ? NULL : &error);
     close(answer);

@@ -66,19 +66,6 @@ static int32_t make_namespaces(const char *path, struct problem *error)
     return namespace_mount_run(opened, deployment, error);
 }
 
-/* Leaves the terminal, standard output and the working directory, which would prevent its file system from being
- * unmounted. */
-static void detach(void)
-{
-    if (chdir("/") || setsid() < 0)
-        _exit(1);
-    int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-    for (int fd = STDIN_FILENO; null >= 0 && fd <= STDERR_FILENO; fd++)
-        dup2(null, fd);
-    if (null >= 0)
-        close(null);
-}
-
 /* Each relayed connection takes two descriptors. */
 static void allow_descriptors(void)
 {
@@ -100,7 +87,7 @@ static int hold(const char *path, int directory, int ready)
     }
     if (make_namespaces(path, &error))
         return complain(&error);
-    detach();
+    node_detach();
     allow_descriptors();
     if (write(ready, "", 1) != 1)
         return 1;
