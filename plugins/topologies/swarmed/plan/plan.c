@@ -1,5 +1,4 @@
 /* plan.c - a swarmed configuration to its spec: the checks that no schema can say, and the engines' bootstrap */
-#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,6 +8,7 @@
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
+#include "sdk/kit/block.h"
 #include "sdk/kit/spec.h"
 
 #define MANAGERS_DEFAULT 3
@@ -74,35 +74,17 @@ static int32_t check_bounds(const struct wish *wish)
     return MEMORIES_OK;
 }
 
-/* One block's first address and the bits of its prefix. */
-static bool read_block(const char *text, uint32_t *address, uint32_t *mask)
-{
-    char network[INET_ADDRSTRLEN];
-    size_t length = text ? strcspn(text, "/") : sizeof network;
-    struct in_addr parsed;
-    if (length >= sizeof network || text[length] != '/')
-        return false;
-    memcpy(network, text, length);
-    network[length] = '\0';
-    if (inet_pton(AF_INET, network, &parsed) != 1)
-        return false;
-    long prefix = strtol(text + length + 1, NULL, 10);
-    *address = ntohl(parsed.s_addr);
-    *mask = prefix <= 0 ? 0 : 0xffffffffu << (32 - prefix);
-    return true;
-}
-
 static int32_t check_address_pool(const struct wish *wish)
 {
     struct memories_call *call = wish->spec->call;
     const char *cidr = json_get_string(json_get_object(wish->spec->config, "network"), "cidr");
-    uint32_t pool, pool_mask, network, network_mask;
-    if (!read_block(wish->address_pool, &pool, &pool_mask) || (pool_mask & ~(0xffffffffu << (32 - POOL_SUBNET_PREFIX))))
+    struct block pool, network;
+    if (!block_parse(wish->address_pool, &pool) || pool.prefix > POOL_SUBNET_PREFIX)
         return plugin_fail(call, MEMORIES_INVALID, "config.swarm.address_pool",
                            "choose a private block such as " ADDRESS_POOL,
                            "expected a block of IPv4 addresses of /%d or larger, found \"%s\"", POOL_SUBNET_PREFIX,
                            wish->address_pool);
-    if (!read_block(cidr, &network, &network_mask) || (pool ^ network) & pool_mask & network_mask)
+    if (!block_parse(cidr, &network) || !block_overlaps(pool, network))
         return MEMORIES_OK;
     return plugin_fail(call, MEMORIES_INVALID, "config.swarm.address_pool",
                        "choose another address_pool, or another network.cidr",
