@@ -50,11 +50,11 @@ config:
     files: [{path: "%c/a b", content: "yes\n  1: 2\n\n# end", mode: "0600"}]
     services:
       - name: show
-        command: [sh, -c, 'echo "$ANSWER|$PASSWORD|$TOKEN|$LINES|" | tr "\n" ,; echo; exec sleep 100000', "1e3", "~", ""]
+        command: [sh, -c, 'echo "$ANSWER|$PASSWORD|$TOKEN|$LINES|" | tr "\n9" ,n; echo; exec sleep 100000', "1e3", "~", ""]
         environment: {ANSWER: "yes", PASSWORD: hunter2-of-work, TOKEN: "secret:token", LINES: " a: b\n2026-02-25\n"}
 END
 printf '0123456789' >"$test_dir/token"
-shown='yes|hunter2-of-work|0123456789| a: b,2026-02-25,|,'
+shown='yes|hunter2-of-work|012345678n| a: b,2026-02-25,|,' # logs would hide the token itself
 # shows NAME TEXT - whether its workload has printed that line last
 shows() { memories logs "$1" --lines 1 | finds -xF "node1 | $2"; }
 
@@ -109,7 +109,7 @@ expect 3 memories deploy "$test_dir/work.yaml"
 contains "$err" "config.workload.services[0].command[5]: this stands for a value of $id, which is not on record here"
 expect 4 memories export work
 expect 0 memories --quiet deploy "$test_dir/revealed.yaml" --secret "token=$test_dir/token"
-wait_until 10 shows work "$(echo "$shown" | sed 's/hunter2-of-work/new 1/; s/0123456789/abc/')"
+wait_until 10 shows work "$(echo "$shown" | sed 's/hunter2-of-work/new 1/; s/012345678n/abc/')"
 expect 0 memories --quiet delete work
 
 # ---- a swarm ----

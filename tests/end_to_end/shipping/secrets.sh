@@ -83,9 +83,15 @@ equal "$(memories run a -- printenv KEY </dev/null)" 'hush @/key'
 
 echo "a later update knows the secrets on record; an exception ships a file, but not by a wildcard"
 printf '%s\n' '!/.env' '!sub/*' '!.env.prod*' >.memoriesignore
-expect 0 memories update a memories.yaml
+expect 0 memories update a memories.yaml --set workload.backup=null
 equal "$(shipped | sed 's,./.env ,,; s,./.env.production ,,')" "$harmless"
 contains "$(shipped)" "./.env ./.env.example ./.env.local.sample ./.env.production "
+
+echo "the file of a backup's passphrase is left out, before the name is found to be taken"
+echo "backup's phrase" >sealing
+expect 0 memories backup a ../a.backup --passphrase-file sealing
+if memories deploy memories.yaml --from ../a.backup --passphrase-file sealing 2>../told; then fail "deployed twice"; fi
+says ../told sealing
 
 echo "another deployment from this directory knows them too, and a failed one keeps no secret in its logs"
 echo "state's phrase" >phrase
