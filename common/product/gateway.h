@@ -9,6 +9,9 @@
 #define GATEWAY_PROGRAM "memories-gateway"
 #define GATEWAY_SERVICE "memories-gateway"
 
+/* Its lines of log that begin so are about one request each. Errors and statuses quote only the others. */
+#define GATEWAY_REQUEST_LINE "request "
+
 /* A balancer checks this port; memories reads the gateway's state there. */
 #define GATEWAY_CHECK_PORT 8436
 #define GATEWAY_CHECK_PATH "/healthz"

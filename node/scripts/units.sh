@@ -81,7 +81,10 @@ last_lines() {
         cause=$(tail -c 262144 "$1" | grep -a -e '^panic: ' -e '^fatal error: ' | tail -n 1)
         [ -z "$cause" ] || tail -n "$lines" "$1" | grep -aqF -e "$cause" || printf '%s\n...\n' "$cause"
     fi
-    tail -n "$lines" "$1" | tr -d '\000' # text that has expired on `local`
+    case $1 in
+    */memories-gateway.log) tail -n 10000 "$1" | grep -av '^request ' | tail -n "$lines" ;;
+    *) tail -n "$lines" "$1" ;;
+    esac | tr -d '\000' # text that has expired on `local`
 }
 
 # The unit's processes, and the first ones of the system's services that it wants.

@@ -1,8 +1,9 @@
-"""Tells the node gateway, if there is one, to hold requests, to drain, and to serve again."""
+"""Tells the node gateway, if there is one, to hold requests, to drain, and to serve again; and limits its log."""
 import os
 import socket
 import subprocess
-from contextlib import ExitStack
+import time
+from contextlib import ExitStack, suppress
 
 from .base import spawn
 from .layout import GATEWAY, Layout
@@ -12,6 +13,7 @@ from .settings import Settings
 
 ANSWER_S = 40  # The gateway waits 30 s for the requests that are open.
 HOLD_S = 60  # The sender may have ended before it has restarted the programs.
+LOG_BYTES_MAX = 50 << 20
 
 
 def prepare_control(node: Node) -> None:
@@ -34,6 +36,15 @@ def prepare_certificates(node: Node, settings: Settings) -> None:
         subprocess.call(["chown", "-fhR", str(node.accounts.uid_of(GATEWAY)), directory])
         if not os.path.lexists(path):
             os.symlink(directory, path)
+
+
+def limit_log(layout: Layout) -> None:
+    """logrotate's own timer is daily, and a day's requests can fill a disk. memories-node rotates as it writes."""
+    while layout.has_systemd:
+        time.sleep(10)
+        with suppress(OSError):
+            if os.path.getsize(f"{layout.log}/{GATEWAY}.log") > LOG_BYTES_MAX:
+                subprocess.call(["logrotate", f"/etc/logrotate.d/{layout.stem}"], stderr=subprocess.DEVNULL)
 
 
 def tell_gateway(layout: Layout, order: str, stack: ExitStack) -> str:

@@ -15,7 +15,7 @@ from typing import IO, Callable
 from .base import Answer, Document, Refusal, digest_of, parse, remove, require, spawn
 from .database import keep_postgresql
 from .files import put_files
-from .gateway import drain, end_drain, hold, prepare_certificates, prepare_control
+from .gateway import drain, end_drain, hold, limit_log, prepare_certificates, prepare_control
 from .jobs import JobRecords, listen_for_runners
 from .launchers import listen_for_launchers
 from .layout import Layout
@@ -259,6 +259,7 @@ class Handler:
         listen_for_runners(node, self.timetable.records)
         self.sweep()
         spawn(self.sweep_regularly)
+        spawn(limit_log, node.layout)
         if data_lack_release(node) and node.update_lock.acquire():
             self.task = Task("", Update(node, self.versions, node.state.settings, Occasion()))
             spawn(self.catch_up, self.task.update)

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/text.h"
+#include "common/product/gateway.h"
 #include "common/product/log_header.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -13,6 +15,7 @@
 #include "operations/session/log_request.h"
 
 #define LINES_SHOWN 10
+#define GATEWAY_LINES_READ 1000 /* most are about requests */
 #define BYTES_MAX (1u << 20)
 /* The lines of each service cost a request to every node. */
 #define SERVICES_ASKED_MAX 5
@@ -48,15 +51,16 @@ static const char *find_last_lines(const char *text)
     return at;
 }
 
-/* The same lines without the time before each, and without a newline at the end. New string. */
-static char *strip_times(const char *lines)
+/* The same lines without the time before each, a gateway's requests, and a newline at the end. New string. */
+static char *strip_lines(const char *lines, bool is_gateway)
 {
     struct buffer text = { 0 };
     while (*lines) {
         size_t length = strcspn(lines, "\n");
         size_t time = strspn(lines, "0123456789"); /* the length of the time before each line */
         size_t skipped = time && lines[time] == ' ' ? time + 1 : 0;
-        buffer_printf(&text, "%s%.*s", text.length ? "\n" : "", (int)(length - skipped), lines + skipped);
+        if (!is_gateway || !text_begins_with(lines + skipped, GATEWAY_REQUEST_LINE))
+            buffer_printf(&text, "%s%.*s", text.length ? "\n" : "", (int)(length - skipped), lines + skipped);
         lines += length + (lines[length] == '\n');
     }
     return buffer_take(&text);
@@ -68,8 +72,9 @@ static char *read_last_lines(struct session *session, const char *service)
     /* A topology without timestamps can't select one service either. */
     if (!service_logs_has(session) || !json_get_bool(session->topology->description, "log_timestamps", false))
         return NULL;
+    bool is_gateway = !strcmp(service, GATEWAY_SERVICE);
     const struct log_request wanted = {
-        .lines = LINES_SHOWN, .timestamps = true, .service = service, .one_task = true
+        .lines = is_gateway ? GATEWAY_LINES_READ : LINES_SHOWN, .timestamps = true, .service = service, .one_task = true
     };
     struct words taken = { 0 };
     AUTO_SERVICE_LOGS struct service_logs services = { 0 };
@@ -77,7 +82,8 @@ static char *read_last_lines(struct session *session, const char *service)
     if (!service_logs_open(&services, session, &wanted, take, &taken, &ignored))
         service_logs_ask(&services, &taken.is_full, &ignored);
     AUTO_FREE char *words = buffer_take(&taken.text);
-    return words && *words ? filter_text(session, strip_times(find_last_lines(words))) : NULL;
+    AUTO_FREE char *lines = words ? strip_lines(words, is_gateway) : NULL;
+    return lines && *lines ? filter_text(session, strdup(find_last_lines(lines))) : NULL;
 }
 
 /* ---- In an error ---- */

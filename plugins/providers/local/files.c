@@ -13,6 +13,9 @@
 #include "common/base/io.h"
 #include "common/base/text.h"
 
+#define TAIL_BYTES (256 << 10)
+#define LAST_LINES_BYTES 4095
+
 /* Nothing that the provider reads is larger: node.json carries at most a node's bootstrap. */
 #define FILE_BYTES_MAX ((size_t)64 << 20)
 
@@ -39,29 +42,39 @@ char *local_file_read(const char *path, size_t *bytes, struct problem *problem)
     return content;
 }
 
-char *local_file_last_lines(const char *path, size_t lines)
+/* The file's last TAIL_BYTES, which may have NULs where text has expired. *got: how many there are. */
+static char *read_tail(const char *path, ssize_t *got)
 {
-    char tail[4096];
+    char *tail = calloc(1, TAIL_BYTES + 1);
     AUTO_FD int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NOFOLLOW | O_NONBLOCK);
-    off_t end = fd < 0 ? 0 : lseek(fd, 0, SEEK_END), size = sizeof tail - 1;
-    ssize_t got = end > 0 ? pread(fd, tail, (size_t)size, end > size ? end - size : 0) : 0;
-    while (got > 0 && strchr("\n\r ", tail[got - 1]))
-        got--;
-    if (got <= 0)
-        return NULL;
-    const char *start = tail + got;
-    while (start > tail && start[-1] && (start[-1] != '\n' || --lines))
+    off_t end = fd < 0 || !tail ? 0 : lseek(fd, 0, SEEK_END);
+    *got = end > 0 ? pread(fd, tail, TAIL_BYTES, end > TAIL_BYTES ? end - TAIL_BYTES : 0) : 0;
+    return tail;
+}
+
+char *local_file_last_lines(const char *path, size_t lines, const char *left_out)
+{
+    ssize_t got, kept = 0;
+    AUTO_FREE char *tail = read_tail(path, &got);
+    for (ssize_t at = 0, length; at < got; at += length) {
+        length = (ssize_t)strcspn(tail + at, "\n") + 1;
+        bool is_cut = !at && got == TAIL_BYTES;
+        memmove(tail + kept, tail + at, (size_t)length);
+        kept += left_out && (is_cut || text_begins_with(tail + kept, left_out)) ? 0 : length;
+    }
+    while (kept && strchr("\n\r ", tail[kept - 1]))
+        kept--;
+    ssize_t start = kept;
+    while (start && kept - start < LAST_LINES_BYTES && tail[start - 1] && (tail[start - 1] != '\n' || --lines))
         start--;
-    return strndup(start, (size_t)(tail + got - start));
+    return kept ? strndup(tail + start, (size_t)(kept - start)) : NULL;
 }
 
 char *local_file_find_line(const char *path, const char *const *beginnings)
 {
-    enum { tail_bytes = 256 << 10, line_bytes = 1000 };
-    AUTO_FREE char *tail = calloc(1, tail_bytes + 1);
-    AUTO_FD int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NOFOLLOW);
-    off_t end = fd < 0 || !tail ? 0 : lseek(fd, 0, SEEK_END);
-    ssize_t got = end > 0 ? pread(fd, tail, tail_bytes, end > tail_bytes ? end - tail_bytes : 0) : 0;
+    enum { line_bytes = 1000 };
+    ssize_t got;
+    AUTO_FREE char *tail = read_tail(path, &got);
     for (ssize_t at = got - 1; at >= 0; at--) {
         for (size_t i = 0; (!at || !tail[at - 1] || tail[at - 1] == '\n') && beginnings[i]; i++) {
             size_t length = strcspn(tail + at, "\n");
@@ -70,11 +83,6 @@ char *local_file_find_line(const char *path, const char *const *beginnings)
         }
     }
     return NULL;
-}
-
-char *local_file_last_line(const char *path)
-{
-    return local_file_last_lines(path, 1);
 }
 
 int32_t local_file_write(const char *path, const char *content, size_t bytes, mode_t mode, bool durable,

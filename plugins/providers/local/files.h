@@ -15,11 +15,9 @@ bool local_exists(const char *path);
 
 /* The content of a file, NUL-terminated, the caller's (free). MEMORIES_NOT_FOUND when there is no file. */
 char *local_file_read(const char *path, size_t *bytes, struct problem *problem);
-/* The last line that is not empty, or the end of a very long one; the caller's (free). NULL: there is no such line or
- * file. */
-char *local_file_last_line(const char *path);
-/* The last lines, up to `lines`, out of the file's last 4 KiB. */
-char *local_file_last_lines(const char *path, size_t lines);
+/* The last lines, up to `lines` and 4 KiB, without those that begin with `left_out` (or NULL); the caller's (free).
+ * NULL: there is no such line or file. */
+char *local_file_last_lines(const char *path, size_t lines, const char *left_out);
 /* The last line in the file's last 256 KiB that has one of these beginnings (ended by NULL); the caller's (free). NULL:
  * there is none. */
 char *local_file_find_line(const char *path, const char *const *beginnings);

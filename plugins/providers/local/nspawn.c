@@ -209,7 +209,7 @@ int32_t nspawn_write_seed(struct memories_call *call, json_object *definition, c
 uint32_t nspawn_state(const char *node_directory, struct problem *problem)
 {
     AUTO_FREE char *log = text_format("%s/log/" NODE_BOOT_LOG, node_directory);
-    AUTO_FREE char *said = log ? local_file_last_line(log) : NULL;
+    AUTO_FREE char *said = log ? local_file_last_lines(log, 1, NULL) : NULL;
     if (said && !strcmp(said, DONE))
         return MEMORIES_STATE_READY;
     if (!said || strncmp(said, SAID, strlen(SAID)) != 0)

@@ -4,6 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/gateway.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/node/node_client.h"
@@ -17,7 +18,8 @@ static char *read_last_lines(const char *directory, const char *service, const c
 {
     static const char *const crashes[] = { "panic: ", "fatal error: ", NULL };
     AUTO_FREE char *path = text_format("%s/log/%s.log", directory, service);
-    AUTO_FREE char *last = path ? local_file_last_lines(path, lines) : NULL;
+    const char *left_out = strcmp(service, GATEWAY_SERVICE) ? NULL : GATEWAY_REQUEST_LINE;
+    AUTO_FREE char *last = path ? local_file_last_lines(path, lines, left_out) : NULL;
     AUTO_FREE char *cause = last && ending && !strcmp(ending, "exit 2") ? local_file_find_line(path, crashes) : NULL;
     return cause && !strstr(last, cause) ? text_format("%s\n...\n%s", cause, last) : STEAL(last);
 }

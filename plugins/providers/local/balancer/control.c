@@ -45,7 +45,7 @@ static char *tell_master(const char *directory, const char *command)
 static int32_t fail_with_log(const char *directory, int32_t code, const char *message, struct problem *problem)
 {
     AUTO_FREE char *log = text_format("%s/log/" BALANCER_PROGRAM ".log", directory);
-    AUTO_FREE char *said = log ? local_file_last_lines(log, 3) : NULL;
+    AUTO_FREE char *said = log ? local_file_last_lines(log, 3, NULL) : NULL;
     problem_set(problem, code, "%s", message);
     problem_cause(problem, "%s", said ? said : "it has written nothing");
     problem_hint(problem, "it needs version 2.6 or later (haproxy -v), and nobody else may listen on its ports");
