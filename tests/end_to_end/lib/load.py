@@ -14,6 +14,8 @@ import threading
 import time
 import urllib.parse
 
+import http2
+
 PAUSE_S = 0.05
 PATIENCE_S = 150
 
@@ -26,6 +28,7 @@ parser.add_argument("--body", default="{}", help="of the writes; SERIAL in it be
 parser.add_argument("--written", help="a file for the numbers of the writes that have succeeded")
 parser.add_argument("--pause", type=float, default=PAUSE_S, help="seconds between two requests of a client")
 parser.add_argument("--patience", type=float, default=PATIENCE_S, help="seconds that a request may take")
+parser.add_argument("--http2", action="store_true", help="for https: in place of HTTP/1.1")
 options = parser.parse_args()
 url = urllib.parse.urlsplit(options.url)
 headers = {"Content-Type": "application/json"}
@@ -41,6 +44,8 @@ serials, written = itertools.count(), []
 
 
 def connect():
+    if options.http2:
+        return http2.Connection(url.hostname, url.port or 443, options.patience, context)
     if context:
         return http.client.HTTPSConnection(url.netloc, timeout=options.patience, context=context)
     return http.client.HTTPConnection(url.netloc, timeout=options.patience)
