@@ -82,7 +82,6 @@ kit_sources += %D%/site_name.h
 kit_sources += %D%/sites.h
 kit_sources += %D%/sites_orders.c
 kit_sources += %D%/sites_read.c
-kit_sources += %D%/sites_redirect.c
 kit_sources += %D%/sites_routes.c
 kit_sources += %D%/spec.c
 kit_sources += %D%/spec.h

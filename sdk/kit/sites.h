@@ -22,11 +22,6 @@ bool sites_lead_to(const struct spec *spec, int port);
 
 /* Checks the configuration's sites, and adds them as spec.load_balancer.sites. */
 int32_t sites_read(struct spec *spec, const struct balancer_options *options);
-/* For sites_read: normalizes a site's redirect_to; and when all are read, refuses loops. Then the first name of the
- * first site is one that serves, if there is any: checks and endpoints take it. */
-int32_t sites_read_redirect(struct spec *spec, json_object *site, const char *where);
-int32_t sites_settle_redirects(struct spec *spec);
-bool site_only_redirects(json_object *site);
 /* Adds their routes to "sites" of the gateways' settings, and their certificates to the plan. */
 void sites_add_routes(struct balancer_setup *plan, struct spec *spec, const struct balancer_options *options,
                       json_object *settings);
@@ -38,6 +33,8 @@ int32_t sites_add_orders(struct balancer_setup *plan, struct spec *spec, const s
 
 /* The sites of a spec's document, borrowed; or NULL. */
 json_object *sites_of(json_object *spec);
+/* Whether none of the names of such a site reaches its program. */
+bool site_only_redirects(json_object *site);
 /* The Host for checks of a port: a name of the first site that leads there. NULL if none does. */
 const char *sites_host_of(struct spec *spec, int port);
 

@@ -121,6 +121,86 @@ static int32_t read_name(struct reader *reader, json_object *site, const char *t
     return json_add_string(json_ensure_array(site, "names"), name) ? plugin_no_memory(call) : MEMORIES_OK;
 }
 
+/* ---- Redirects ---- */
+
+bool site_only_redirects(json_object *site)
+{
+    const char *target = json_get_string(site, "redirect_to");
+    return target && !json_has_string(json_get(site, "names"), target);
+}
+
+static int32_t read_redirect(struct spec *spec, json_object *site, const char *where)
+{
+    const char *target = json_get_string(site, "redirect_to");
+    int32_t code = target ? site_name_read(spec->call, target, where, &target) : MEMORIES_OK;
+    if (code || !target)
+        return code;
+    AUTO_JSON json_object *names = json_ref(json_get(site, "names"));
+    if (*target == '*')
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "write the one name at which visitors shall arrive",
+                           "a redirect can't lead to the wildcard %s", target);
+    if (json_count(names) == 1 && json_has_string(names, target))
+        return plugin_fail(spec->call, MEMORIES_INVALID, where, "add the names that shall lead there to `names`",
+                           "the site has no other name than %s, so nothing is redirected", target);
+    json_object *ordered = json_set_new_array(site, "names");
+    spec->failed |= (json_has_string(names, target) && json_add_string(ordered, target)) ||
+                    json_add_missing(ordered, names) || json_set_string(site, "redirect_to", target);
+    return spec->failed ? plugin_no_memory(spec->call) : MEMORIES_OK;
+}
+
+/* As a gateway chooses: the name or else its wildcard, and then the longest path. NULL: no site takes the request. */
+static json_object *find_site(struct spec *spec, const char *name, const char *path)
+{
+    json_object *sites = sites_of(spec->document), *found = NULL;
+    bool is_listed = false;
+    for (size_t i = 0; i < json_count(sites); i++)
+        is_listed |= json_has_string(json_get(json_at(sites, i), "names"), name);
+    spec->failed |= !is_listed && !(name = plugin_format(spec->call, "*%s", name + strcspn(name, ".")));
+    const char *found_rest = path; /* what follows the path of the site that was found */
+    for (size_t i = 0; name && i < json_count(sites); i++) {
+        const char *own = json_get_string(json_at(sites, i), "path"), *rest = own ? text_after(path, own) : path;
+        if (rest && (!*rest || *rest == '/') && rest >= found_rest &&
+            json_has_string(json_get(json_at(sites, i), "names"), name)) {
+            found = json_at(sites, i);
+            found_rest = rest;
+        }
+    }
+    return found;
+}
+
+/* A name that a request for this one and this path comes back to again and again; or NULL. */
+static const char *find_loop(struct spec *spec, const char *name, const char *path)
+{
+    for (size_t hops = 0; name && hops <= GATEWAY_SITES_MAX; hops++) {
+        json_object *site = find_site(spec, name, path);
+        const char *next = json_get_string(site, "redirect_to");
+        name = text_equals(next, name) && !site_only_redirects(site) ? NULL : next;
+    }
+    return name;
+}
+
+/* Refuses loops. Afterwards the first name of the first site is one that serves, if any does: checks and endpoints take
+ * that one. */
+static int32_t settle_redirects(struct spec *spec)
+{
+    json_object *sites = sites_of(spec->document);
+    size_t count = json_count(sites);
+    for (size_t i = 0; i < count * count; i++) { /* each target with each path */
+        const char *path = json_get_string(json_at(sites, i / count), "path");
+        const char *name = find_loop(spec, json_get_string(json_at(sites, i % count), "redirect_to"), path ? path : "");
+        if (name)
+            return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.sites",
+                               "list the name that shall serve in a site whose redirect_to is that name, or absent",
+                               "the redirects make a loop: %s%s leads back to itself", name, path ? path : "");
+    }
+    for (size_t i = 0; count--;) /* those that only redirect go to the end */
+        if (site_only_redirects(json_at(sites, i)))
+            spec->failed |= json_add(sites, json_ref(json_at(sites, i))) || json_object_array_del_idx(sites, i, 1);
+        else
+            i++;
+    return MEMORIES_OK;
+}
+
 /* ---- All of it ---- */
 
 /* "/api/" is "/api", and "/" is no path. */
@@ -149,7 +229,7 @@ static int32_t read_site(struct reader *reader, json_object *asked, size_t index
     int32_t code = path && *path ? read_path(reader->spec, path, site, where) : MEMORIES_OK;
     for (size_t i = 0; !code && i < json_count(names); i++)
         code = read_name(reader, site, json_string_at(names, i), plugin_format(call, "%s.names[%zu]", where, i));
-    if (code || (code = sites_read_redirect(reader->spec, site, plugin_format(call, "%s.redirect_to", where))))
+    if (code || (code = read_redirect(reader->spec, site, plugin_format(call, "%s.redirect_to", where))))
         return code;
     return read_port(reader, asked, site, where);
 }
@@ -173,6 +253,6 @@ int32_t sites_read(struct spec *spec, const struct balancer_options *options)
     for (size_t i = 0; !code && i < json_count(listed); i++)
         code = read_site(&reader, json_at(listed, i), i);
     if (!code)
-        code = sites_settle_redirects(spec);
+        code = settle_redirects(spec);
     return !code && spec->failed ? plugin_no_memory(spec->call) : code;
 }
