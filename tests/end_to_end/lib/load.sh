@@ -10,7 +10,7 @@ build_shop() {
 # begin_load URL [OPTION OF load.py…]: returns when all clients are at work
 begin_load() {
     rm -f "$test_dir/load.ready"
-    setpriv --pdeathsig KILL python3 "$srcdir/tests/end_to_end/lib/load.py" --ready "$test_dir/load.ready" "$@" \
+    setpriv --pdeathsig KILL python3 -B "$srcdir/tests/end_to_end/lib/load.py" --ready "$test_dir/load.ready" "$@" \
         >"$test_dir/load.json" &
     load_pid=$!
     wait_until 160 test -e "$test_dir/load.ready"

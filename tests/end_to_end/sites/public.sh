@@ -48,8 +48,8 @@ echo >>body
 equal "$(tell '%{http_code}' --http1.1 -H 'Expect: 100-continue' --data-binary @body https://shop.test/large)" 413
 logins() { for visitor; do by_cdn "$visitor" -o /dev/null -w '%{http_code} ' https://shop.test/login; done; }
 equal "$(logins 203.0.113.1 203.0.113.1 203.0.113.1 203.0.113.2)" "200 200 429 200 "
-encoding() { tell '%header{content-encoding}' -H 'Accept-Encoding: gzip' https://pages.shop.test/; }
-equal "$(encoding)" gzip
+is_encoded() { [ "$(tell '%header{content-encoding}' -H 'Accept-Encoding: gzip' https://pages.shop.test/)" = "$1" ]; }
+expect 0 is_encoded gzip
 
 echo "only the CDN can tell a visitor's address and scheme"
 equal "$(by_cdn '10.0.0.1, 203.0.113.77, 198.51.100.5' 'http://shop.test/seen?token=hush' | cut -d ' ' -f 3-)" "203.0.113.77 https"
@@ -62,28 +62,28 @@ expect 0 is_logged 'path=/large .* status=413 .* cause="The body is larger'
 expect 0 is_logged 'client=203.0.113.1 .* status=429 .* cause='
 memories logs shop --lines all | lacks hush
 
-# under_load WHAT COMMAND… - by both versions of HTTP
-under_load() {
-    what=$1
-    shift
+# update_under_load WHAT ENCODING OPTION… - the encoding tells when the gateway has taken the new keys
+update_under_load() {
+    what=$1 encoding=$2
+    shift 2
     begin_load https://shop.test/ --authority site.crt --http2
     mv load.json second.json
     second_pid=$load_pid
     begin_load https://shop.test/ --authority site.crt
-    expect 0 "$@"
+    expect 0 memories update shop "$@"
+    wait_until 30 is_encoded "$encoding"
     nothing_lost "$what, HTTP/1.1"
     mv second.json load.json
     load_pid=$second_pid
     nothing_lost "$what, HTTP/2"
 }
-under_load "versions overlap, and keys change" memories update shop --set workload.environment.VERSION=two \
-    --set network.request_log=short --set 'network.sites[3].compress=false' --set network.reuse_connections=false
+update_under_load "versions overlap" "" --set workload.environment.VERSION=two \
+    --set network.request_log=short --set 'network.sites[3].compress=false'
 contains "$(by_cdn 203.0.113.77 https://shop.test/short)" "two "
 wait_until 30 is_logged 'client=203.0.113.0 .* path=/short '
-equal "$(encoding)" ""
 
 echo "a status quotes the gateway's own lines, however many requests have followed"
-ask -o /dev/null 'https://pages.shop.test/[1-30]' >/dev/null
+expect 0 ask 'https://shop.test/[1-30]'
 wait_until 30 is_logged 'path=/30 '
 gateway=$(pgrep -f -- "--ingress $MEMORIES_STATE_DIR/")
 kill -STOP "$gateway"
@@ -92,8 +92,9 @@ kill -CONT "$gateway"
 contains "$out" "memories-gateway: "
 echo "$out" | lacks 'request client='
 
-expect 0 memories update shop --set update.overlap=false --set network.reuse_connections=true
-under_load "requests are held" memories update shop --set workload.environment.VERSION=three --set network.request_log=off
+expect 0 memories update shop --set update.overlap=false
+update_under_load "requests are held" gzip --set workload.environment.VERSION=three \
+    --set network.request_log=off --set 'network.sites[3].compress=true' --set network.reuse_connections=false
 contains "$(ask https://shop.test/unlogged)" "three "
 expect 0 memories stop shop
 memories logs shop --lines all | lacks unlogged

@@ -10,4 +10,5 @@ EXTRA_DIST += %D%/named_app.py
 sanitized_tests += %D%/restore_test.sh
 plain_tests += %D%/agent.sh %D%/cluster.sh %D%/django.sh
 sanitized_tests += %D%/keys.sh %D%/own_certificate.sh
-plain_tests += %D%/slow_visitors.sh
+plain_tests += %D%/browser.sh %D%/public.sh %D%/slow_visitors.sh
+EXTRA_DIST += %D%/pages.py

@@ -31,6 +31,26 @@ for site in other.test b.a.blog.test "$host"; do
     expect 35 curl -sk -m 30 "https://$site"
 done
 
+echo "a connection of HTTP/2 to one deployment is not for another one's names"
+equal "$(plain_status --http2 -H 'Host: shop.test' https://a.blog.test)" 421
+equal "$(plain_status --http2 -H 'Host: a.blog.test' --interface 10.0.0.2 https://shop.test)" 421
+
+echo "requests are logged, crowd out no other line, and fill no disk"
+has_request() { memories logs blog --service memories-gateway | finds "client=10.0.0.1 .* host=a.blog.test path=$1 "; }
+expect 0 curl -s -m 60 'https://a.blog.test/[1-30]'
+wait_until 30 has_request /30
+log=$(on_host 1 "grep -rlF path=/30 /var/log --include memories-gateway.log")
+gateway=$(basename "$(dirname "$log")")-memories-gateway
+on_host 1 "systemctl kill --kill-who main --signal STOP $gateway"
+expect 0 memories status blog
+on_host 1 "systemctl kill --kill-who main --signal CONT $gateway"
+contains "$out" "Last lines of memories-gateway"
+echo "$out" | lacks 'request client='
+on_host 1 "truncate -s 51M $log"
+wait_until 60 on_host 1 "test -e $log.1"
+expect 0 curl -s -m 30 https://a.blog.test/later
+wait_until 30 has_request /later
+
 echo "a large ClientHello in small packets"
 python3 - <<'END'
 import socket, ssl, time
