@@ -62,6 +62,7 @@ void answers_write_defaults(struct buffer *text)
             buffer_printf(text, "    errorfile %u %u.http\n", answer->status, answer->status);
 }
 
+/* Of two with the same status, the one that is given in that way. */
 const char *answers_find_cause(unsigned status, bool is_by_rule)
 {
     const char *cause = NULL;

@@ -37,6 +37,12 @@
 #define SPARE_KEPT_SLOTS_OF_NAME 14 /* whose addresses are not known yet, and change */
 #define KEPT_SLOTS_MAX 128          /* their list has to fit one command */
 #define PROXY_HOPS_MAX 4
+
+/* How much of a body a client of HTTP/2 may send ahead. HAProxy's own 64 KiB make uploads from afar slow. But what a
+ * target does not take stalls the whole connection unless the relay's buffers hold it, and a proxy's connection has
+ * many visitors. */
+#define WINDOW_BYTES (1 << 20)
+#define SHARED_WINDOW_BYTES (1 << 17)
 #define UNUSED_ADDRESS "127.0.0.1:1" /* of a disabled server, which is not even checked */
 
 /* A connection takes two descriptors. */
@@ -46,20 +52,22 @@ static unsigned long connections_max(const struct haproxy_setup *setup)
     return possible < wanted ? possible : wanted;
 }
 
+static unsigned long shared_connections(const struct haproxy_setup *setup)
+{
+    return connections_max(setup) * CONNECTIONS_MAX / (CONNECTIONS_MAX + SPARE_CONNECTIONS_MAX);
+}
+
 /* Each port has its share, so that the clients of one can't keep out those of another. A request may take a further
  * connection to the relay, and a client of `auto` one for its sorting. */
 static unsigned long port_clients_max(const struct haproxy_setup *setup, enum protocol protocol)
 {
-    unsigned long all = connections_max(setup) * CONNECTIONS_MAX / (CONNECTIONS_MAX + SPARE_CONNECTIONS_MAX);
-    unsigned long share = all / setup->settings->port_count /
-                          (protocol == PROTOCOL_AUTO   ? 3
-                           : protocol == PROTOCOL_HTTP ? 2
-                                                       : 1);
+    static const unsigned taken[] = { [PROTOCOL_TCP] = 1, [PROTOCOL_HTTP] = 2, [PROTOCOL_AUTO] = 3 };
+    unsigned long share = shared_connections(setup) / setup->settings->port_count / taken[protocol];
     return share < PORT_CLIENTS_MAX ? share : PORT_CLIENTS_MAX;
 }
 
 /* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit.
- * With its own window of 64 KiB, uploads by HTTP/2 would be slow from afar. WebSockets keep connections of their own.
+ * WebSockets keep connections of their own.
  * HAProxy 2.4 hides the clients of a frontend that has ended, and so it can't retire with HTTP/2 (generation.c). */
 static void write_global(struct buffer *text, const struct haproxy_setup *setup)
 {
@@ -74,13 +82,14 @@ static void write_global(struct buffer *text, const struct haproxy_setup *setup)
                   "    ssl-load-extra-files none\n"
                   "    set-var " CLOSING_VARIABLE " bool(false)\n"
                   "    tune.http.maxhdr 256\n"
-                  "    tune.h2.initial-window-size 1048576\n"
+                  "    tune.h2.initial-window-size %d\n"
                   ".if version_atleast(2.6)\n"
                   "    h2-workaround-bogus-websocket-clients\n"
                   "    setenv ALPN h2,http/1.1\n"
                   ".endif\n"
                   "    presetenv ALPN http/1.1\n",
-                  connections_max(setup), haproxy_count_threads());
+                  connections_max(setup), haproxy_count_threads(),
+                  setup->settings->trusted_proxies ? SHARED_WINDOW_BYTES : WINDOW_BYTES);
     site_policy_write_global(text, setup->settings);
 }
 
@@ -205,7 +214,8 @@ static void write_forwarding(struct buffer *text, const char *scheme, unsigned p
                   scheme, public_port);
 }
 
-/* The end of a frontend would close its idle connections of HTTP/1, on which a request may be on its way. */
+/* Without `idle-close-on-response`, the end of a frontend would close its idle connections of HTTP/1, on which a
+ * request may be on its way. */
 static void write_site_frontend(struct buffer *text, const struct haproxy_setup *setup, bool is_tls)
 {
     const struct sites *sites = &setup->settings->sites;
@@ -317,13 +327,14 @@ static void write_check(struct buffer *text, const struct ingress_route *route)
                   route->check_host);
 }
 
-/* Only attempts to connect are repeated here, so no request reaches a target twice. */
+/* Only attempts to connect are repeated here, so no request reaches a target twice. The client of "http-N" is
+ * an entry, which closes only if its own has cancelled the request. */
 static void write_backend(struct buffer *text, const struct ingress_route *route, enum mode mode,
                           const struct initial_servers *initial)
 {
     buffer_printf(text, "\nbackend " BACKEND_NAME "\n    mode %s\n", mode_name(mode), route->id, mode_name(mode));
     if (mode == MODE_HTTP) {
-        buffer_add(text, "    option http-server-close\n    http-reuse never\n");
+        buffer_add(text, "    option http-server-close\n    http-reuse never\n    option abortonclose\n");
         write_stream_rules(text);
     }
     if (route->compresses)
@@ -341,12 +352,12 @@ static void write_backend(struct buffer *text, const struct ingress_route *route
 /* An entry's servers have no checks: they follow those of "http-N". They are in the file, since one that is added later
  * can't have `tcp-ut`, which ends the wait on a kept connection to a machine that has died. An idle connection is
  * closed long before any target would close it, and so never blocks one that serves one at a time. */
-static void write_entry(struct buffer *text, const struct settings *settings, const struct ingress_route *route,
+static void write_entry(struct buffer *text, const struct haproxy_setup *setup, const struct ingress_route *route,
                         const struct initial_servers *initial)
 {
-    entry_write_backend(text, route, settings);
+    entry_write_backend(text, route, setup->settings, port_clients_max(setup, route->protocol));
     write_stream_rules(text);
-    if (!initial || !settings->reuses_connections)
+    if (!initial || !setup->settings->reuses_connections)
         return;
     size_t count = 2 * servers_count_role(&initial->wanted, route_role(route)) + SPARE_KEPT_SLOTS;
     if (route_follows_name(route))
@@ -374,7 +385,7 @@ void ingress_write_configuration(struct buffer *text, const struct haproxy_setup
     write_streams_table(text);
     if (settings->fallback_authority)
         write_authority(text);
-    entry_write_relay(text);
+    entry_write_relay(text, shared_connections(setup) / 2);
     if (settings->sites.https_port) {
         write_site_frontend(text, setup, false);
         write_site_frontend(text, setup, true);
@@ -387,6 +398,6 @@ void ingress_write_configuration(struct buffer *text, const struct haproxy_setup
             if (route_has_mode(&settings->routes[i], mode))
                 write_backend(text, &settings->routes[i], mode, initial ? &initial[i] : NULL);
         if (route_has_mode(&settings->routes[i], MODE_ENTRY))
-            write_entry(text, settings, &settings->routes[i], initial ? &initial[i] : NULL);
+            write_entry(text, setup, &settings->routes[i], initial ? &initial[i] : NULL);
     }
 }

@@ -14,6 +14,7 @@
 #define TURN_VARIABLE "proc.turn_%u"
 #define BUSY_REQUESTS_PER_S 6 /* with fewer, a kept connection has been closed by the time of the next request */
 #define CONNECT_TIMEOUT_MS 500 /* also the pause after a failed connection */
+#define REFUSAL_MS_MAX (3 * CONNECT_TIMEOUT_MS)
 #define TICK_MS 20             /* by which HAProxy's clocks may differ */
 
 int entry_write_files(const char *directory, const struct settings *settings, struct problem *problem)
@@ -31,21 +32,22 @@ int entry_write_files(const char *directory, const struct settings *settings, st
 /* HAProxy does not tell why it makes a second attempt, but the time does: after a connection that was refused or not
  * answered it pauses, and after one that has ended it does not. A read that may have reached a target goes back to its
  * entry, and gets a new connection there at once. If that fails too, it has had its chance. */
-void entry_write_relay(struct buffer *text)
+void entry_write_relay(struct buffer *text, unsigned long requests_max)
 {
-    buffer_add(text,
-               "\nfrontend relay\n"
-               "    mode http\n"
-               "    bind unix@relay.sock accept-proxy\n"
-               "    option httpclose\n" ENTRY_HISTORY
-               ":again\n" ANSWER(502, "ended") " if { fc_pp_unique_id -m reg :[0-9].*:again }\n"
-                                               "    http-request set-var(txn.first_ms) fc_pp_unique_id,field(2,:) if { "
-                                               "fc_pp_unique_id -m reg :[0-9] }\n");
     buffer_printf(text,
-                  "    use_backend %%[fc_pp_unique_id,field(1,:)] "
-                  "if { var(txn.first_ms) -m found } !{ date(0,ms),sub(txn.first_ms) %d:%d }\n"
-                  "    use_backend http-%%[fc_pp_unique_id,word(2,-:)]\n",
-                  CONNECT_TIMEOUT_MS - TICK_MS, 3 * CONNECT_TIMEOUT_MS);
+                  "\nfrontend relay\n"
+                  "    mode http\n"
+                  "    maxconn %lu\n"
+                  "    bind unix@relay.sock accept-proxy\n"
+                  "    option httpclose\n"
+                  "    acl was_tried fc_pp_unique_id -m reg :[0-9]\n"
+                  "    acl has_paused date(0,ms),sub(txn.first_ms) %d:%d\n",
+                  requests_max, CONNECT_TIMEOUT_MS - TICK_MS, REFUSAL_MS_MAX);
+    buffer_add(text, ENTRY_HISTORY ":again\n");
+    buffer_add(text, ANSWER(502, "ended") " if was_tried { fc_pp_unique_id -m end :again }\n");
+    buffer_add(text, "    http-request set-var(txn.first_ms) fc_pp_unique_id,field(2,:) if was_tried\n"
+                     "    use_backend %[fc_pp_unique_id,field(1,:)] if was_tried !has_paused\n"
+                     "    use_backend http-%[fc_pp_unique_id,word(2,-:)]\n");
 }
 
 /* Begins a rule that chooses the next server in turn. */
@@ -58,16 +60,19 @@ static void write_choice(struct buffer *text, unsigned id)
 }
 
 /* The targets behind a name come and go by themselves, so there each read needs its second attempt. That goes to
- * another target if there is one. */
-static void write_reads(struct buffer *text, const struct ingress_route *route)
+ * another target if there is one. If there is none, a hold may just have begun; but a target that has had the read for
+ * long may have been failing of it. */
+static void write_reads(struct buffer *text, const struct ingress_route *route, unsigned long requests_max)
 {
     write_choice(text, route->id);
-    buffer_printf(text, " if { method GET HEAD OPTIONS } { be_sess_rate ge %d } || is_repeated\n",
-                  route_follows_name(route) ? 0 : BUSY_REQUESTS_PER_S);
+    buffer_printf(text, " if { method GET HEAD OPTIONS } { be_sess_rate ge %d } { be_conn le %lu } || is_repeated\n",
+                  route_follows_name(route) ? 0 : BUSY_REQUESTS_PER_S, requests_max);
     write_choice(text, route->id);
     buffer_add(text, " if is_repeated { fc_pp_unique_id,field(3,:),strcmp(txn.kept) eq 0 }\n"
-                     "    acl is_kept var(txn.kept) -m found\n"
-                     "    http-request set-var(txn.tried_ms) date(0,ms) if is_kept\n"
+                     "    acl is_kept var(txn.kept) -m found\n");
+    buffer_printf(text, ANSWER(502, "ended") " if !is_kept is_repeated { date(0,ms),sub(txn.first_ms) gt %d }\n",
+                  REFUSAL_MS_MAX);
+    buffer_add(text, "    http-request set-var(txn.tried_ms) date(0,ms) if is_kept\n"
                      "    retry-on conn-failure empty-response\n"
                      "    http-request disable-l7-retry unless is_kept !is_repeated\n"
                      "    use-server %[var(txn.kept)] if is_kept\n");
@@ -75,7 +80,8 @@ static void write_reads(struct buffer *text, const struct ingress_route *route)
 
 /* The relay is the only server that HAProxy chooses by itself, so it takes each second attempt. `safe` gives the first
  * request of a client's connection a new one. */
-void entry_write_backend(struct buffer *text, const struct ingress_route *route, const struct settings *settings)
+void entry_write_backend(struct buffer *text, const struct ingress_route *route, const struct settings *settings,
+                         unsigned long requests_max)
 {
     buffer_printf(text,
                   "\nbackend " BACKEND_NAME "\n"
@@ -83,13 +89,14 @@ void entry_write_backend(struct buffer *text, const struct ingress_route *route,
                   "    http-reuse safe\n"
                   "    timeout connect %dms\n"
                   "    retries 1\n"
-                  "    acl is_repeated fe_name -m str relay\n",
+                  "    acl is_repeated var(txn.first_ms) -m found\n",
                   mode_name(MODE_ENTRY), route->id, CONNECT_TIMEOUT_MS);
     site_policy_write(text, route);
     if (settings->reuses_connections)
-        write_reads(text, route);
-    buffer_printf(text, "    server " SERVER_NAME " unix@relay.sock send-proxy-v2 proxy-v2-options unique-id\n",
-                  role_name(ROLE_RELAY), (size_t)0);
+        write_reads(text, route, requests_max);
+    buffer_printf(text,
+                  "    server " SERVER_NAME " unix@relay.sock maxconn %lu send-proxy-v2 proxy-v2-options unique-id\n",
+                  role_name(ROLE_RELAY), (size_t)0, requests_max);
 }
 
 int entry_list_servers(const char *directory, const struct backend *backend, uint64_t *listed, struct problem *problem)

@@ -18,8 +18,9 @@
 #include "common/base/buffer.h"
 #include "node/ingress/stats.h"
 
-/* The text of a line for each frontend that leads to an entry. It tells the relay the entry, and when and where a read
- * has had its first attempt. */
+/* The text of a line for each frontend that leads to an entry. It gives the PROXY header for the relay
+ * "ENTRY:TIME:SERVER": when and where a read has had its attempt, or nothing. The relay adds ":again" for one that it
+ * has sent back. */
 #define ENTRY_HISTORY "    unique-id-format %b:%[var(txn.tried_ms)]:%[var(txn.kept)]"
 
 /* Names a route's servers by numbers from 0. It has to be cleared before one of them is taken out. */
@@ -28,9 +29,11 @@
 /* The files that these sections name. */
 int entry_write_files(const char *directory, const struct settings *settings, struct problem *problem);
 
-/* For HAProxy's file: the frontend "relay", and a route's backend up to its targets. */
-void entry_write_relay(struct buffer *text);
-void entry_write_backend(struct buffer *text, const struct ingress_route *route, const struct settings *settings);
+/* For HAProxy's file: the frontend "relay", and a route's backend up to its targets. A client of HTTP/2 may have many
+ * requests, so these have limits of their own. Those beyond them wait. */
+void entry_write_relay(struct buffer *text, unsigned long requests_max);
+void entry_write_backend(struct buffer *text, const struct ingress_route *route, const struct settings *settings,
+                         unsigned long requests_max);
 
 /* Lets reads choose among the working servers of this backend. `listed` is a digest of those that HAProxy knows. */
 int entry_list_servers(const char *directory, const struct backend *backend, uint64_t *listed, struct problem *problem);

@@ -79,7 +79,7 @@ static const char *find_cause(const char *const *fields)
     char who = *fields[ENDING];
     unsigned status = (unsigned)strtoul(fields[STATUS], NULL, 10);
     if (who == 'C' || (who == 'c' && status != 408))
-        return "The client has left, or stalled.";
+        return "The client has not sent or read everything.";
     bool has_failed_early = who && who != '-' && fields[ENDING][1] != 'D';
     bool is_own = who == 'L' || who == 'P' || has_failed_early || !strcmp(fields[SENDER], ANSWER_SENDER);
     const char *cause = is_own ? answers_find_cause(status, who == 'L') : NULL;

@@ -42,8 +42,8 @@ static const char script[] =
     "function Counter:http_payload(txn, message)\n"
     "    self.left = self.left - #(message:body() or '')\n"
     "    if self.left < 0 then\n"
-    "        txn:set_var('txn.is_too_large', true)\n"
-    "        error('the body is too large')\n"
+    "        txn:set_var('txn.refusal', text:sub(1, -2))\n"
+    "        error(text)\n"
     "    end\n"
     "end\n"
     "core.register_filter('counter', Counter, function(own, words) own.limit = tonumber(words[1]) return own end)\n";
@@ -69,10 +69,10 @@ void site_policy_write_global(struct buffer *text, const struct settings *settin
 
 static void write_redirect(struct buffer *text, const char *name)
 {
-    buffer_printf(text,
-                  "    acl is_at_home var(txn.host) -m str %s\n" AWAIT_SMALL_BODY " if !is_at_home !is_repeated\n"
-                  "    http-request redirect code 308 location https://%s%%[pathq] if !is_at_home !is_repeated\n",
-                  name, name);
+    buffer_printf(text, "    acl is_at_home var(txn.host) -m str %s\n", name);
+    buffer_add(text, AWAIT_SMALL_BODY " if !is_at_home !is_repeated\n");
+    buffer_printf(text, "    http-request redirect code 308 location https://%s%%[pathq] if !is_at_home !is_repeated\n",
+                  name);
 }
 
 static void write_rate_limit(struct buffer *text, unsigned per_minute)
@@ -80,24 +80,26 @@ static void write_rate_limit(struct buffer *text, unsigned per_minute)
     buffer_printf(text,
                   "    stick-table type ipv6 size " VISITORS_MAX " expire 2m store http_req_rate(1m)\n"
                   "    acl is_too_fast sc1_http_req_rate gt %u\n"
-                  "    http-request track-sc1 src,ipmask(32,64) unless is_repeated\n" AWAIT_SMALL_BODY
-                  " if is_too_fast\n" ANSWER(429, "too-many") " if is_too_fast\n",
+                  "    http-request track-sc1 src,ipmask(32,64) unless is_repeated\n",
                   per_minute);
+    buffer_add(text, AWAIT_SMALL_BODY " if is_too_fast\n");
+    buffer_add(text, ANSWER(429, "too-many") " if is_too_fast\n");
 }
 
-/* A filter's refusal is a 400 to HAProxy. */
+/* hdr_val would read only 32 bits of the length. A filter's refusal is a 400 to HAProxy. */
 static void write_body_limit(struct buffer *text, int64_t bytes)
 {
     buffer_printf(text,
-                  "    acl is_too_large req.hdr_val(content-length) gt %" PRId64 "\n"
+                  "    acl is_too_large req.hdr(content-length) -m int gt %" PRId64 "\n"
                   ".if defined(COUNTS_BODIES)\n"
-                  "    http-request use-service lua.too_large if is_too_large { fc_http_major 2 }\n"
+                  "    http-request use-service lua.too_large if is_too_large !{ req.hdr(expect) -m found }\n"
                   "    filter lua.counter %" PRId64 "\n"
-                  "    http-error status 400 errorfile too-large.http\n"
-                  "    http-after-response set-status 413 if { var(txn.is_too_large) -m found }\n"
-                  ".else\n" ANSWER(411, "no-length") " if { req.hdr(transfer-encoding) -m found }\n"
-                                                     ".endif\n" ANSWER(413, "too-large") " if is_too_large\n",
+                  "    http-error status 400 content-type text/plain lf-string %%[var(txn.refusal)]\\n\n"
+                  "    http-after-response set-status 413 if { var(txn.refusal) -m found }\n"
+                  ".else\n",
                   bytes, bytes);
+    buffer_add(text, ANSWER(411, "no-length") " if { req.hdr(transfer-encoding) -m found }\n.endif\n");
+    buffer_add(text, ANSWER(413, "too-large") " if is_too_large\n");
 }
 
 /* An older HAProxy keeps the last byte of each piece back until the next one comes, which stalls a stream of lines. It

@@ -2,15 +2,31 @@
 import gzip
 import http.client
 import json
+import os
+import ssl
+import struct
 import subprocess
+import time
 import unittest
 import zlib
 
 from gateway import FORGED
-from gateway_parts import PATIENCE_S, TEXT, Load, Pending, in_thread, wait_until
+from gateway_parts import PATIENCE_S, PROGRAM, TEXT, Load, Pending, in_thread, wait_until
 from gateway_sites import SitesCase, site
 
 VERSIONS = "--http1.1", "--http2"
+HEADERS, RESET, SETTINGS = 1, 3, 4  # kinds of frames
+
+
+def frame(kind, flags, stream, payload=b""):
+    return struct.pack("!I", len(payload))[1:] + struct.pack("!BBI", kind, flags, stream) + payload
+
+
+def posts(path, streams):
+    """Whole requests of HTTP/2, with their fields as literals."""
+    fields = ((":method", "POST"), (":scheme", "https"), (":authority", "a.test"), (":path", path))
+    head = b"".join(b"\0%c%s%c%s" % (len(name), name.encode(), len(value), value.encode()) for name, value in fields)
+    return b"".join(frame(HEADERS, 5, stream, head) for stream in streams)
 
 
 class PublicCase(SitesCase):
@@ -106,6 +122,16 @@ class Crashes(PublicCase):
             self.busy_connection()
             self.assert_dies_once("GET", version)
 
+    def test_also_if_the_target_fails_its_check_long_before_it_dies(self):
+        self.serve_site(self.a, check="/ready")
+        self.addCleanup(self.a.may_answer.set)
+        pending, late = Pending(self.busy_connection(), path="/slow"), time.monotonic() + 2
+        self.a.is_ready = False
+        self.gateway.await_route(working=0)
+        wait_until(lambda: time.monotonic() > late)  # an earlier end passes for a refused connection
+        self.a.kill()
+        self.assertEqual(pending.answer()["status"], 502)
+
     def test_no_client_is_told_to_repeat_it(self):
         self.serve_site(self.a)
         for method, most in ("POST", 1), ("GET", 2):
@@ -129,6 +155,37 @@ class Http2(PublicCase):
             self.addCleanup(cleanup)
         wait_until(lambda: answers)
         return answers
+
+    def open_connection(self):
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        context.set_alpn_protocols(["h2"])
+        connection = context.wrap_socket(self.raw(), server_hostname="a.test")
+        self.addCleanup(connection.close)
+        connection.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(SETTINGS, 0, 0) + frame(SETTINGS, 1, 0))
+        return connection
+
+    def test_a_request_that_was_cancelled_is_held_no_longer(self):
+        if b"version 2." in subprocess.check_output(["haproxy", "-v"]):
+            self.skipTest("this HAProxy does not see a client leave whose request is complete")
+        self.set(site("a.test", self.target("dead")))
+        connection = self.open_connection()
+        connection.sendall(posts("/", [1, 3]))
+        self.gateway.await_route(held=2)
+        connection.sendall(frame(RESET, 0, 1, struct.pack("!I", 8)))
+        self.gateway.await_route(held=1)
+
+    def test_many_requests_of_one_site_leave_room_for_another(self):
+        program = self.gateway.write("few-files", f'#!/bin/sh\nulimit -n 1024\nexec "{PROGRAM}" "$@"\n')
+        os.chmod(program, 0o700)
+        self.stop()
+        self.start(program=program)
+        self.addCleanup(self.a.may_answer.set)
+        self.set(site("a.test", self.a), site("b.test", self.b))
+        for _ in range(5):
+            self.open_connection().sendall(posts("/slow", range(1, 200, 2)))
+        wait_until(lambda: len(self.a.requests) + self.gateway.status()["routes"][0]["held"] == 500)
+        self.assertEqual(Pending(self.connect("b.test"), "POST").answer()["name"], "b")
 
     def test_the_target_is_told_the_same(self):
         self.serve_site(self.a)
@@ -192,6 +249,11 @@ class Keys(PublicCase):
                     if answer[0] or way[0] != "-T":  # a body without a length is cut off, which may hide the answer
                         self.assertEqual(answer, (413, b"The body is larger than this site allows.\n"), path)
                 self.assertEqual(self.a.requests, [])
+
+    def test_a_length_of_more_than_32_bits(self):
+        self.serve_site(self.a, max_body_bytes=5 << 30)
+        for length in (5 << 30) + 1, (1 << 63) - 1:
+            self.assertEqual(self.ask("POST", headers={"Content-Length": length, "Expect": "100-continue"})["status"], 413)
 
     def test_the_rate_of_a_visitor(self):
         self.set(site("a.test", self.a, max_requests_per_minute=20), site("b.test", self.b),
