@@ -60,7 +60,7 @@ NEED_PACKAGE([OPENSSL], [libcrypto >= 3.0], [libssl-dev])
 NEED_PACKAGE([XML2], [libxml-2.0 >= 2.9], [libxml2-dev])
 NEED_PACKAGE([ZLIB], [zlib >= 1.2], [zlib1g-dev])
 NEED_PACKAGE([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd-dev])
-NEED_PACKAGE([NETTLE], [nettle >= 3.8], [nettle-dev])
+NEED_PACKAGE([NETTLE], [hogweed nettle >= 3.8 gmp], [nettle-dev])
 dnl For the server's search. Snowball has no file for pkg-config.
 AC_CHECK_LIB([stemmer], [sb_stemmer_new], [:],
     [AC_MSG_ERROR([libstemmer not found: apt-get install libstemmer-dev (or run ./quickstart.sh)])])

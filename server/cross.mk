@@ -35,7 +35,7 @@ $(cross_of_base): server/cross/%.$(OBJEXT): %.lo
 	$(cross_compile_twin)
 
 $(cross_server): $(cross_objects) $(CROSS_ROOT) server/main/without_tls.c
-	$(call link_static,$(cross_compile),$(cross_objects),$(CROSS_MICROHTTPD),-ljson-c -lsqlite3 -lnettle $(WORDS_LIBS))
+	$(call link_static,$(cross_compile),$(cross_objects),$(CROSS_MICROHTTPD),-ljson-c -lsqlite3 -lhogweed -lnettle -lgmp $(WORDS_LIBS))
 
 # Debian can't install HAProxy for two processors at once.
 $(cross_server).tar: $(cross_server) server/image.sh

@@ -1,7 +1,7 @@
 /*
  * sites.c - the duty that tells of sites whose gateways get no certificate, or can't renew it
  *
- * State: "waiting", with a condition for each site that has no certificate yet.
+ * State: "waiting", with a condition for each name that has no certificate yet.
  */
 #include "agent/duties/condition.h"
 #include "agent/duties/duties.h"
@@ -29,7 +29,11 @@ void sites_run(struct visit *visit)
     AUTO_JSON json_object *kept = json_object_new_object(), *waiting = json_object_new_object();
     if ((runs && !visit->status) || !kept || !waiting)
         return;
-    json_object *sites = runs ? json_get_array(visit->status, "sites") : NULL;
+    json_object *told = runs ? json_get_array(visit->status, "sites") : NULL;
+    AUTO_JSON json_object *sites = json_object_new_array();
+    for (size_t i = 0; i < json_count(told); i++)
+        if (json_add_all(sites, json_get_array(json_at(told, i), "by_name")))
+            return;
     for (size_t i = 0; i < json_count(sites); i++) {
         AUTO_FREE char *key = text_format(PREFIX "%s", json_get_string(json_at(sites, i), "name"));
         if (!key || json_set_bool(kept, key, true) ||

@@ -465,8 +465,11 @@ static int print_status(struct program *program, const memories_cluster_status *
         code = print_rows(program, json_get_array(json, "space"), space_columns);
     if (code == EXIT_OK && json_get_array(balancer, "members"))
         code = print_gateways(program, json_get_array(balancer, "members"));
-    if (code == EXIT_OK && json_get_array(json, "sites"))
-        code = print_rows(program, json_get_array(json, "sites"), site_columns);
+    AUTO_JSON json_object *names = json_object_new_array();
+    for (size_t i = 0; i < json_count(json_get_array(json, "sites")); i++)
+        json_add_all(names, json_get_array(json_at(json_get(json, "sites"), i), "by_name"));
+    if (code == EXIT_OK && json_count(names))
+        code = print_rows(program, names, site_columns);
     if (code == EXIT_OK && json_get_array(json, "jobs"))
         code = print_jobs(program, json_get_array(json, "jobs"));
     if (code == EXIT_OK && services && json_object_array_length(services)) {

@@ -54,7 +54,8 @@ static int assign(struct acme *acme, const struct wanted_certificate *wanted, st
         (*link)->wanted = wanted;
         return 0;
     }
-    AUTO_FREE struct renewer *renewer = record ? malloc(sizeof *renewer) : NULL;
+    AUTO_FREE struct renewer *renewer =
+        record ? calloc(1, sizeof *renewer + record->names.count * sizeof *renewer->names) : NULL;
     if (!renewer)
         return problem_no_memory(problem);
     *renewer = (struct renewer){ .context = &acme->context, .record = record, .wanted = wanted };
@@ -245,54 +246,63 @@ static void write_time(const char *name, int64_t time, struct buffer *text)
         buffer_printf(text, ",\"%s\":null", name);
 }
 
-static void write_item(const struct text_list *names, bool is_own, struct validity validity,
-                       const struct renewal_status *status, struct buffer *text)
+/* Leaves the object open. */
+static void begin_item(const struct text_list *names, bool is_own, struct validity validity,
+                       struct renewal_status status, const struct diagnosis *diagnosis, struct buffer *text)
 {
     buffer_add(text, text->length ? ",{" : "{");
     record_write_names(names, text);
     buffer_printf(text, ",\"own\":%s", is_own ? "true" : "false");
     write_time("not_before", validity.not_before, text);
     write_time("not_after", validity.not_after, text);
-    write_time("next_try", status->next_try, text);
-    buffer_printf(text, ",\"failures\":%u,\"cause\":", status->failures);
-    buffer_add_string(text, cause_name(status->diagnosis.cause));
+    write_time("next_try", status.next_try, text);
+    buffer_printf(text, ",\"failures\":%u,\"cause\":", status.failures);
+    buffer_add_string(text, cause_name(diagnosis->cause));
     buffer_add(text, ",\"problem\":");
-    buffer_add_string(text, status->diagnosis.cause ? status->diagnosis.text : NULL);
-    buffer_add(text, "}");
+    buffer_add_string(text, diagnosis->cause ? diagnosis->text : NULL);
 }
 
-/* The validity of the serving certificate that ends first; all zero if one of the names has none. */
-static struct validity find_validity(const struct certificate_store *store, const struct record *own)
+/* The item has the validity that ends first, none if a name has none, and the first problem. */
+static void write_renewer(const struct certificate_store *store, const struct renewer *renewer, struct buffer *text)
 {
-    struct validity worst = { 0 };
+    static const struct order_state none;
+    const struct record *own = renewer->record;
+    const struct diagnosis *first = &none.failure;
+    int64_t now = clock_now_ms() / 1000, renewal = order_state_renewal(&own->orders, now);
+    struct validity worst = { 0, INT64_MAX };
+    AUTO_BUFFER struct buffer each = { 0 };
     for (size_t i = 0; i < own->names.count; i++) {
         const struct record *serving =
-            certificate_store_find_serving(store, own->directory, own, own->names.items[i], clock_now_ms() / 1000);
-        if (!serving)
-            return (struct validity){ 0 };
-        if (!i || serving->orders.lifetime.validity.not_after < worst.not_after)
-            worst = serving->orders.lifetime.validity;
+            certificate_store_find_serving(store, own->directory, own, own->names.items[i], now);
+        const struct order_state *orders = serving ? &serving->orders : &none;
+        begin_item(&(struct text_list){ own->names.items + i, 1 }, false, orders->lifetime.validity,
+                   serving == own && renewal > now ? (struct renewal_status){ renewal, 0 } : renewer->status,
+                   &renewer->names[i].diagnosis, &each);
+        buffer_printf(&each, ",\"id\":\"%s\"}", orders->id);
+        worst = orders->lifetime.validity.not_after < worst.not_after ? orders->lifetime.validity : worst;
+        first = first->cause ? first : &renewer->names[i].diagnosis;
     }
-    return worst;
+    begin_item(&renewer->wanted->names, false, worst, renewer->status, first, text);
+    buffer_printf(text, ",\"by_name\":[%s]}", each.failed ? "" : each.data);
 }
 
 void acme_write_status(struct acme *acme, struct buffer *text)
 {
     HOLD_LOCK(acme);
     for (const struct renewer *renewer = acme->renewers; renewer; renewer = renewer->next)
-        write_item(&renewer->wanted->names, false, find_validity(&acme->context.store, renewer->record),
-                   &renewer->status, text);
+        write_renewer(&acme->context.store, renewer, text);
 }
 
 void acme_write_own_status(const struct text_list *names, const char *pair, const char *fault, struct buffer *text)
 {
     struct validity validity;
-    struct renewal_status status = { 0 };
+    struct diagnosis diagnosis = { 0 };
     if (!pair || !x509_read_validity(pair, &validity))
         validity = (struct validity){ 0 };
     if (fault)
-        diagnosis_set(&status.diagnosis, CAUSE_CLIENT, "%s", fault);
-    write_item(names, true, validity, &status, text);
+        diagnosis_set(&diagnosis, CAUSE_CLIENT, "%s", fault);
+    begin_item(names, true, validity, (struct renewal_status){ 0 }, &diagnosis, text);
+    buffer_add(text, "}");
 }
 
 /* An unknown id gets an empty report, by which the asker sees that this gateway has the same keys. */
@@ -307,4 +317,19 @@ bool acme_write_peer_report(struct acme *acme, const char *question, struct buff
     peer_report_write(record ? record : &unknown, acme->context.sender_id, acme->context.snapshot->settings.peer_key,
                       question + RECORD_ID_LENGTH + 1, text);
     return true;
+}
+
+bool acme_take_advice(struct acme *acme, const char *message)
+{
+    HOLD_LOCK(acme);
+    const struct snapshot *snapshot = acme->context.snapshot;
+    const char *text = snapshot ? peer_report_open_advice(message, snapshot->settings.peer_key) : NULL;
+    for (struct record *record = acme->context.store.first; text && record; record = record->next) {
+        const char *time = text_after(text, record->orders.id);
+        if (time && *time == '/')
+            record->orders.advised_at = strtoll(time + 1, NULL, 10);
+    }
+    acme->context.advice_count += text != NULL;
+    pthread_cond_broadcast(&acme->context.has_news);
+    return text;
 }

@@ -2,7 +2,7 @@
  * acme.h - gets and renews the certificates of a gateway's sites (docs/gateway-certificates.md)
  *
  * Threads do all that waits: for DNS, for peers, for the authority. The gateway's loop gives the threads the settings,
- * and takes the pairs of chain and key. Only acme_write_peer_report may be called by other threads than the loop's.
+ * and takes the pairs of chain and key. Only the last two functions may be called by other threads than the loop's.
  */
 #ifndef NODE_ACME_ACME_H
 #define NODE_ACME_ACME_H
@@ -38,5 +38,9 @@ void acme_write_own_status(const struct text_list *names, const char *pair, cons
 
 /* Answers a peer's request for PEER_REPORT_PATH + question. False if that is malformed, or nothing is ordered here. */
 bool acme_write_peer_report(struct acme *acme, const char *question, struct buffer *text);
+
+/* Takes what follows GATEWAY_RENEW_PATH: the time at which the authority wants a certificate renewed. False if that is
+ * malformed or not signed. */
+bool acme_take_advice(struct acme *acme, const char *message);
 
 #endif

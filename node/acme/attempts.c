@@ -55,6 +55,15 @@ bool attempts_clamp(struct attempts *attempts, int64_t now)
     return past < attempts->count;
 }
 
+struct attempts attempts_of_subset(const struct attempts *attempts, uint32_t subset)
+{
+    struct attempts same = { 0 };
+    for (size_t i = 0; i < attempts->count; i++)
+        if (attempts->items[i].subset == subset)
+            insert(&same, attempts->items[i]);
+    return same;
+}
+
 const struct attempt *attempts_last(const struct attempts *attempts)
 {
     return attempts->count ? &attempts->items[attempts->count - 1] : NULL;

@@ -20,7 +20,8 @@ enum outcome {
 struct attempt {
     uint32_t id; /* random */
     enum outcome outcome;
-    int64_t at; /* seconds since 1970 */
+    int64_t at;      /* seconds since 1970 */
+    uint32_t subset; /* a digest of the names that were ordered; 0 for all of the certificate's */
 };
 
 /* All zero is the empty set. */
@@ -36,6 +37,8 @@ bool attempts_merge(struct attempts *attempts, const struct attempts *others);
 /* Dates attempts of the future to now, so that a clock which was wrong blocks nothing. Returns whether there were any.
  */
 bool attempts_clamp(struct attempts *attempts, int64_t now);
+
+struct attempts attempts_of_subset(const struct attempts *attempts, uint32_t subset);
 
 /* NULL if the set is empty. */
 const struct attempt *attempts_last(const struct attempts *attempts);

@@ -104,8 +104,10 @@ struct record *certificate_store_ensure(struct certificate_store *store, const c
         return record;
     for (const struct record *former = store->first; former; former = former->next)
         if (record_is_for(former, directory, &wanted->names) &&
-            attempts_merge(&record->orders.attempts, &former->orders.attempts))
+            attempts_merge(&record->orders.attempts, &former->orders.attempts)) {
             record->orders.failure = former->orders.failure;
+            memcpy(record->orders.verdicts, former->orders.verdicts, sizeof record->orders.verdicts);
+        }
     add(store, record);
     return record;
 }
@@ -120,10 +122,10 @@ const struct record *certificate_store_find_serving(const struct certificate_sto
                                                     const struct record *own, const char *name, int64_t now)
 {
     const struct record *best = NULL, *of_directory = NULL;
-    if (end_of(own) > now)
+    if (end_of(own) > now && order_state_serves(&own->orders, name))
         return own;
     for (const struct record *record = store->first; record; record = record->next) {
-        if (!record_covers(record, name))
+        if (!record_covers(record, name) || !order_state_serves(&record->orders, name))
             continue;
         if (end_of(record) > end_of(best))
             best = record;
@@ -142,10 +144,21 @@ static bool has_new_key(const struct certificate_store *store, const struct reco
     return false;
 }
 
+/* Even an expired certificate stays while it serves, so that its name is known as expired. */
+static bool is_serving(const struct certificate_store *store, const struct record *former, int64_t now)
+{
+    for (const struct record *own = store->first; own; own = own->next)
+        for (size_t i = 0; own->is_wanted && i < own->names.count; i++)
+            if (certificate_store_find_serving(store, own->directory, own, own->names.items[i], now) == former)
+                return true;
+    return false;
+}
+
 static bool is_useless(const struct certificate_store *store, const struct record *record, int64_t now)
 {
     const struct attempt *last = attempts_last(&record->orders.attempts);
-    return has_new_key(store, record) || (end_of(record) < now && (!last || last->at + ATTEMPTS_COUNT_FOR_S < now));
+    bool has_ended = end_of(record) < now && (!last || last->at + ATTEMPTS_COUNT_FOR_S < now);
+    return (has_ended || has_new_key(store, record)) && !is_serving(store, record, now);
 }
 
 void certificate_store_sweep(struct certificate_store *store, int64_t now)

@@ -191,6 +191,16 @@ enum outcome lego_judge_failure(const char *output, struct diagnosis *diagnosis)
     return strstr(output, "Obtaining ") && (is_refused || strstr(output, " solve")) ? OUTCOME_REFUSED : OUTCOME_UNSENT;
 }
 
+/* lego puts a name that has failed behind a bracket, and Let's Encrypt one that it rejects in quotes. */
+bool lego_blames(const char *output, const char *name)
+{
+    const char *entry = find_last_entry(output);
+    for (const char *at = entry; (at = strstr(at, name)); at++)
+        if (at > entry && strchr("[\"", at[-1]) && strchr("]:\"\\", at[strlen(name)]))
+            return true;
+    return false;
+}
+
 /* ---- An order ---- */
 
 struct work_files {
@@ -315,7 +325,7 @@ static enum outcome judge_run(const struct run *run, struct diagnosis *diagnosis
 
 enum outcome lego_order(const struct lego *lego, const struct acme_settings *settings,
                         const struct wanted_certificate *wanted, const atomic_int *cancel, char **chain,
-                        struct diagnosis *diagnosis)
+                        bool *are_refused, struct diagnosis *diagnosis)
 {
     AUTO_RUN struct run run = { .cancel = cancel,
                                 .timeout_ms = ORDER_TIMEOUT_MS + TIMEOUT_FOR_A_NAME_MS * (int64_t)wanted->names.count };
@@ -334,6 +344,8 @@ enum outcome lego_order(const struct lego *lego, const struct acme_settings *set
         set_environment(&run, &place);
         *chain = run_order(&run, lego, settings, &place) ? read_chain(&place) : NULL;
         outcome = *chain ? OUTCOME_ISSUED : judge_run(&run, diagnosis);
+        for (size_t i = 0; outcome == OUTCOME_REFUSED && i < wanted->names.count; i++)
+            are_refused[i] = lego_blames(output_of(&run), wanted->names.items[i]);
     }
     scratch_remove(&place.scratch);
     return outcome;

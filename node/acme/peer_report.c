@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "common/base/hex.h"
+#include "common/product/gateway.h"
 
 #define HMAC_LINE_BYTES (2 * SHA256_DIGEST_SIZE + 1)
 
@@ -57,4 +58,13 @@ bool peer_report_read(const struct buffer *text, const struct record *record, co
     report->is_leader = json_member_is_boolean(&members[LEADER], true);
     report->claimed_ms = record_read_number(&members[CLAIMED]);
     return order_state_read(body, record->key, &report->orders);
+}
+
+const char *peer_report_open_advice(const char *message, const char *peer_key)
+{
+    char expected[HMAC_LINE_BYTES];
+    if (strlen(message) < HMAC_LINE_BYTES)
+        return NULL;
+    sign(peer_key, GATEWAY_RENEW_PATH, message + HMAC_LINE_BYTES, (struct json_span){ "", 0 }, expected);
+    return memeql_sec(expected, message, HMAC_LINE_BYTES - 1) ? message + HMAC_LINE_BYTES : NULL;
 }

@@ -25,4 +25,7 @@ void peer_report_write(const struct record *record, int64_t sender, const char *
 bool peer_report_read(const struct buffer *text, const struct record *record, const char *peer_key, const char *nonce,
                       struct peer_report *report);
 
+/* Whether a message "HMAC/TEXT" for GATEWAY_RENEW_PATH is by a holder of the key. Returns its TEXT, or NULL. */
+const char *peer_report_open_advice(const char *message, const char *peer_key);
+
 #endif

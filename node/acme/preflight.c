@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/service/program/sockets.h"
@@ -21,23 +22,6 @@ struct check {
     struct resolver resolver;
     struct addresses of_balancers; /* of the names among the settings' addresses */
 };
-
-enum response { RESPONSE_NONE, RESPONSE_WRONG, RESPONSE_DEFLECTED, RESPONSE_RIGHT };
-
-/* Addresses for a message. */
-struct listing {
-    char text[400];
-    size_t count;
-};
-
-static void list(struct listing *listing, const char *address)
-{
-    size_t length = strlen(listing->text);
-    if (listing->count <= LISTED_MAX)
-        snprintf(listing->text + length, sizeof listing->text - length, "%s%s", length ? ", " : "",
-                 listing->count < LISTED_MAX ? address : "...");
-    listing->count++;
-}
 
 static bool is_ipv6(const char *address)
 {
@@ -65,20 +49,56 @@ static bool is_ours(const struct check *check, const char *host)
     return false;
 }
 
-/* A CDN may redirect to HTTPS, which the authority follows, or forbid only the robots that it does not know. */
-static enum response judge_response(const struct get_target *target, const char *expected)
+/* A CDN may redirect to HTTPS, which the authority follows, or turn away only the robots that it does not know. */
+static enum finding judge_response(const struct get_target *target, const char *expected)
 {
     int status = target->reply.status;
     if (target->is_answered && status == 200 && text_begins_with(target->reply.body.data, expected))
-        return RESPONSE_RIGHT;
-    if (status / 100 == 3 || status == 403)
-        return RESPONSE_DEFLECTED;
-    return target->is_connected ? RESPONSE_WRONG : RESPONSE_NONE;
+        return FOUND_RIGHT;
+    return status == 200 || status == 404 ? FOUND_WRONG : FOUND_DOUBTFUL;
+}
+
+static void advise(const struct check *check, const char *name, const struct addresses *found,
+                   const struct get_target *worst, struct preflight *result)
+{
+    const struct text_list *addresses = &check->settings->addresses;
+    bool needs_alias = addresses->count && !socket_is_address(addresses->items[0]);
+    const char *type = has_only_ipv6(check) ? "AAAA" : "A";
+    int status = result->status = worst ? worst->reply.status : 0;
+    AUTO_BUFFER struct buffer listed = { 0 };
+    char alias[DNS_NAME_BYTES + 32] = "", seen[64] = "gives no answer from here";
+    for (size_t i = 0; i < addresses->count && i <= LISTED_MAX; i++)
+        buffer_printf(&listed, "%s%s", i ? ", " : "", i < LISTED_MAX ? addresses->items[i] : "...");
+    const char *wanted = listed.length ? listed.data : "the deployment's public address";
+    if (*found->canonical_name)
+        snprintf(alias, sizeof alias, " (a CNAME for %s)", found->canonical_name);
+    if (status)
+        snprintf(seen, sizeof seen, "%s with HTTP %d", status / 100 == 3 ? "redirects" : "answers", status);
+    if (!worst)
+        diagnosis_set(&result->obstacle, CAUSE_DNS,
+                      "%s%s has no %s record in DNS: create %s %s record that points to %s", name, alias, type,
+                      needs_alias ? "a" : "an", needs_alias ? "CNAME" : type, wanted);
+    else if (is_ipv6(worst->address) && !has_only_ipv6(check)) /* it may be the node's: the settings have one family */
+        diagnosis_set(&result->obstacle, CAUSE_AAAA,
+                      "%s has an AAAA record for %s, whose port 80 %s, and the certificate "
+                      "authority prefers IPv6: unless that is a CDN, %scorrect or delete that record",
+                      name, worst->address, seen,
+                      result->leads_here ? "" : "stop any other server at that port and let it pass the firewall, or ");
+    else if (result->finding == FOUND_WRONG)
+        diagnosis_set(&result->obstacle, CAUSE_DNS,
+                      "%s%s points to %s, but should point to %s: change its DNS record, "
+                      "for another server %s",
+                      name, alias, worst->address, wanted, seen);
+    else
+        diagnosis_set(
+            &result->obstacle, CAUSE_DNS,
+            "%s%s points to %s, whose port 80 %s. The certificate authority may get "
+            "through, and is asked all the same. Unless that is a CDN or a router in front, point the name to %s",
+            name, alias, worst->address, seen, wanted);
 }
 
 /* Any gateway of the deployment answers a token that is made up here, and nobody else does. */
-static void challenge(const struct check *check, const char *name, const struct addresses *found,
-                      enum response responses[LOOKUP_ADDRESSES_MAX])
+static struct preflight judge(const struct check *check, const char *name, const struct addresses *found)
 {
     char path[sizeof CHALLENGE_PATH + 32], expected[CHALLENGE_BYTES_MAX];
     snprintf(path, sizeof path, CHALLENGE_PATH "memories-%08x%08x", arc4random(), arc4random());
@@ -89,71 +109,21 @@ static void challenge(const struct check *check, const char *name, const struct 
     for (size_t i = 0; i < found->count; i++)
         get.targets[i] = (struct get_target){ .address = found->items[i], .port = CHALLENGE_PORT };
     parallel_get_run(&get);
-    for (size_t i = 0; i < found->count; i++)
-        responses[i] = judge_response(&get.targets[i], expected);
-}
-
-static bool refuse_records(const struct check *check, const char *name, const struct addresses *found,
-                           const struct listing *wrong, struct diagnosis *obstacle)
-{
-    const struct text_list *addresses = &check->settings->addresses;
-    const char *type = has_only_ipv6(check) ? "AAAA" : "A";
-    bool needs_alias = addresses->count && !socket_is_address(addresses->items[0]);
-    struct listing wanted = { 0 };
-    char alias[DNS_NAME_BYTES + 32] = "";
-    for (size_t i = 0; i < addresses->count; i++)
-        list(&wanted, addresses->items[i]);
-    if (!wanted.count)
-        list(&wanted, "the deployment's public address");
-    if (*found->canonical_name)
-        snprintf(alias, sizeof alias, " (a CNAME for %s)", found->canonical_name);
-    if (!wrong->count)
-        return diagnosis_set(obstacle, CAUSE_DNS, "%s%s has no %s record in DNS: create %s %s record that points to %s",
-                             name, alias, type, needs_alias ? "a" : "an", needs_alias ? "CNAME" : type, wanted.text);
-    return diagnosis_set(obstacle, CAUSE_DNS, "%s%s points to %s, but should point to %s: change its DNS record", name,
-                         alias, wrong->text, wanted.text);
-}
-
-/* Returns whether an order may work. */
-static bool judge(const struct check *check, const char *name, const struct addresses *found, struct preflight *result)
-{
-    enum response responses[LOOKUP_ADDRESSES_MAX];
-    struct listing wrong = { 0 }, wrong_ipv6 = { 0 };
-    bool leads_here = false, has_proxy_in_front = false, has_foreign_ipv6 = false;
-    challenge(check, name, found, responses);
-    result->is_doubtful = found->count > 0;
-    for (size_t i = 0; i < found->count; i++) {
-        const char *address = found->items[i];
-        if (is_ours(check, address) || is_ours(check, found->canonical_name)) {
-            leads_here = true;
-            result->is_unreached |= responses[i] != RESPONSE_RIGHT && is_ipv6(address) == has_only_ipv6(check);
-        } else if (responses[i] == RESPONSE_RIGHT) {
-            leads_here = has_proxy_in_front = true;
-        } else if (has_only_ipv6(check) && !is_ipv6(address) && responses[i] == RESPONSE_NONE) {
-            continue; /* it may be a proxy that the node can't reach, and the authority prefers IPv6 */
-        } else {
-            list(is_ipv6(address) && !has_only_ipv6(check) ? &wrong_ipv6 : &wrong, address);
-            has_foreign_ipv6 |= is_ipv6(address) && responses[i] != RESPONSE_NONE;
-            /* Let's Encrypt goes on to IPv4 if it can't connect by IPv6. */
-            result->is_doubtful &=
-                responses[i] == RESPONSE_DEFLECTED || (is_ipv6(address) && responses[i] == RESPONSE_NONE);
+    struct preflight result = { .finding = found->count ? FOUND_RIGHT : FOUND_NO_RECORD };
+    const struct get_target *worst = NULL;
+    for (const struct get_target *target = get.targets; target < get.targets + get.count; target++) {
+        enum finding finding = judge_response(target, expected);
+        if (is_ours(check, target->address) || is_ours(check, found->canonical_name)) {
+            result.is_unreached |= finding != FOUND_RIGHT && is_ipv6(target->address) == has_only_ipv6(check);
+            finding = FOUND_RIGHT;
         }
+        result.leads_here |= finding == FOUND_RIGHT;
+        worst = finding < result.finding ? target : worst;
+        result.finding = MIN(result.finding, finding);
     }
-    if (!wrong.count && !leads_here && wrong_ipv6.count) /* it may be the node's: the settings have one family */
-        return diagnosis_set(&result->obstacle, CAUSE_AAAA,
-                             "%s points to %s, where this deployment does not answer at port 80: stop any other "
-                             "server at that port and let it pass the firewall, or correct the AAAA record",
-                             name, wrong_ipv6.text);
-    if (wrong.count || !leads_here)
-        return refuse_records(check, name, found, &wrong, &result->obstacle);
-    if (wrong_ipv6.count && (!has_proxy_in_front || has_foreign_ipv6))
-        return diagnosis_set(
-            &result->obstacle, CAUSE_AAAA,
-            "%s has an AAAA record for %s, which does not lead to this deployment, and the certificate "
-            "authority prefers IPv6: correct or delete that record",
-            name, wrong_ipv6.text);
-    result->has_untested_ipv6 |= wrong_ipv6.count > 0;
-    return true;
+    if (result.finding != FOUND_RIGHT)
+        advise(check, name, found, worst, &result);
+    return result;
 }
 
 /* systemd-resolved and dnsmasq answer from /etc/hosts, where a host's own name often has such an address. */
@@ -165,38 +135,27 @@ static bool has_loopback(const struct addresses *found)
     return false;
 }
 
-static bool check_name(const struct check *check, const char *name, struct preflight *result)
-{
-    struct addresses cached = { 0 }, fresh = { 0 };
-    const struct preflight before = *result;
-    if (!lookup_both(&check->resolver, name, &cached)) {
-        result->is_dns_silent = result->is_doubtful = true;
-        return diagnosis_set(&result->obstacle, CAUSE_DNS,
-                             "the DNS server %s port %u does not answer for %s, or fails: check the domain's name "
-                             "servers, or name another server in network.acme.resolver",
-                             check->resolver.servers[0].host, check->resolver.servers[0].port, name);
-    }
-    bool is_right = judge(check, name, &cached, result);
-    if (is_right && !has_loopback(&cached))
-        return true;
-    /* A cache keeps a wrong record, or that there was none, for up to hours. The authority has no such cache. */
-    if (check->settings->resolver.port || !lookup_at_source(&check->resolver, name, &fresh) ||
-        !memcmp(&fresh, &cached, sizeof fresh))
-        return is_right;
-    *result = before;
-    return judge(check, name, &fresh, result);
-}
-
-void preflight_run(const struct acme_settings *settings, const struct text_list *names, const atomic_int *cancel,
-                   struct preflight *result)
+struct preflight preflight_run(const struct acme_settings *settings, const char *name, const atomic_int *cancel)
 {
     struct check check = { settings, .resolver = { { settings->resolver }, 1, cancel } };
+    struct addresses cached = { 0 }, fresh = { 0 };
+    struct preflight result = { .finding = FOUND_DOUBTFUL };
     if (!settings->resolver.port)
         check.resolver = lookup_system_resolver(cancel);
-    *result = (struct preflight){ 0 };
+    if (!lookup_both(&check.resolver, name, &cached)) {
+        diagnosis_set(&result.obstacle, CAUSE_DNS,
+                      "the DNS server %s port %u does not answer for %s, or fails: check the domain's name "
+                      "servers, or name another server in network.acme.resolver",
+                      check.resolver.servers[0].host, check.resolver.servers[0].port, name);
+        return result;
+    }
     for (size_t i = 0; i < settings->addresses.count; i++)
         if (!socket_is_address(settings->addresses.items[i]))
             lookup_both(&check.resolver, settings->addresses.items[i], &check.of_balancers);
-    for (size_t i = 0; i < names->count && check_name(&check, names->items[i], result); i++)
-        continue;
+    result = judge(&check, name, &cached);
+    /* A cache keeps a wrong record, or that there was none, for up to hours. The authority has no such cache. */
+    if ((result.finding == FOUND_RIGHT && !has_loopback(&cached)) || settings->resolver.port ||
+        !lookup_at_source(&check.resolver, name, &fresh) || !memcmp(&fresh, &cached, sizeof fresh))
+        return result;
+    return judge(&check, name, &fresh);
 }

@@ -1,4 +1,4 @@
-/* preflight.h - whether a certificate's names lead to this deployment, before the authority is asked to find out */
+/* preflight.h - whether a name leads to this deployment. That is advice: only the authority can find out */
 #ifndef NODE_ACME_PREFLIGHT_H
 #define NODE_ACME_PREFLIGHT_H
 
@@ -8,15 +8,14 @@
 #include "node/acme/settings.h"
 
 struct preflight {
-    struct diagnosis obstacle; /* why an order would fail */
-    bool is_dns_silent;        /* the obstacle is only that nothing is known */
-    bool is_doubtful;          /* the authority may get past the obstacle */
-    /* Neither of these proves anything: a node may be unable to reach its own public address, or any by IPv6. */
-    bool is_unreached;      /* port 80 of one of the deployment's addresses has not answered */
-    bool has_untested_ipv6; /* beside the addresses of a CDN or NAT */
+    /* Doubtful: as behind a CDN, or a router without hairpin NAT. Wrong: another server answers the challenge. */
+    enum finding { FOUND_NO_RECORD, FOUND_WRONG, FOUND_DOUBTFUL, FOUND_RIGHT } finding;
+    struct diagnosis obstacle; /* why an order may fail */
+    int status;                /* of the worst address's answer, or 0 */
+    bool leads_here;           /* one of the addresses does */
+    bool is_unreached;         /* port 80 of one of the deployment's addresses has not answered */
 };
 
-void preflight_run(const struct acme_settings *settings, const struct text_list *names, const atomic_int *cancel,
-                   struct preflight *result);
+struct preflight preflight_run(const struct acme_settings *settings, const char *name, const atomic_int *cancel);
 
 #endif

@@ -1,8 +1,10 @@
 /* record.c - creates, merges, writes and reads records; see record.h */
 #include "node/acme/record.h"
 
+#include <arpa/nameser.h>
 #include <inttypes.h>
 #include <nettle/sha2.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -35,21 +37,41 @@ void record_write_names(const struct text_list *names, struct buffer *text)
 void order_state_clear(struct order_state *orders)
 {
     free(STEAL(orders->chain));
+    free(STEAL(orders->names));
+}
+
+static void move_chain(struct order_state *orders, struct order_state *other)
+{
+    order_state_clear(orders);
+    orders->chain = STEAL(other->chain);
+    orders->names = STEAL(other->names);
+    memcpy(orders->id, other->id, sizeof orders->id);
+    orders->advised_at = 0;
+    orders->lifetime = other->lifetime;
 }
 
 bool order_state_set_chain(struct order_state *orders, const char *chain, const char *key, int64_t obtained_at)
 {
-    struct lifetime lifetime = { .obtained_at = obtained_at };
-    if (strlen(chain) > CHAIN_BYTES_MAX || !x509_read_validity(chain, &lifetime.validity) ||
-        !x509_chain_fits(chain, key))
+    __attribute__((cleanup(order_state_clear))) struct order_state read = { .lifetime.obtained_at = obtained_at };
+    if (strlen(chain) > CHAIN_BYTES_MAX || !x509_read_validity(chain, &read.lifetime.validity) ||
+        !x509_chain_fits(chain, key) || !(read.chain = strdup(chain)) ||
+        !(read.names = x509_read_names(chain, read.id)))
         return false;
-    char *copy = strdup(chain);
-    if (!copy)
-        return false;
-    free(orders->chain);
-    orders->chain = copy;
-    orders->lifetime = lifetime;
+    move_chain(orders, &read);
     return true;
+}
+
+bool order_state_serves(const struct order_state *orders, const char *name)
+{
+    char word[NS_MAXDNAME];
+    snprintf(word, sizeof word, " %s ", name);
+    return orders->chain && (!*orders->names || strcasestr(orders->names, word));
+}
+
+int64_t order_state_renewal(const struct order_state *orders, int64_t now)
+{
+    int64_t planned = schedule_renewal(&orders->lifetime, now);
+    return orders->advised_at && orders->advised_at < planned ? orders->advised_at : planned;
 }
 
 /* By the date of issue, not of expiry: an authority may shorten its certificates' lives. */
@@ -63,13 +85,13 @@ bool order_state_merge(struct order_state *orders, struct order_state *other, in
 {
     attempts_clamp(&other->attempts, now);
     bool has_news = attempts_merge(&orders->attempts, &other->attempts);
-    if (has_news && attempts_last(&orders->attempts)->id == attempts_last(&other->attempts)->id)
+    if (has_news && attempts_last(&orders->attempts)->id == attempts_last(&other->attempts)->id) {
         orders->failure = other->failure;
+        memcpy(orders->verdicts, other->verdicts, sizeof orders->verdicts);
+    }
     if (!other->chain || (orders->chain && !is_newer(&other->lifetime.validity, &orders->lifetime.validity)))
         return has_news;
-    free(orders->chain);
-    orders->chain = STEAL(other->chain);
-    orders->lifetime = other->lifetime;
+    move_chain(orders, other);
     return true;
 }
 
@@ -80,10 +102,10 @@ void order_state_write(const struct order_state *orders, struct buffer *text)
     buffer_printf(text, ",\"obtained_at\":%" PRId64 ",\"attempts\":[", orders->lifetime.obtained_at);
     for (size_t i = 0; i < orders->attempts.count; i++) {
         const struct attempt *attempt = &orders->attempts.items[i];
-        buffer_printf(text, "%s{\"id\":%" PRIu32 ",\"at\":%" PRId64 ",\"outcome\":\"%s\"}", i ? "," : "", attempt->id,
-                      attempt->at, outcome_names[attempt->outcome]);
+        buffer_printf(text, "%s{\"id\":%" PRIu32 ",\"at\":%" PRId64 ",\"outcome\":\"%s\",\"subset\":%" PRIu32 "}",
+                      i ? "," : "", attempt->id, attempt->at, outcome_names[attempt->outcome], attempt->subset);
     }
-    buffer_add(text, "],\"cause\":");
+    buffer_printf(text, "],\"verdicts\":\"%s\",\"cause\":", orders->verdicts);
     buffer_add_string(text, cause_name(orders->failure.cause));
     buffer_add(text, ",\"problem\":");
     buffer_add_string(text, orders->failure.text);
@@ -91,13 +113,16 @@ void order_state_write(const struct order_state *orders, struct buffer *text)
 
 static bool read_attempt(struct json_span object, struct attempts *attempts)
 {
-    enum { ID, AT, OUTCOME, END };
-    struct json_member members[END + 1] = { [ID].name = "id", [AT].name = "at", [OUTCOME].name = "outcome" };
+    enum { ID, AT, OUTCOME, SUBSET, END };
+    struct json_member members[END + 1] = {
+        [ID].name = "id", [AT].name = "at", [OUTCOME].name = "outcome", [SUBSET].name = "subset"
+    };
     struct problem ignored;
     if (json_members_take(object, members, NULL, &ignored))
         return false;
     struct attempt attempt = { .id = (uint32_t)record_read_number(&members[ID]),
-                               .at = record_read_number(&members[AT]) };
+                               .at = record_read_number(&members[AT]),
+                               .subset = (uint32_t)record_read_number(&members[SUBSET]) };
     for (enum outcome outcome = 0; outcome < OUTCOME_COUNT; outcome++)
         if (json_member_is(&members[OUTCOME], outcome_names[outcome]))
             attempt.outcome = outcome;
@@ -108,10 +133,10 @@ static bool read_attempt(struct json_span object, struct attempts *attempts)
 /* A broken chain is left out, and the attempts still count. */
 bool order_state_read(struct json_span object, const char *key, struct order_state *orders)
 {
-    enum { CHAIN, OBTAINED, ATTEMPTS, CAUSE, PROBLEM, END };
+    enum { CHAIN, OBTAINED, ATTEMPTS, CAUSE, PROBLEM, VERDICTS, END };
     struct json_member members[END + 1] = {
         [CHAIN].name = "chain", [OBTAINED].name = "obtained_at", [ATTEMPTS].name = "attempts",
-        [CAUSE].name = "cause", [PROBLEM].name = "problem",
+        [CAUSE].name = "cause", [PROBLEM].name = "problem",      [VERDICTS].name = "verdicts",
     };
     AUTO_ARENA struct arena arena = { 0 };
     struct problem ignored;
@@ -124,6 +149,9 @@ bool order_state_read(struct json_span object, const char *key, struct order_sta
         if (!read_attempt(item, &orders->attempts))
             return false;
     const char *chain = json_member_text(&members[CHAIN], &arena), *words = json_member_text(&members[PROBLEM], &arena);
+    const char *verdicts = json_member_text(&members[VERDICTS], &arena);
+    if (verdicts)
+        snprintf(orders->verdicts, sizeof orders->verdicts, "%.*s", (int)strspn(verdicts, "-ro"), verdicts);
     if (chain)
         order_state_set_chain(orders, chain, key, record_read_number(&members[OBTAINED]));
     for (enum cause cause = CAUSE_NONE + 1; words && cause < CAUSE_COUNT; cause++)

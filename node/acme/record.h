@@ -10,18 +10,28 @@
 #define RECORD_BYTES_MAX (128 << 10)
 #define CHAIN_BYTES_MAX (64 << 10)
 
+/* What the last order with a name has shown. Overruled: the authority has issued although another server answered. */
+enum verdict { VERDICT_NONE = '-', VERDICT_REFUSED = 'r', VERDICT_OVERRULED = 'o' };
+
 /* The part of a record that gateways share: the certificate, and the attempts to order it. At first all zero. */
 struct order_state {
-    char *chain; /* PEM, or NULL */
+    char *chain;                    /* PEM, or NULL */
+    char *names, id[X509_ID_BYTES]; /* of the chain, see x509_read_names. It may lack some of the record's names */
+    int64_t advised_at;             /* for the chain's renewal, by the authority; or 0. Neither stored nor shared */
     struct lifetime lifetime;
     struct attempts attempts;
-    struct diagnosis failure; /* of the last attempt */
+    struct diagnosis failure;          /* of the last attempt that has failed */
+    char verdicts[ACME_NAMES_MAX + 1]; /* in the order of the record's names */
 };
 
 void order_state_clear(struct order_state *orders);
 
 /* Keeps a copy of the chain. False, without a change, unless that is sound and for this key. */
 bool order_state_set_chain(struct order_state *orders, const char *chain, const char *key, int64_t obtained_at);
+
+/* Whether there is a chain, and that is for this name. */
+bool order_state_serves(const struct order_state *orders, const char *name);
+int64_t order_state_renewal(const struct order_state *orders, int64_t now);
 
 /* Takes the attempts of the other, and its chain if that is newer. Returns whether `orders` has changed. */
 bool order_state_merge(struct order_state *orders, struct order_state *other, int64_t now);

@@ -12,7 +12,6 @@
 #include "node/acme/lego.h"
 #include "node/acme/log.h"
 #include "node/acme/peers.h"
-#include "node/acme/preflight.h"
 
 #define FIRST_QUERY_MS 2000 /* a new container's network may need a moment */
 #define FIRST_QUERY_PAUSE_MS 500
@@ -27,12 +26,16 @@ struct work {
 
     struct rank rank;
     bool is_claimed; /* by a peer */
-    struct preflight preflight;
+    struct name_state *names;
+    bool is_unreached;                    /* as in struct preflight, of any name */
+    uint32_t subset;                      /* of the chosen names, as in struct attempt */
+    int64_t candidates_ms;                /* since when the same names may be ordered */
+    uint64_t candidates;                  /* their digest */
     int64_t checked_ms;                   /* when the preflight has run with these settings; or 0 */
     struct lifetime serving;              /* of the certificate that serves, which may be a former one */
     int64_t life_s;                       /* of this authority's certificates, or 0 */
     int64_t due_since_ms, ready_since_ms; /* 0 while no order is due, or none could begin */
-    struct diagnosis disk_failure, client_failure;
+    struct diagnosis order_failure, disk_failure, client_failure;
 
     struct renewal_status status;
     int64_t pause_s;
@@ -96,16 +99,50 @@ static void save(struct work *work)
     unlock(work);
 }
 
-/* The caller holds the lock. */
-static void find_serving(struct work *work)
+/* Looks at what serves each name. Returns when the first of them is due. */
+static int64_t survey_names(struct work *work)
 {
-    const struct record *own = work->record, *serving = NULL;
-    for (size_t i = 0; i < own->names.count && !serving; i++)
-        serving = certificate_store_find_serving(&work->renewer->context->store, own->directory, own,
-                                                 own->names.items[i], now_s());
-    work->serving = serving ? serving->orders.lifetime : (struct lifetime){ 0 };
-    bool is_comparable = !own->orders.chain && serving && !strcmp(serving->directory, own->directory);
-    work->life_s = schedule_life_s(is_comparable ? &work->serving : &own->orders.lifetime);
+    const struct record *own = work->record, *first = own->orders.chain ? own : NULL;
+    lock(work);
+    int64_t now = now_s(), renewal = order_state_renewal(&own->orders, now), due = renewal;
+    for (size_t i = 0; i < own->names.count; i++) {
+        const struct record *serving = certificate_store_find_serving(&work->renewer->context->store, own->directory,
+                                                                      own, own->names.items[i], now);
+        work->names[i].is_due = serving != own || renewal <= now;
+        work->names[i].is_valid = serving && serving->orders.lifetime.validity.not_after > now;
+        work->names[i].is_settled = serving && !strcmp(serving->directory, own->directory) &&
+                                    !record_is_for(serving, own->directory, &own->names) &&
+                                    order_state_renewal(&serving->orders, now) > now;
+        due = serving == own ? due : 0;
+        first = first ? first : serving;
+    }
+    work->serving = first ? first->orders.lifetime : (struct lifetime){ 0 };
+    work->life_s = first && !strcmp(first->directory, own->directory) ? schedule_life_s(&work->serving) : 0;
+    unlock(work);
+    return due;
+}
+
+/* The names that the next chain lacks keep the present one, in a record of their own. */
+static void keep_dropped_names(struct work *work, const struct order_state *next)
+{
+    const struct order_state *present = &work->record->orders;
+    const char *items[ACME_NAMES_MAX], *const *names = work->record->names.items;
+    struct wanted_certificate dropped = { .names = { items, 0 }, .key = work->record->key };
+    for (size_t i = 0; i < work->record->names.count; i++)
+        if (order_state_serves(present, names[i]) && !order_state_serves(next, names[i]))
+            items[dropped.names.count++] = names[i];
+    if (!dropped.names.count || next->lifetime.validity.not_before < present->lifetime.validity.not_before)
+        return;
+    lock(work);
+    struct record *kept = certificate_store_ensure(&work->renewer->context->store, work->record->directory, &dropped);
+    struct record draft = *work->record;
+    if (kept && order_state_set_chain(&kept->orders, present->chain, kept->key, present->lifetime.obtained_at)) {
+        kept->orders.attempts = present->attempts; /* which keep it from the sweep */
+        draft.names = dropped.names;
+        memcpy(draft.id, kept->id, sizeof draft.id);
+    }
+    unlock(work);
+    write_record(work, &draft);
 }
 
 /* Returns whether a peer had a newer certificate or further attempts. */
@@ -119,13 +156,13 @@ static bool ask_peers(struct work *work, bool asks_all)
     work->rank = reports.rank;
     work->is_claimed = reports.is_claimed;
     bool had_chain = reports.orders.chain;
+    keep_dropped_names(work, &reports.orders);
 
     lock(work);
     record->is_leader = reports.rank.is_leader;
     record->is_unsaved |= attempts_clamp(&record->orders.attempts, now_s());
     bool has_news = order_state_merge(&record->orders, &reports.orders, now_s());
     record->is_unsaved |= has_news;
-    find_serving(work);
     unlock(work);
 
     if (had_chain && !reports.orders.chain)
@@ -158,7 +195,14 @@ static void check_names(struct work *work)
 {
     if (work->checked_ms && seconds_since(&work->checked_ms) < work->pause_s)
         return;
-    preflight_run(work->settings, &work->wanted->names, &work->renewer->cancel, &work->preflight);
+    work->is_unreached = false;
+    for (size_t i = 0; i < work->record->names.count; i++) {
+        struct preflight check = preflight_run(work->settings, work->record->names.items[i], &work->renewer->cancel);
+        if (work->names[i].check.finding == FOUND_NO_RECORD || work->names[i].check.finding == FOUND_RIGHT)
+            work->names[i].found_ms = clock_monotonic_ms();
+        work->names[i].check = check;
+        work->is_unreached |= check.is_unreached;
+    }
     work->checked_ms = clock_monotonic_ms();
 }
 
@@ -166,8 +210,11 @@ static void check_names(struct work *work)
 static void note_circumstances(struct work *work)
 {
     struct record *record = work->record;
-    const bool facts[] = { work->preflight.obstacle.cause != CAUSE_NONE, work->preflight.is_unreached,
-                           work->preflight.has_untested_ipv6, work->rank.foreign > 0 };
+    int facts[ACME_NAMES_MAX + 2] = { work->is_unreached, work->rank.foreign > 0 };
+    for (size_t i = 0; i < record->names.count; i++) {
+        const struct preflight *check = &work->names[i].check;
+        facts[i + 2] = check->status << 3 | check->leads_here << 2 | (int)check->finding;
+    }
     uint32_t digest = (uint32_t)fnv1a_64(work->settings->digest, facts, sizeof facts);
     if (work->renewer->cancel || (digest == record->circumstances && record->changed_at <= now_s()))
         return;
@@ -196,41 +243,55 @@ static bool begin_attempt(struct work *work, struct attempt attempt)
     if (!write_record(work, &draft))
         return false;
     lock(work);
-    work->record->orders = draft.orders;
+    work->record->orders.attempts = draft.orders.attempts;
+    work->record->orders.failure = draft.orders.failure;
     unlock(work);
     return true;
 }
 
-static void end_attempt(struct work *work, struct attempt attempt, const char *chain, struct diagnosis *failure)
+static void end_attempt(struct work *work, struct attempt attempt, struct order_state *result, const bool *are_refused)
 {
-    struct record *record = work->record;
+    struct order_state *orders = &work->record->orders;
+    keep_dropped_names(work, result);
     lock(work);
-    if (chain && !order_state_set_chain(&record->orders, chain, record->key, now_s())) {
-        attempt.outcome = OUTCOME_UNKNOWN;
-        diagnosis_set(failure, CAUSE_AUTHORITY,
-                      "the certificate authority has sent a chain that is broken, or for another key");
+    bool blames_some = memchr(are_refused, true, ACME_NAMES_MAX);
+    for (size_t i = 0; i < work->record->names.count; i++) {
+        char *verdict = &orders->verdicts[i];
+        if (work->names[i].is_chosen && result->chain)
+            *verdict = work->names[i].check.finding == FOUND_WRONG ? VERDICT_OVERRULED : VERDICT_NONE;
+        else if (!*verdict || are_refused[i] ||
+                 (work->names[i].is_chosen && blames_some && *verdict == VERDICT_REFUSED))
+            *verdict = are_refused[i] ? VERDICT_REFUSED : VERDICT_NONE;
     }
-    attempts_note(&record->orders.attempts, attempt);
-    record->orders.failure = *failure;
-    record->is_unsaved = true;
+    if (result->chain)
+        order_state_set_chain(orders, result->chain, work->record->key, now_s());
+    orders->failure = result->failure;
+    attempts_note(&orders->attempts, attempt);
+    work->record->is_unsaved = true;
     unlock(work);
     save(work);
-    if (attempt.outcome == OUTCOME_ISSUED)
+    if (result->chain)
         log_chain(work, "the authority");
 }
 
-static void order(struct work *work, const struct lego *lego)
+static void order(struct work *work, const struct lego *lego, const char *request)
 {
-    struct attempt attempt = { .id = arc4random(), .outcome = OUTCOME_UNKNOWN, .at = now_s() };
-    struct diagnosis failure = { 0 };
+    const struct wanted_certificate wanted = { .names = work->record->names, .request = request };
+    struct attempt attempt = { .id = arc4random(), .outcome = OUTCOME_UNKNOWN, .at = now_s(), .subset = work->subset };
+    __attribute__((cleanup(order_state_clear))) struct order_state result = { .failure = work->record->orders.failure };
+    bool are_refused[ACME_NAMES_MAX] = { false };
     AUTO_FREE char *chain = NULL;
     if (work->renewer->cancel || !begin_attempt(work, attempt))
         return;
-    acme_log(work->wanted->names.items[0], "is being ordered");
-    attempt.outcome = lego_order(lego, work->settings, work->wanted, &work->renewer->cancel, &chain, &failure);
-    if (failure.cause == CAUSE_PORT && work->preflight.has_untested_ipv6)
-        diagnosis_set(&failure, CAUSE_AAAA, "if the name's AAAA record is stale, delete it; %s", failure.text);
-    end_attempt(work, attempt, chain, &failure);
+    acme_log(work->wanted->names.items[0], "is being ordered%s", work->subset ? ", without some of its names" : "");
+    attempt.outcome =
+        lego_order(lego, work->settings, &wanted, &work->renewer->cancel, &chain, are_refused, &result.failure);
+    if (chain && !order_state_set_chain(&result, chain, work->record->key, now_s())) {
+        attempt.outcome = OUTCOME_UNKNOWN;
+        diagnosis_set(&result.failure, CAUSE_AUTHORITY,
+                      "the certificate authority has sent a chain that is broken, or for another key");
+    }
+    end_attempt(work, attempt, &result, are_refused);
     work->ready_since_ms = work->pause_s = 0;
 }
 
@@ -241,10 +302,16 @@ static void set_claim(struct work *work, int64_t claimed_ms)
     unlock(work);
 }
 
-static bool find_client(struct work *work, struct lego *lego)
+static bool find_client(struct work *work, struct lego *lego, char **request)
 {
+    const char *chosen[ACME_NAMES_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < work->record->names.count; i++)
+        if (work->names[i].is_chosen)
+            chosen[count++] = work->record->names.items[i];
+    *request = work->subset ? x509_write_request(work->wanted->key, chosen, count) : strdup(work->wanted->request);
     work->client_failure = (struct diagnosis){ 0 };
-    if (!x509_request_fits(work->wanted->request, work->wanted->key))
+    if (!*request || !x509_request_fits(*request, work->wanted->key))
         return diagnosis_set(&work->client_failure, CAUSE_CLIENT,
                              "the site's request is not for its key: `memories rotate` replaces both");
     return lego_find(lego, &work->renewer->cancel, &work->client_failure);
@@ -255,19 +322,56 @@ static void claim_and_order(struct work *work)
 {
     sem_t *lego_slots = &work->renewer->context->lego_slots;
     struct lego lego;
+    AUTO_FREE char *request = NULL;
     if (sem_trywait(lego_slots)) {
         work->pause_s = BUSY_PAUSE_S;
         return;
     }
-    if (find_client(work, &lego)) {
+    if (find_client(work, &lego, &request)) {
         set_claim(work, clock_now_ms());
         if (ask_peers(work, true) || work->is_claimed)
             work->pause_s = BUSY_PAUSE_S;
         else
-            order(work, &lego);
+            order(work, &lego, request);
         set_claim(work, 0);
     }
     sem_post(lego_slots);
+}
+
+/* ---- Which names ---- */
+
+/* A name that the check objects to is left to the authority after a while, unless it has no record at all. */
+static bool is_candidate(struct work *work, size_t index)
+{
+    struct name_state *name = &work->names[index];
+    enum finding finding = name->check.finding;
+    bool is_wrong = finding == FOUND_WRONG && work->record->orders.verdicts[index] != VERDICT_OVERRULED;
+    return finding == FOUND_RIGHT ||
+           (finding != FOUND_NO_RECORD &&
+            seconds_since(&name->found_ms) >= schedule_grace_s(is_wrong ? GRACE_WRONG : GRACE_DOUBTFUL, work->life_s));
+}
+
+/* Chooses the candidates, with or without those that the authority has refused. Returns whether to order them now. */
+static bool choose_names(struct work *work, bool with_refused)
+{
+    bool is_due = false, is_whole = true, can_wait = true;
+    uint64_t chosen = FNV1A_64_START, candidates = FNV1A_64_START;
+    for (size_t i = 0; i < work->record->names.count; i++) {
+        struct name_state *name = &work->names[i];
+        bool may_be_chosen = is_candidate(work, i);
+        name->is_chosen = may_be_chosen && (with_refused || work->record->orders.verdicts[i] != VERDICT_REFUSED);
+        candidates = fnv1a_64(candidates, &may_be_chosen, sizeof may_be_chosen);
+        chosen = fnv1a_64(chosen, &name->is_chosen, sizeof name->is_chosen);
+        is_whole &= name->is_chosen;
+        is_due |= name->is_chosen && name->is_due;
+        can_wait &= !name->is_chosen || !name->is_due || name->is_settled;
+    }
+    work->subset = is_whole ? 0 : (uint32_t)chosen | 1;
+    work->candidates_ms = candidates == work->candidates ? work->candidates_ms : 0;
+    work->candidates = candidates;
+    int64_t grace_s = schedule_grace_s(can_wait ? GRACE_SERVED : GRACE_SUBSET, work->life_s);
+    bool is_calm = seconds_since(&work->candidates_ms) >= grace_s; /* never, while a name's record flaps */
+    return is_due && (is_whole || is_calm || schedule_is_urgent(&work->serving, now_s()));
 }
 
 /* ---- Whether to order ---- */
@@ -287,31 +391,24 @@ static int64_t rollout_left_s(struct work *work)
 
 static bool may_order(struct work *work)
 {
-    bool is_urgent = schedule_is_urgent(&work->serving, now_s());
-    work->status.next_try = now_s() + work->pause_s;
-    if (work->preflight.obstacle.cause && !(work->preflight.is_dns_silent && is_urgent))
-        work->status.diagnosis = work->preflight.obstacle;
-    if (work->preflight.obstacle.cause && !(work->preflight.is_doubtful && is_urgent))
-        return false;
-    if (schedule_may_order(&work->rank, is_urgent))
+    if (schedule_may_order(&work->rank, schedule_is_urgent(&work->serving, now_s())))
         return true;
     if (!work->rank.heard && rollout_left_s(work) <= 0)
-        diagnosis_set(&work->status.diagnosis, CAUSE_CLIENT,
+        diagnosis_set(&work->order_failure, CAUSE_CLIENT,
                       "no other gateway answers, and this one takes its certificate from "
                       "them: start them, and let the nodes reach each other at port %d",
                       GATEWAY_CHECK_PORT);
     return false;
 }
 
-static bool is_backoff_over(struct work *work)
+static bool is_backoff_over(struct work *work, const struct attempts *attempts)
 {
-    const struct attempts *attempts = &work->record->orders.attempts;
     int64_t retry = schedule_retry(attempts, work->life_s, work->record->changed_at, work->serving.validity.not_after);
-    int64_t rate_limit = schedule_rate_limit(attempts, work->life_s);
+    int64_t rate_limit = schedule_rate_limit(&work->record->orders.attempts, work->subset, work->life_s);
     if (MAX(retry, rate_limit) <= now_s())
         return true;
     if (!work->status.failures)
-        diagnosis_set(&work->status.diagnosis, CAUSE_AUTHORITY,
+        diagnosis_set(&work->order_failure, CAUSE_AUTHORITY,
                       "these names were ordered so often lately that the next order "
                       "waits, to stay below the certificate authority's rate limits");
     wait_until(work, MAX(retry, rate_limit));
@@ -320,8 +417,8 @@ static bool is_backoff_over(struct work *work)
 
 static bool has_turn(struct work *work)
 {
-    int64_t delay_s = schedule_delay_s(&work->rank, &work->record->orders.lifetime, work->status.failures,
-                                       !work->preflight.is_unreached);
+    int64_t delay_s =
+        schedule_delay_s(&work->rank, &work->record->orders.lifetime, work->status.failures, !work->is_unreached);
     int64_t left_s = delay_s - seconds_since(&work->ready_since_ms);
     if (left_s <= 0)
         left_s = rollout_left_s(work);
@@ -331,29 +428,22 @@ static bool has_turn(struct work *work)
     return left_s <= 0;
 }
 
-/* While a peer is ordering, its attempt is no failure yet, and the status keeps the former failure. */
-static void load_failures(struct work *work)
-{
-    const struct order_state *orders = &work->record->orders;
-    if (!work->is_claimed) {
-        work->status.failures = attempts_count_failures(&orders->attempts);
-        work->status.diagnosis = orders->failure;
-    }
-    if (!work->status.failures)
-        work->status.diagnosis = (struct diagnosis){ 0 };
-}
-
+/* Each set of names has its own backoff, and those that the authority has not refused come first. While a peer is
+ * ordering, its attempt is no failure yet, and the status keeps the former failure. */
 static bool should_order(struct work *work)
 {
     work->pause_s = schedule_pause_s(work->life_s, seconds_since(&work->due_since_ms));
-    load_failures(work);
     if (work->is_claimed) {
         wait_until(work, now_s());
         return false;
     }
     check_names(work);
     note_circumstances(work);
-    if (may_order(work) && is_backoff_over(work))
+    bool has_names = choose_names(work, false) || choose_names(work, true);
+    const struct attempts same = attempts_of_subset(&work->record->orders.attempts, work->subset);
+    work->status = (struct renewal_status){ now_s() + work->pause_s, attempts_count_failures(&same) };
+    work->order_failure = work->status.failures ? work->record->orders.failure : (struct diagnosis){ 0 };
+    if (has_names && may_order(work) && is_backoff_over(work, &same))
         return has_turn(work);
     work->ready_since_ms = 0;
     return false;
@@ -361,17 +451,36 @@ static bool should_order(struct work *work)
 
 /* ---- The loop ---- */
 
+/* A doubt of the check is no problem of a name with a valid certificate, until the authority has the same. */
+static struct diagnosis diagnose(const struct work *work, size_t index)
+{
+    const struct name_state *name = &work->names[index];
+    const struct diagnosis *obstacle = &name->check.obstacle;
+    char verdict = work->record->orders.verdicts[index];
+    struct diagnosis told = { 0 };
+    if (name->is_due && name->is_chosen && !name->is_settled)
+        told = work->order_failure.cause ? work->order_failure : work->client_failure;
+    if (name->is_due && !told.cause && verdict == VERDICT_REFUSED && name->check.finding != FOUND_NO_RECORD)
+        told = work->record->orders.failure;
+    bool is_harmless = name->is_valid && (name->check.finding == FOUND_DOUBTFUL ||
+                                          (name->check.finding == FOUND_WRONG && verdict == VERDICT_OVERRULED));
+    if (obstacle->cause && (!is_harmless || verdict == VERDICT_REFUSED))
+        diagnosis_set(&told, obstacle->cause, "%s%s%s", obstacle->text, told.cause ? "; " : "", told.text);
+    return work->disk_failure.cause ? work->disk_failure : told;
+}
+
 static void publish(const struct work *work)
 {
-    struct renewal_status status = work->status;
-    if (work->renewer->cancel)
-        return;
-    if (work->disk_failure.cause || (work->client_failure.cause && !status.diagnosis.cause))
-        status.diagnosis = work->disk_failure.cause ? work->disk_failure : work->client_failure;
-    if (status.diagnosis.cause && strcmp(status.diagnosis.text, work->renewer->status.diagnosis.text))
-        acme_log(work->wanted->names.items[0], "%s", status.diagnosis.text);
+    for (size_t i = 0; !work->renewer->cancel && !work->is_claimed && i < work->record->names.count; i++) {
+        const struct diagnosis told = diagnose(work, i);
+        if (told.cause && strcmp(told.text, work->names[i].diagnosis.text))
+            acme_log(work->record->names.items[i], "%s", told.text);
+        lock(work);
+        work->names[i].diagnosis = told;
+        unlock(work);
+    }
     lock(work);
-    work->renewer->status = status;
+    work->renewer->status = work->status;
     unlock(work);
 }
 
@@ -384,8 +493,6 @@ static void await_renewal(struct work *work, int64_t renewal, int64_t now)
         publish(work);
     work->due_since_ms = work->ready_since_ms = work->checked_ms = 0;
     check_names(work);
-    if (!work->preflight.is_dns_silent)
-        work->status.diagnosis = work->preflight.obstacle;
     work->pause_s = schedule_pause_s(work->life_s, now - renewal);
 }
 
@@ -395,7 +502,7 @@ static void run_pass(struct work *work)
         ask_peers(work, false);
     else
         ask_peers_first(work);
-    int64_t now = now_s(), renewal = schedule_renewal(&work->record->orders.lifetime, now);
+    int64_t renewal = survey_names(work), now = now_s();
     if (now < renewal) {
         await_renewal(work, renewal, now);
     } else if (should_order(work) && !work->renewer->context->is_draining) {
@@ -409,10 +516,11 @@ void *renewer_run(void *argument)
 {
     struct renewer *renewer = argument;
     struct renewer_context *context = renewer->context;
-    struct work work = { .renewer = renewer, .record = renewer->record };
+    struct work work = { .renewer = renewer, .record = renewer->record, .names = renewer->names };
     lock(&work);
     while (renewer->wanted) {
         struct snapshot *snapshot = context->snapshot;
+        unsigned advice_count = context->advice_count;
         snapshot->users++;
         work.settings = &snapshot->settings;
         work.wanted = renewer->wanted;
@@ -420,7 +528,8 @@ void *renewer_run(void *argument)
         run_pass(&work);
         lock(&work);
         const struct timespec deadline = condition_deadline(work.pause_s * 1000);
-        while (context->snapshot == snapshot && !pthread_cond_timedwait(&context->has_news, &context->lock, &deadline))
+        while (context->snapshot == snapshot && context->advice_count == advice_count &&
+               !pthread_cond_timedwait(&context->has_news, &context->lock, &deadline))
             continue;
         if (context->snapshot != snapshot)
             work.checked_ms = 0;

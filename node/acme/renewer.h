@@ -7,6 +7,7 @@
 #include <stdatomic.h>
 
 #include "node/acme/certificate_store.h"
+#include "node/acme/preflight.h"
 
 /* Settings that last until the last thread is done with them. */
 struct snapshot {
@@ -24,6 +25,7 @@ struct renewer_context {
     pthread_mutex_t lock;
     pthread_cond_t has_news;
     struct snapshot *snapshot; /* the latest; NULL without the member "acme" */
+    unsigned advice_count;     /* how often a time for a renewal has come in */
     struct certificate_store store;
     sem_t lego_slots; /* limits how many lego processes run at once */
     atomic_bool is_draining;
@@ -43,8 +45,16 @@ struct renewer {
     struct renewal_status {
         int64_t next_try; /* or 0 */
         unsigned failures;
-        struct diagnosis diagnosis;
     } status;
+    struct name_state {
+        struct diagnosis diagnosis;
+        /* Only the renewer's thread knows the rest */
+        struct preflight check;
+        int64_t found_ms;          /* since when the check is doubtful or finds another server */
+        bool is_due;               /* the record's own chain lacks the name, or has to be renewed */
+        bool is_valid, is_settled; /* what serves it has not ended; is a former one that needs no renewal yet */
+        bool is_chosen;            /* for the next order */
+    } names[];                     /* as the record's */
 };
 
 /* The thread's function. It ends when `wanted` is NULL, and `cancel` makes that quick. */

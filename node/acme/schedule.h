@@ -32,15 +32,20 @@ int64_t schedule_life_s(const struct lifetime *lifetime);
 
 int64_t schedule_renewal(const struct lifetime *lifetime, int64_t now);
 
-/* Whether the certificate's end is so near that an order is worth a try despite doubts. */
+/* Whether the certificate's end is so near that its order waits neither for peers nor for further names. */
 bool schedule_is_urgent(const struct lifetime *lifetime, int64_t now);
+
+/* How long a name waits whose check is doubtful, or finds another server; how long an order waits for the names that it
+ * would leave out, and how long if former certificates serve the others well. */
+enum grace { GRACE_DOUBTFUL, GRACE_WRONG, GRACE_SUBSET, GRACE_SERVED };
+int64_t schedule_grace_s(enum grace grace, int64_t life_s);
 
 /* The end of the backoff after failures. `changed_at`: when DNS or the settings have last changed. `not_after`: the end
  * of the certificate that serves, or 0. */
 int64_t schedule_retry(const struct attempts *attempts, int64_t life_s, int64_t changed_at, int64_t not_after);
 
 /* From when on another order stays below the authority's rate limits. Unlike a backoff, no change shortens this. */
-int64_t schedule_rate_limit(const struct attempts *attempts, int64_t life_s);
+int64_t schedule_rate_limit(const struct attempts *attempts, uint32_t subset, int64_t life_s);
 
 /* False for a gateway whose certificate would not reach the others. */
 bool schedule_may_order(const struct rank *rank, bool is_urgent);

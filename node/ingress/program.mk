@@ -32,7 +32,7 @@ crossimage_DATA += $(cross_gateway)-slim.tar
 $(cross_of_gateway): server/cross/%.$(OBJEXT): %.$(OBJEXT)
 	$(cross_compile_twin)
 $(cross_gateway): $(cross_of_gateway) $(cross_of_libraries) $(cross_of_base) $(CROSS_ROOT) server/main/without_tls.c
-	$(call link_static,$(cross_compile),$(filter %.$(OBJEXT),$^),$(CROSS_MICROHTTPD),-ljson-c -lnettle)
+	$(call link_static,$(cross_compile),$(filter %.$(OBJEXT),$^),$(CROSS_MICROHTTPD),-ljson-c -lhogweed -lnettle -lgmp)
 $(cross_gateway)-slim.tar: $(cross_gateway) server/image.sh
 	$(call gateway_image,--haproxy-of-node)
 CLEANFILES += $(cross_of_gateway) $(cross_gateway) $(cross_gateway)-slim.tar

@@ -82,6 +82,15 @@ static int answer_peer(struct request *request)
     return 0;
 }
 
+static int answer_advice(struct request *request)
+{
+    const struct status *status = request->context;
+    if (!acme_take_advice(status->acme, request->argument))
+        return problem_set(&request->problem, 403, "forbidden", "this is not signed with the gateways' key");
+    buffer_add(&request->answer, "{}");
+    return 0;
+}
+
 static int answer_health(struct request *request)
 {
     enum state state = read_report(request->context).phase.state;
@@ -136,6 +145,7 @@ int status_serve(struct status *status, struct daemon *daemon, struct problem *p
         { .method = "GET", .path = GATEWAY_STATUS_PATH, .answer = answer_status },
         { .method = "GET", .path = GATEWAY_HEALTH_PATH, .answer = answer_workload },
         { .method = "GET", .path = PEER_REPORT_PATH "*", .answer = answer_peer },
+        { .method = "POST", .path = GATEWAY_RENEW_PATH "*", .answer = answer_advice },
         { 0 },
     };
     static const struct route *const none[] = { NULL };

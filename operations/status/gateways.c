@@ -274,8 +274,11 @@ int gateways_report(struct session *session, json_object *resources, json_object
         add_ports(session, resources, report))
         return error_no_memory(error);
     AUTO_FREE char *trouble = json_says(status, "status", "running") ? find_trouble(session, resources, members) : NULL;
-    return (trouble && verdict_lower(status, "degraded", trouble)) || blame_members(session, members, status) ||
-                   site_status_report(json_get(balancer, "sites"), members, clock_true_ms(), status)
+    AUTO_JSON json_object *items = site_status_take_items(members);
+    renewal_info_follow(session, items, clock_true_ms());
+    return !items || (trouble && verdict_lower(status, "degraded", trouble)) ||
+                   blame_members(session, members, status) ||
+                   site_status_report(json_get(balancer, "sites"), items, clock_true_ms(), status)
                ? error_no_memory(error)
                : 0;
 }

@@ -41,9 +41,16 @@ int jobs_report(struct session *session, json_object *resources, json_object *st
 
 /* ---- site_status.c: the sites' certificates, as all gateways have them (docs/domains.md) ---- */
 
-/* Adds "sites" and their warnings to a status, and takes "certificates" out of the entries of gateways_ask. Only an
- * expired certificate lowers the status. No member is blamed, since no restart would help. 0 or MEMORIES_NO_MEMORY. */
-int site_status_report(json_object *sites, json_object *gateways, int64_t now_ms, json_object *status);
+/* Takes "certificates" out of the entries of gateways_ask, and returns them as one list: an item for each name where a
+ * gateway tells that, with the gateway's "node" and "address". New reference. */
+json_object *site_status_take_items(json_object *gateways);
+/* Adds "sites" and their warnings to a status. Only an expired certificate lowers the status. No member is blamed,
+ * since no restart would help. 0 or MEMORIES_NO_MEMORY. */
+int site_status_report(json_object *sites, json_object *items, int64_t now_ms, json_object *status);
+
+/* renewal_info.c: asks the authority about those items, unless its last answer still holds, and tells gateways that
+ * would renew too late. Gives an item "is_unwanted" when its window has passed. What fails is left to a later call. */
+void renewal_info_follow(struct session *session, json_object *items, int64_t now_ms);
 
 /* path_check.c: a login that works makes a silent member look hung, though only the way to its ports may be blocked.
  * Gives such members "path_fault". programs: what the logins have told. 0 or non-zero. */

@@ -17,6 +17,7 @@ struct finding {
     json_object *troubled;     /* among those with a problem, the one that has failed most often */
     const char *lacking_node;  /* its gateway has none yet */
     int64_t next_try_ms;
+    bool is_unwanted; /* by its authority */
 };
 
 enum site_state { SITE_VALID, SITE_WAITING, SITE_FAILING, SITE_EXPIRED, SITE_UNKNOWN };
@@ -29,20 +30,11 @@ static int64_t time_ms(json_object *certificate, const char *key)
     return seconds > 0 && seconds <= LAST_DATE_S ? seconds * 1000 : 0;
 }
 
-static bool shares_name(json_object *site, json_object *certificate)
-{
-    json_object *names = json_get_array(site, "names");
-    for (size_t i = 0; i < json_count(names); i++)
-        if (json_has_string(json_get_array(certificate, "names"), json_string_at(names, i)))
-            return true;
-    return false;
-}
-
-static void consider(struct finding *finding, json_object *certificate, const char *node)
+static void consider(struct finding *finding, json_object *certificate)
 {
     int64_t end_ms = time_ms(certificate, "not_after"), next_try_ms = time_ms(certificate, "next_try");
     if (!end_ms)
-        finding->lacking_node = node;
+        finding->lacking_node = json_get_string(certificate, "node");
     else if (!finding->first_to_end || end_ms < time_ms(finding->first_to_end, "not_after"))
         finding->first_to_end = certificate;
     if (next_try_ms && (!finding->next_try_ms || next_try_ms < finding->next_try_ms))
@@ -50,18 +42,7 @@ static void consider(struct finding *finding, json_object *certificate, const ch
     if (json_get_string(certificate, "problem") &&
         json_get_int(certificate, "failures", 0) > json_get_int(finding->troubled, "failures", -1))
         finding->troubled = certificate;
-}
-
-static struct finding examine(json_object *site, json_object *gateways)
-{
-    struct finding finding = { 0 };
-    for (size_t i = 0; i < json_count(gateways); i++) {
-        json_object *gateway = json_at(gateways, i), *certificates = json_get_array(gateway, "certificates");
-        for (size_t k = 0; k < json_count(certificates); k++)
-            if (shares_name(site, json_at(certificates, k)))
-                consider(&finding, json_at(certificates, k), json_get_string(gateway, "node"));
-    }
-    return finding;
+    finding->is_unwanted |= json_get_bool(certificate, "is_unwanted", false);
 }
 
 static enum site_state judge(const struct finding *finding, int64_t now_ms)
@@ -74,10 +55,11 @@ static enum site_state judge(const struct finding *finding, int64_t now_ms)
         return finding->lacking_node ? SITE_WAITING : SITE_UNKNOWN;
     if (json_get_bool(first, "own", false)) /* given_secrets_report warns of its end */
         return SITE_VALID;
-    return finding->troubled || end_ms - now_ms < life_ms / OVERDUE_DIVISOR ? SITE_FAILING : SITE_VALID;
+    return finding->troubled || finding->is_unwanted || end_ms - now_ms < life_ms / OVERDUE_DIVISOR ? SITE_FAILING
+                                                                                                    : SITE_VALID;
 }
 
-/* Of a site that is not valid. A new string. */
+/* Of a name that is not valid. A new string. */
 static char *describe(json_object *entry, enum site_state state, const struct finding *finding)
 {
     const char *name = json_get_string(entry, "name"), *until = json_get_string(entry, "valid_until");
@@ -87,6 +69,9 @@ static char *describe(json_object *entry, enum site_state state, const struct fi
     case SITE_EXPIRED:
         return text_format("the certificate of %s has expired at %s%s%s", name, until, colon, why);
     case SITE_FAILING:
+        if (finding->is_unwanted)
+            return text_format("the authority wants the certificate of %s replaced, and may have revoked it: %s", name,
+                               problem ? problem : "the gateways order another; if this stays, run `memories rotate`");
         return text_format("the certificate of %s ends at %s, and its renewal %s%s", name, until,
                            problem ? "fails: " : "is overdue", why);
     case SITE_WAITING:
@@ -104,36 +89,85 @@ static int set_time(json_object *entry, const char *key, int64_t ms)
     return json_set_string(entry, key, ms ? text : NULL);
 }
 
-static int add_site(json_object *status, json_object *site, const struct finding *finding, int64_t now_ms)
+/* What a site and each of its names have alike. */
+static int fill_entry(json_object *entry, const char *host, const char *path, const struct finding *finding,
+                      int64_t now_ms)
 {
-    enum site_state state = judge(finding, now_ms);
-    json_object *entry = json_add_new_object(json_ensure_array(status, "sites")), *names = json_get(site, "names");
-    const char *path = json_get_string(site, "path");
-    AUTO_FREE char *name = text_format("%s%s", json_string_at(names, 0), path ? path : "");
-    if (!name || json_set_string(entry, "name", name) || json_set(entry, "names", json_ref(names)) ||
-        json_set_bool(entry, "own", json_get_bool(finding->first_to_end, "own", json_get(site, "certificate"))) ||
-        json_set_string(entry, "status", state_names[state]) ||
-        set_time(entry, "valid_until", time_ms(finding->first_to_end, "not_after")) ||
-        set_time(entry, "next_try", finding->next_try_ms) ||
-        json_set_string(entry, "cause", json_get_string(finding->troubled, "cause")) ||
-        json_set_string(entry, "problem", json_get_string(finding->troubled, "problem")))
-        return MEMORIES_NO_MEMORY;
-    if (state == SITE_VALID || (state == SITE_UNKNOWN && !json_says(status, "status", "running")))
-        return json_set(entry, "warning", NULL);
-    AUTO_FREE char *warning = describe(entry, state, finding);
-    if (!warning || json_set_string(entry, "warning", warning))
-        return MEMORIES_NO_MEMORY;
-    return state == SITE_EXPIRED ? verdict_lower(status, "degraded", warning) : verdict_warn(status, warning);
+    AUTO_FREE char *name = text_format("%s%s", host, path ? path : "");
+    return !name || json_set_string(entry, "name", name) ||
+           json_set_string(entry, "status", state_names[judge(finding, now_ms)]) ||
+           set_time(entry, "valid_until", time_ms(finding->first_to_end, "not_after")) ||
+           set_time(entry, "next_try", finding->next_try_ms) ||
+           json_set_string(entry, "cause", json_get_string(finding->troubled, "cause")) ||
+           json_set_string(entry, "problem", json_get_string(finding->troubled, "problem")) ||
+           json_set(entry, "warning", NULL);
 }
 
-int site_status_report(json_object *sites, json_object *gateways, int64_t now_ms, json_object *status)
+/* Of names with the same trouble only the first has a warning. */
+static int warn(json_object *status, json_object *entries, json_object *entry, const struct finding *finding,
+                int64_t now_ms)
 {
-    for (size_t i = 0; i < json_count(sites); i++) {
-        const struct finding finding = examine(json_at(sites, i), gateways);
-        if (add_site(status, json_at(sites, i), &finding, now_ms))
+    enum site_state state = judge(finding, now_ms);
+    if (state == SITE_VALID || (state == SITE_UNKNOWN && !json_says(status, "status", "running")))
+        return 0;
+    for (size_t i = 0; json_at(entries, i) != entry; i++)
+        if (json_says(json_at(entries, i), "status", state_names[state]) &&
+            json_equal(json_get(json_at(entries, i), "problem"), json_get(entry, "problem")))
+            return 0;
+    AUTO_FREE char *warning = describe(entry, state, finding);
+    return !warning || json_set_string(entry, "warning", warning) ||
+           (state == SITE_EXPIRED ? verdict_lower(status, "degraded", warning) : verdict_warn(status, warning));
+}
+
+static int add_site(json_object *status, json_object *site, json_object *items, int64_t now_ms)
+{
+    json_object *entry = json_add_new_object(json_ensure_array(status, "sites")), *names = json_get(site, "names");
+    json_object *entries = json_set_new_array(entry, "by_name");
+    const char *path = json_get_string(site, "path");
+    struct finding whole = { 0 };
+    for (size_t i = 0; i < json_count(names); i++) {
+        struct finding finding = { 0 };
+        for (size_t k = 0; k < json_count(items); k++)
+            if (json_has_string(json_get_array(json_at(items, k), "names"), json_string_at(names, i))) {
+                consider(&finding, json_at(items, k));
+                consider(&whole, json_at(items, k));
+            }
+        json_object *of_name = json_add_new_object(entries);
+        if (fill_entry(of_name, json_string_at(names, i), path, &finding, now_ms) ||
+            warn(status, entries, of_name, &finding, now_ms))
             return MEMORIES_NO_MEMORY;
     }
-    for (size_t i = 0; i < json_count(gateways); i++)
-        json_object_object_del(json_at(gateways, i), "certificates");
+    return fill_entry(entry, json_string_at(names, 0), path, &whole, now_ms) ||
+           json_set(entry, "names", json_ref(names)) ||
+           json_set_bool(entry, "own", json_get_bool(whole.first_to_end, "own", json_get(site, "certificate"))) ||
+           json_set_string(entry, "warning",
+                           json_get_string(json_find(entries, "status", json_get_string(entry, "status")), "warning"));
+}
+
+int site_status_report(json_object *sites, json_object *items, int64_t now_ms, json_object *status)
+{
+    for (size_t i = 0; i < json_count(sites); i++)
+        if (add_site(status, json_at(sites, i), items, now_ms))
+            return MEMORIES_NO_MEMORY;
     return 0;
+}
+
+json_object *site_status_take_items(json_object *gateways)
+{
+    static const char *const of_gateway[] = { "node", "address", NULL };
+    AUTO_JSON json_object *items = json_object_new_array();
+    for (size_t i = 0; i < json_count(gateways); i++) {
+        json_object *gateway = json_at(gateways, i), *certificates = json_get_array(gateway, "certificates");
+        for (size_t k = 0; k < json_count(certificates); k++) {
+            json_object *certificate = json_at(certificates, k), *each = json_get_array(certificate, "by_name");
+            for (size_t n = 0; n < (each ? json_count(each) : 1); n++) {
+                json_object *item = each ? json_at(each, n) : certificate;
+                if (json_get(item, "names") &&
+                    (json_add(items, json_ref(item)) || json_take_members(item, gateway, of_gateway)))
+                    return NULL;
+            }
+        }
+        json_object_object_del(gateway, "certificates");
+    }
+    return STEAL(items);
 }

@@ -10,6 +10,7 @@ operations_sources += \
 	%D%/members.c %D%/members.h \
 	%D%/path_check.c \
 	%D%/programs.c %D%/programs.h \
+	%D%/renewal_info.c \
 	%D%/report.h \
 	%D%/site_probe.c %D%/site_probe.h \
 	%D%/site_status.c \

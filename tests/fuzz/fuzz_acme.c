@@ -10,7 +10,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void read_as_der(const uint8_t *data, size_t size)
 {
-    static const char *const labels[] = { "CERTIFICATE", "CERTIFICATE REQUEST", "PRIVATE KEY" };
+    static const char *const labels[] = { "CERTIFICATE", "CERTIFICATE REQUEST", "EC PRIVATE KEY" };
     AUTO_BUFFER struct buffer pem = { 0 };
     struct validity validity;
     for (size_t i = 0; i < ARRAY_COUNT(labels); i++) {
@@ -19,6 +19,8 @@ static void read_as_der(const uint8_t *data, size_t size)
         buffer_printf(&pem, "\n-----END %s-----\n", labels[i]);
     }
     x509_request_fits(pem.data, pem.data);
+    free(x509_read_names(pem.data, (char[X509_ID_BYTES]){ 0 }));
+    free(x509_write_request(pem.data, labels, 1));
     if (x509_chain_fits(pem.data, pem.data) && !x509_read_validity(pem.data, &validity))
         abort();
 }
@@ -34,7 +36,7 @@ static void read_as_record(const char *text, size_t size)
     struct order_state *orders = &record->orders;
     int64_t life_s = schedule_life_s(&orders->lifetime);
     schedule_retry(&orders->attempts, life_s, record->changed_at, orders->lifetime.validity.not_after);
-    schedule_renewal(&orders->lifetime, schedule_rate_limit(&orders->attempts, life_s));
+    schedule_renewal(&orders->lifetime, schedule_rate_limit(&orders->attempts, 0, life_s));
     peer_report_write(record, 1, "key", "nonce", &written);
     if (!peer_report_read(&written, record, "key", "nonce", &report) ||
         order_state_merge(orders, &report.orders, INT64_MAX))

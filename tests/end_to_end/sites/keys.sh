@@ -25,7 +25,7 @@ has_present_key() {
 }
 # orders_are TOTAL WHAT
 orders_are() {
-    equal "$2: $(acme_orders)" "$2: $1"
+    equal "$2: $(acme_certificates)" "$2: $1"
     echo "orders: $2: $1 in all"
 }
 

@@ -6,19 +6,22 @@ prepare_site 7776000
 each launch_gateway
 
 each await_problem dns "shop.test has no A record in DNS: create an A record that points to $front"
-set_records aaaa shop.test ::1
-each await_problem aaaa "shop.test points to ::1, where this deployment does not answer at port 80"
-set_records a shop.test $front 127.0.9.9
-each await_problem dns "shop.test points to 127.0.9.9, but should point to $front"
-has_ordered 0 "DNS is wrong"
+has_ordered 0 "there is no record"
 
+close_port 14000 # or these names would be ordered after a while
+set_records aaaa shop.test ::1
+each await_problem aaaa "shop.test has an AAAA record for ::1, whose port 80 gives no answer from here"
+set_records aaaa shop.test
+set_records a shop.test $front 127.0.9.9
+each await_problem dns "shop.test points to 127.0.9.9, whose port 80 gives no answer from here"
 set_records aaaa shop.test 2001:db8::1
 set_records a shop.test $front
 each await_problem aaaa "shop.test has an AAAA record for 2001:db8::1"
-has_ordered 0 "a stale AAAA"
 
 close_port 80
 set_records aaaa shop.test
+each await '.cause != "aaaa"'
+nft 'flush chain ip test input; add rule ip test input tcp dport 80 reject with tcp reset'
 each await_problem port "can't reach port 80"
 has_ordered 1 "port 80 is closed"
 open_ports

@@ -24,7 +24,7 @@ each await_certificate
 names=balancer.test
 each await_certificate
 for names in unknown.test host.shop.test; do each await_problem dns "$names has no A record"; done
-has_ordered 2 "four sites, of which two have no record"
+equal "$(acme_certificates)" 2
 
 names='own.test *.own.test'
 end=$(date +%s -d "$(openssl x509 -in "$acme_root" -noout -enddate | cut -d = -f 2)")

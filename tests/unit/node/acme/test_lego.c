@@ -50,6 +50,19 @@ START_TEST(a_failure_is_understood)
 }
 END_TEST
 
+START_TEST(a_refusal_is_about_the_names_that_it_lists)
+{
+    static const char *const outputs[] = {
+        SOLVING FAILED
+        "error: one or more domains had a problem:\n[www.a.test] " ERROR("403", "unauthorized") "https://a.test/x\n",
+        BEGUN FAILED ERROR("400", "rejectedIdentifier") "Cannot issue for \"www.a.test\": forbidden\n",
+        "level=ERROR msg=Error error=\"a problem: [www.a.test: invalid] [a.test.example: invalid]\"\n",
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(outputs); i++)
+        ck_assert(lego_blames(outputs[i], "www.a.test") && !lego_blames(outputs[i], "a.test"));
+}
+END_TEST
+
 /* The key that its authority knows lies beside it. */
 static const char stand_in_for_5[] =
     "#!/bin/sh -e\n"
@@ -79,13 +92,13 @@ START_TEST(version_5_gets_an_account_with_our_key)
     setenv("PATH", scratch.path, true);
     ck_assert(lego_find(&lego, &cancel, &diagnosis));
     ck_assert_int_eq(lego.major_version, 5);
-    ck_assert_int_eq(lego_order(&lego, &settings, &wanted, &cancel, &chain, &diagnosis), OUTCOME_ISSUED);
+    ck_assert_int_eq(lego_order(&lego, &settings, &wanted, &cancel, &chain, NULL, &diagnosis), OUTCOME_ISSUED);
     ck_assert_str_eq(chain, "chain\n");
 
     static const char stopped[] = "#!/bin/sh\nkill $$\n";
     AUTO_FREE char *none = NULL;
     ck_assert_int_eq(fs_replace(program, stopped, strlen(stopped), 0700, 0, NULL), 0);
-    lego_order(&lego, &settings, &wanted, &cancel, &none, &diagnosis);
+    lego_order(&lego, &settings, &wanted, &cancel, &none, NULL, &diagnosis);
     ck_assert_msg(strstr(diagnosis.text, "was stopped during the order"), "%s", diagnosis.text);
     scratch_remove(&scratch);
 }
@@ -97,6 +110,7 @@ int main(void)
     TCase *tests = tcase_create("lego");
     tcase_set_timeout(tests, 120);
     tcase_add_loop_test(tests, a_failure_is_understood, 0, ARRAY_COUNT(failures));
+    tcase_add_test(tests, a_refusal_is_about_the_names_that_it_lists);
     tcase_add_test(tests, version_5_gets_an_account_with_our_key);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);

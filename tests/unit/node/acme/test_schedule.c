@@ -12,7 +12,7 @@
 static void add(struct attempts *attempts, enum outcome outcome, int64_t at)
 {
     static uint32_t id;
-    ck_assert(attempts_note(attempts, (struct attempt){ ++id, outcome, at }));
+    ck_assert(attempts_note(attempts, (struct attempt){ ++id, outcome, at, 0 }));
 }
 
 static const struct {
@@ -31,7 +31,7 @@ START_TEST(no_limit_holds_up_renewals)
     struct attempts attempts = { 0 };
     for (int64_t now = T0, round = 0; round < 100; round++, now += lives[_i].renewal_s) {
         const struct lifetime lifetime = { { now - lives[_i].backdated_s, now + lives[_i].life_s }, now };
-        ck_assert_int_le(schedule_rate_limit(&attempts, schedule_life_s(&lifetime)), now);
+        ck_assert_int_le(schedule_rate_limit(&attempts, 0, schedule_life_s(&lifetime)), now);
         add(&attempts, OUTCOME_ISSUED, now);
         ck_assert_int_eq(schedule_renewal(&lifetime, now - 1), now + lives[_i].renewal_s);
     }
@@ -45,7 +45,7 @@ START_TEST(a_failed_renewal_is_tried_often_before_the_end)
     for (int i = 0; i < 5; i++) {
         ck_assert_int_lt(now, T0 + life_s);
         add(&attempts, OUTCOME_REFUSED, now);
-        now = MAX(schedule_retry(&attempts, life_s, 0, T0 + life_s), schedule_rate_limit(&attempts, life_s));
+        now = MAX(schedule_retry(&attempts, life_s, 0, T0 + life_s), schedule_rate_limit(&attempts, 0, life_s));
     }
 }
 END_TEST
@@ -90,7 +90,7 @@ START_TEST(the_limits_are_never_used_up)
         enum outcome outcome = (enum outcome)(rand_r(&seed) % OUTCOME_COUNT);
         if (!(_i >> outcome & 1))
             continue;
-        int64_t next = MAX(schedule_retry(&attempts, 0, now + 1, 0), schedule_rate_limit(&attempts, 0));
+        int64_t next = MAX(schedule_retry(&attempts, 0, now + 1, 0), schedule_rate_limit(&attempts, 0, 0));
         int64_t waited_s = MAX(next - now, 1);
         bool may_fail = outcome == OUTCOME_REFUSED || outcome == OUTCOME_UNKNOWN;
         certificates = MIN(5, certificates + (double)waited_s / (34 * HOUR)) -
@@ -101,10 +101,34 @@ START_TEST(the_limits_are_never_used_up)
             ck_abort_msg("left: %g certificates, %g failures; %u in a row", certificates, failures, failures_in_a_row);
         struct attempts successor = { 0 };
         attempts_merge(&successor, &attempts);
-        attempts_note(&successor, (struct attempt){ ++count, outcome, now += waited_s });
+        attempts_note(&successor, (struct attempt){ ++count, outcome, now += waited_s, 0 });
         attempts = successor;
     }
     ck_assert_uint_gt(count, 200);
+}
+END_TEST
+
+/* As when a name points to its former server for weeks. */
+START_TEST(mended_dns_ends_even_a_long_backoff)
+{
+    struct attempts attempts = { 0 };
+    int64_t now = T0;
+    for (int i = 0; i < 30; i++)
+        add(&attempts, OUTCOME_REFUSED, now = MAX(now, schedule_retry(&attempts, 0, 0, 0)));
+    ck_assert_int_eq(schedule_retry(&attempts, 0, 0, 0), now + DAY);
+    ck_assert_int_le(schedule_retry(&attempts, 0, now + 1, 0), now);
+}
+END_TEST
+
+START_TEST(each_set_of_names_has_its_limit_and_all_have_one)
+{
+    struct attempts attempts = { 0 };
+    for (uint32_t i = 0; i < 8; i++) {
+        ck_assert_int_le(schedule_rate_limit(&attempts, i < 4 ? 1 : i, 0), T0);
+        attempts_note(&attempts, (struct attempt){ i, OUTCOME_ISSUED, T0, i < 4 ? 1 : i });
+        ck_assert_int_eq(schedule_rate_limit(&attempts, 1, 0) > T0, i >= 3);
+    }
+    ck_assert_int_eq(schedule_rate_limit(&attempts, 0, 0), T0 + 42 * HOUR);
 }
 END_TEST
 
@@ -155,6 +179,8 @@ int main(void)
     tcase_add_test(tests, a_wrong_clock_neither_floods_nor_blocks);
     tcase_add_test(tests, the_backoff_grows_and_a_change_ends_it);
     tcase_add_loop_test(tests, the_limits_are_never_used_up, 1, 1 << OUTCOME_COUNT);
+    tcase_add_test(tests, mended_dns_ends_even_a_long_backoff);
+    tcase_add_test(tests, each_set_of_names_has_its_limit_and_all_have_one);
     tcase_add_test(tests, an_outcome_spreads_and_is_not_undone);
     tcase_add_test(tests, gateways_take_turns);
     tcase_add_test(tests, a_gateway_that_nobody_asks_does_not_order);

@@ -8,7 +8,7 @@
 #include "operations/status/report.h"
 
 #define NOW_MS 1000000
-#define NAMED "'names': ['b.test']"
+#define NAMED "'names': ['a.test', 'b.test']"
 #define LIFE(from, until) NAMED ", 'not_before': " #from ", 'not_after': " #until
 #define FRESH LIFE(990, 1110)
 
@@ -26,6 +26,8 @@ static const struct {
       "the certificate of a.test/api ends at 1970-01-01T00:18:30Z, and its renewal fails: twice" },
     { FRESH, LIFE(890, 1010), "failing", "running",
       "the certificate of a.test/api ends at 1970-01-01T00:16:50Z, and its renewal is overdue" },
+    { FRESH, FRESH ", 'is_unwanted': true, 'problem': 'down'", "failing", "running",
+      "the authority wants the certificate of a.test/api replaced, and may have revoked it: down" },
     { LIFE(890, 1010) ", 'own': true", "", "valid", "running", NULL },
     { FRESH, LIFE(880, 1000) ", 'problem': 'refused'", "expired", "degraded",
       "the certificate of a.test/api has expired at 1970-01-01T00:16:40Z: refused" },
@@ -39,13 +41,37 @@ START_TEST(the_worst_gateway_counts)
     AUTO_JSON json_object *gateways = json_tokener_parse(text), *status = json_tokener_parse("{'status': 'running'}");
     AUTO_JSON json_object *sites = json_tokener_parse("[{'names': ['a.test', 'b.test'], 'path': '/api'}]");
     ck_assert_ptr_nonnull(gateways);
-    ck_assert_int_eq(site_status_report(sites, gateways, NOW_MS, status), 0);
+    AUTO_JSON json_object *items = site_status_take_items(gateways);
+    ck_assert_int_eq(site_status_report(sites, items, NOW_MS, status), 0);
     json_object *site = json_at(json_get(status, "sites"), 0);
     ck_assert_pstr_eq(json_get_string(site, "status"), examples[_i].state);
     ck_assert_pstr_eq(json_get_string(site, "warning"), examples[_i].warning);
     ck_assert_pstr_eq(json_get_string(status, "status"), examples[_i].status);
     const char *message = json_get_string(status, "message");
     ck_assert_pstr_eq(message ? message : json_string_at(json_get(status, "warnings"), 0), examples[_i].warning);
+}
+END_TEST
+
+START_TEST(each_name_has_its_own_state_and_end)
+{
+    AUTO_JSON json_object *gateways = json_tokener_parse(
+        "[{'node': 'one', 'certificates': [{'names': ['a', 'b', 'c', 'd'], 'by_name': ["
+        "{'names': ['a'], 'not_before': 990, 'not_after': 1110}, {'names': ['b'], 'problem': 'no record'},"
+        "{'names': ['c'], 'not_before': 880, 'not_after': 1000}, {'names': ['d'], 'problem': 'no record'}]}]}]");
+    AUTO_JSON json_object *sites =
+        json_tokener_parse("[{'names': ['a', 'b', 'c', 'd']}, {'names': ['a'], 'path': '/x'}]");
+    AUTO_JSON json_object *items = site_status_take_items(gateways),
+                          *status = json_tokener_parse("{'status': 'running'}");
+    ck_assert_int_eq(site_status_report(sites, items, NOW_MS, status), 0);
+    json_object *site = json_at(json_get(status, "sites"), 0), *names = json_get(site, "by_name");
+    AUTO_FREE char *states = json_join(names, "status", " ", SIZE_MAX),
+                   *warnings = json_join(names, "warning", "; ", SIZE_MAX);
+    ck_assert_str_eq(states, "valid waiting expired waiting");
+    ck_assert_str_eq(warnings,
+                     "b has no certificate yet: no record; the certificate of c has expired at 1970-01-01T00:16:40Z");
+    ck_assert_pstr_eq(json_get_string(json_at(names, 0), "valid_until"), "1970-01-01T00:18:30Z");
+    ck_assert(json_says(site, "status", "expired") && json_says(status, "status", "degraded"));
+    ck_assert(json_says(json_at(json_get(status, "sites"), 1), "status", "valid"));
 }
 END_TEST
 
@@ -72,6 +98,7 @@ int main(void)
     Suite *suite = suite_create("site_status");
     TCase *tests = tcase_create("site_status");
     tcase_add_loop_test(tests, the_worst_gateway_counts, 0, (int)ARRAY_COUNT(examples));
+    tcase_add_test(tests, each_name_has_its_own_state_and_end);
     tcase_add_loop_test(tests, each_name_gets_its_records_once, 0, (int)ARRAY_COUNT(records));
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
