@@ -2,9 +2,11 @@
 # as_root.sh COMMAND… - runs a user's command; if root does so in a service's directory, no variable leads to code there,
 # and Python imports nothing from it for -c, -m or its prompt. PYTHONSAFEPATH would also hide the modules beside a script.
 [ -O / ] && [ ! -O . ] || exec "$@"
-for memories_name in LD_LIBRARY_PATH LD_PRELOAD PATH HOME BASH_ENV PYTHONPATH PYTHONHOME NODE_PATH NODE_OPTIONS; do
-    eval "case \${$memories_name-} in *\"\$PWD\"* | .* | *:.*) unset $memories_name ;; esac"
+for memories_name in LD_LIBRARY_PATH LD_PRELOAD PATH HOME BASH_ENV NODE_PATH PERL5LIB RUBYLIB GEM_HOME GEM_PATH \
+    CLASSPATH PYTHONPATH PYTHONHOME PYTHONUSERBASE PYTHONSTARTUP PYTHONPYCACHEPREFIX; do # also if relative or empty
+    eval "case :\${$memories_name-} in *\"\$PWD\"* | *:[!/]* | *:) unset $memories_name ;; esac"
 done
+case " ${NODE_OPTIONS-}" in *"$PWD"* | *" -r "* | *--require* | *--import* | *-loader*) unset NODE_OPTIONS ;; esac
 export PATH="${PATH:-/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin}" HOME="${HOME:-/root}"
 export PYTHONPATH="/run/memories-node/python${PYTHONPATH:+:$PYTHONPATH}"
 (mkdir -p "${PYTHONPATH%%:*}" && cd "${PYTHONPATH%%:*}" && echo 'import importlib.machinery, os, sys

@@ -40,8 +40,10 @@ class Node:
         """Without those that lead to code which another account, or a build, has written; as in as_root.sh."""
         layout, built = self.layout, [self.layout.trees, self.layout.app] if self.state.settings.build else []
         places = [layout.data, layout.log, *built] if program.name in self.accounts.of_service else []
-        return {name: value for name, value in program.environment.items() if not any(path in value for path in places)
-                or not re.fullmatch("LD_.*|(PYTHON)?(PATH|HOME)|BASH_ENV|NODE_(PATH|OPTIONS)", name)}
+        names = "LD_.*|(PYTHON|NODE_|GEM_|CLASS)?(PATH|HOME)|PYTHONUSERBASE|(PERL5|RUBY)LIB|BASH_ENV|NODE_OPTIONS"
+        return {name: value for name, value in program.environment.items()
+                if not (re.fullmatch(names, name) and any(path in value for path in places)
+                        or places and name.startswith("LD_") and re.search("(^|:)(?!/)", value))}
 
     def warn(self, text: str) -> None:
         if text not in self.warnings:

@@ -50,7 +50,8 @@ static int add_command(struct execution *execution, const char *node)
     bool is_direct = execution->variables == EXEC_PROGRAM_VARIABLES, is_persons = is_direct && !execution->login;
     bool is_guarded = is_persons && !json_get(execution->result, "container") &&
                       json_find_having(json_get(json_get(planned, "bootstrap"), "services"), "user");
-    const char *const guard[] = { is_guarded ? "/bin/sh" : NULL, "-c", script_as_root, "memories", NULL };
+    /* dash would drop variables with names such as discovery.type. With these options bash reads no file of theirs. */
+    const char *const guard[] = { is_guarded ? "/bin/bash" : NULL, "--norc", "-pc", script_as_root, "memories", NULL };
     return !execution->restart && (login_add_words(execution->words, is_direct && shipment_of(planned), guard) ||
                                    login_add_words(execution->words, false, exec_words(execution->options)));
 }

@@ -46,7 +46,8 @@ config:
   $2
   workload:
     user: own
-    environment: {DB_PATH: "%d/db", PYTHONPATH: "%d/bin", PATH: "%d/bin:/usr/bin:/bin", HOME: "%d"}
+    environment: {DB_PATH: "%d/db", PYTHONPATH: "%d/bin", PATH: "%d/bin:/usr/bin:/bin", HOME: "%d",
+      PYTHONUSERBASE: "%d", NODE_OPTIONS: -r dotenv/config, discovery.type: single}
     command: [/bin/sh, -c, 'eval "\$(cat %c/plant)"; touch ready; exec sleep 600']
     files: [{path: "%c/plant", content: $(sed 's/%/%%/g' app/plant | jq -Rs .)}]
 END
@@ -94,6 +95,11 @@ root_takes_nothing() {
     data=$(memories exec plain -- pwd)
     expect 0 memories exec plain --service workload -- sh -c 'python3 -c "import sqlite3"; echo $(id -u) $(ls ready) $DB_PATH ~'
     equal "$out" "0 ready $data/db /root"
+    prints_nothing memories exec plain --service workload -- sh -c 'printf %s $PYTHONUSERBASE $NODE_OPTIONS'
+
+    echo "a relative path leads there too, as does an empty one"
+    expect 0 memories update plain --set workload.environment.PATH=bin:/usr/bin:/bin \
+        --set workload.environment.PYTHONPATH=/opt:
+    equal "$(memories exec plain --service workload -- sh -c 'python3 -c "import sqlite3"; ls ready')" ready
     root_has_run_nothing plain
-    expect 0 memories delete plain --yes
 }

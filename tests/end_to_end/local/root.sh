@@ -12,6 +12,10 @@ root_configure local 'isolation: process'
 root_takes_nothing
 expect 0 memories delete shop --yes
 
+echo "a variable's name need not be one of the shell's"
+equal "$(memories exec plain --service workload -- printenv discovery.type)" single
+expect 0 memories delete plain --yes
+
 echo "PostgreSQL's script does not stay root where a service has laid a link to a directory of root's"
 mkdir -p node/postgres/data
 ln -s / node/postgres/run

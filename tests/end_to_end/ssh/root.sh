@@ -9,6 +9,7 @@ hosts_start 1
 cd "$test_dir"
 root_configure ssh 'hosts: [admin@host1]'
 root_takes_nothing
+expect 0 memories delete plain --yes
 
 echo "a command sees the host as its service does"
 unit=$(on_host 1 "systemctl list-units --plain --no-legend 'memories*-web.service'" | cut -d ' ' -f 1)

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -98,7 +99,9 @@ static char **environment_of(const struct child_setup *setup, const char *search
         return NULL;
     all[0] = term;
     for (size_t i = 0, used = 1; i < count; i++) /* root looks for no code in an account's directory */
-        if (!has_users || !strstr(own[i], setup->home) || (strncmp(own[i], "PATH=", 5) && strncmp(own[i], "LD_", 3)))
+        if (!has_users || (strncmp(own[i], "PATH=", 5) && strncmp(own[i], "LD_", 3)) ||
+            (!strstr(own[i], setup->home) &&
+             fnmatch("*[=:]?([!/]*)", own[i], FNM_EXTMATCH))) /* nor by relative paths */
             all[used++] = own[i];
     return child_environment(&borrowed, search_path, NULL, all);
 }
