@@ -21,11 +21,13 @@ static void print_notes(json_object *document)
     for (size_t i = 0; notes && i < json_object_array_length(notes); i++) {
         json_object *note = json_object_array_get_idx(notes, i);
         const char *where = json_get_string(note, "where"), *text = json_get_string(note, "text");
+        const char *location = json_get_string(note, "location");
         bool is_warning = json_object_get_boolean(json_object_object_get(note, "warning"));
         char lead[64];
         snprintf(lead, sizeof lead, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW),
                  is_warning ? "warning" : "note", screen_colour(stderr, COLOUR_NONE));
-        text_format_line(stderr, lead, "%s%s%s", where ? where : "", where ? ": " : "", text ? text : "");
+        text_format_line(stderr, lead, "%s%s%s%s%s", location ? location : "", location ? ": " : "", where ? where : "",
+                         where ? ": " : "", text ? text : "");
     }
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/secret.h"
 #include "operations/bootstrap/notes.h"
@@ -92,11 +93,11 @@ int text_check(const memories_config *config, struct blueprint *blueprint, memor
     buffer_add(&path, "config");
     size_t first = json_count(blueprint->notes);
     int failed = check_value(blueprint, config->config, &path, false, error);
-    for (json_object *note; (note = json_at(blueprint->notes, first++));) {
-        memories_error place = { .where = strdup(json_get_string(note, "where")) };
-        config_locate(config, &place);
-        failed = json_set_string(note, "where", place.where) && !failed ? error_no_memory(error) : failed;
-        free(place.where);
+    for (size_t i = first; !failed && i < json_count(blueprint->notes); i++) {
+        json_object *note = json_at(blueprint->notes, i);
+        AUTO_FREE char *location = config_location(config, json_get_string(note, "where"));
+        if (location && json_set_string(note, "location", location))
+            failed = error_no_memory(error);
     }
     config_locate(config, failed && error ? *error : NULL);
     return failed;

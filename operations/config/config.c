@@ -5,7 +5,6 @@
  * top.
  */
 #include "operations/config/config.h"
-#include "common/base/encoding.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -15,6 +14,7 @@
 #include <sys/stat.h>
 
 #include "common/base/buffer.h"
+#include "common/base/encoding.h"
 #include "common/base/suggest.h"
 #include "common/base/text.h"
 #include "core/base/argument.h"

@@ -95,8 +95,9 @@ json_object *config_schema_file(const char *topology, const char *provider, json
 
 /* locate.c: sets the file as the error's place, if the configuration comes from one. */
 void config_name_file(const memories_config *config, memories_error **error);
-/* locate.c: adds the line to each place that is a path: "config.network.cidr" becomes "file.yaml:12:
- * config.network.cidr". If the line is unknown, the path stays as it is. */
+/* locate.c: "file.yaml:12" for a path such as "config.network.cidr". New string; NULL if the line is unknown. */
+char *config_location(const memories_config *config, const char *where);
+/* locate.c: puts that before each place that is a path, as in "file.yaml:12: config.network.cidr". */
 void config_locate(const memories_config *config, memories_error *error);
 
 /* check.c: finds everything that is wrong with the tree. *error: the first problem, with the others chained to it.

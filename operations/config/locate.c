@@ -48,12 +48,18 @@ void config_name_file(const memories_config *config, memories_error **error)
         error_where(error, "%s", config->file);
 }
 
+char *config_location(const memories_config *config, const char *where)
+{
+    bool is_path = where && !strncmp(where, "config", 6) && strchr(".[", where[6]);
+    unsigned line = is_path && config->file && *config->file ? line_of_path(config->config, where) : 0;
+    return line ? text_format("%s:%u", config->file, line) : NULL;
+}
+
 void config_locate(const memories_config *config, memories_error *error)
 {
     for (; error; error = error->next) {
-        bool is_path = error->where && !strncmp(error->where, "config", 6) && strchr(".[", error->where[6]);
-        unsigned line = is_path && config->file && *config->file ? line_of_path(config->config, error->where) : 0;
-        char *where = line ? text_format("%s:%u: %s", config->file, line, error->where) : NULL;
+        AUTO_FREE char *location = config_location(config, error->where);
+        char *where = location ? text_format("%s: %s", location, error->where) : NULL;
         if (!where)
             continue;
         free(error->where);

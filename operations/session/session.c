@@ -106,10 +106,10 @@ void session_say_notes(struct session *session, json_object *notes)
 {
     for (size_t i = 0; i < json_count(notes); i++) {
         json_object *note = json_object_array_get_idx(notes, i);
-        const char *where = json_get_string(note, "where");
+        const char *location = json_get_string(note, "location"), *where = json_get_string(note, "where");
         const char *kind = json_get_bool(note, "warning", false) ? "warning" : "note";
-        session_printf(session, MEMORIES_EVENT_WARNING, kind, "%s%s%s", where ? where : "", where ? ": " : "",
-                       json_get_string(note, "text"));
+        session_printf(session, MEMORIES_EVENT_WARNING, kind, "%s%s%s%s%s", location ? location : "",
+                       location ? ": " : "", where ? where : "", where ? ": " : "", json_get_string(note, "text"));
     }
 }
 
