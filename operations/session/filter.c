@@ -25,6 +25,19 @@ int filter_learn(struct session *session, json_object *more)
     return failed;
 }
 
+int filter_learn_former(struct session *session, memories_error **error)
+{
+    AUTO_JSON json_object *origins = store_release_origins(session->store, session->id, NULL);
+    int failed = 0;
+    for (size_t i = 0; i < json_count(origins); i++) {
+        AUTO_JSON json_object *release = NULL; /* one that can't be read must not keep anybody from the logs */
+        store_release_find(session->store, session->id, json_get_int(json_at(origins, i), "number", 0), &release, NULL);
+        json_each_member(record_secrets(release), name, value)
+            failed |= value && mask_add(session->mask, json_object_get_string(value), MASK_BYTES_MIN);
+    }
+    return failed ? error_no_memory(error) : 0;
+}
+
 size_t filter_bytes(const struct session *session, char *bytes, size_t count)
 {
     pthread_mutex_lock(&session->context->event_lock);

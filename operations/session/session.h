@@ -151,6 +151,8 @@ void session_say_new_notes(struct session *session, json_object *notes);
 /* filter.c: adds the record's secrets, its tokens and `more` (an array, or NULL) to those that are taken out of the
  * text of nodes. Former values stay. Non-zero: no memory. */
 int filter_learn(struct session *session, json_object *more);
+/* Adds those of the kept releases, which older lines of a log may have. No other thread may use the session yet. */
+int filter_learn_former(struct session *session, memories_error **error);
 /* These work in place, from any thread; all but the error may be NULL. Of a document, only prose is filtered. */
 size_t filter_bytes(const struct session *session, char *bytes, size_t count);
 char *filter_text(const struct session *session, char *text);

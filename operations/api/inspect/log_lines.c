@@ -359,7 +359,7 @@ int memories_log_lines(memories_context *context, const char *id, const struct m
     reader.session = is_right ? session_find(context, id, &problem) : NULL;
     if (!reader.session)
         return error_move(error, STEAL(problem));
-    int failed = read_in_order(&reader, &problem);
+    int failed = filter_learn_former(reader.session, &problem) ? MEMORIES_NO_MEMORY : read_in_order(&reader, &problem);
     pthread_mutex_destroy(&reader.lock);
     sender_clear(&reader.provider);
     sender_clear(&reader.topology);

@@ -87,6 +87,16 @@ expect 0 memories update a memories.yaml --set workload.backup=null
 equal "$(shipped | sed 's,./.env ,,; s,./.env.production ,,')" "$harmless"
 contains "$(shipped)" "./.env ./.env.example ./.env.local.sample ./.env.production "
 
+echo "a value that was replaced is still known, while its release is kept"
+echo 'another key' >../rotated
+expect 0 memories update a --secret key=../rotated
+for option in '' --timestamps; do
+    expect 0 memories logs a $option
+    contains "$out" 'whole (secret)'
+    printf %s "$out" | lacks 'hush[ %]'
+done
+expect 0 memories update a --secret key=stripe.txt
+
 echo "the file of a backup's passphrase is left out, before the name is found to be taken"
 echo "backup's phrase" >sealing
 expect 0 memories backup a ../a.backup --passphrase-file sealing
@@ -109,11 +119,16 @@ contains "$(cat "$(echo "$err" | sed -n 's/.*logs are kept in \([^; ]*\).*/\1/p'
 echo "a placeholder inside a word gets a warning with its line"
 warnings() {
     printf '%s\n' 'topology: standalone' 'config:' '  workload:' '    directory: sub' "    command: [x, '$1']" >words.yaml
-    memories -q validate words.yaml --json 2>/dev/null | jq -r '.notes[] | select(.text | test("middle")) | .where'
+    memories -q validate words.yaml --json 2>/dev/null |
+        jq -r '.notes[] | select(.text | test("middle")) | .location, .where' | xargs -r
 }
 for text in 'k3%p9' 'date +%d' 'x%n!z' 'caf%c3' 'k-%l_'; do
-    equal "$(warnings "$text")" 'words.yaml:5: config.workload.command[1]'
+    equal "$(warnings "$text")" 'words.yaml:5 config.workload.command[1]'
 done
+expect 0 memories validate words.yaml
+contains "$err" 'words.yaml:5: config.workload.command[1]: '
+expect 0 memories plan words.yaml --provider local
+contains "$err" 'words.yaml:5: config.workload.command[1]: '
 # shellcheck disable=SC2016 # it is only validated
 prints_nothing warnings '-I%p/include ${D:-%d} app-%n.log u@%a:80 sqlite:///%d/db --dir=%c "%l" date +%%d'
 expect 3 memories validate words.yaml --set 'workload.jobs={j: {at: "@daily", command: date +%Y}}'
