@@ -40,7 +40,7 @@ void entry_write_relay(struct buffer *text, unsigned long requests_max)
                   "    maxconn %lu\n"
                   "    bind unix@relay.sock accept-proxy\n"
                   "    option httpclose\n"
-                  "    acl was_tried fc_pp_unique_id -m reg :[0-9]\n"
+                  "    acl was_tried fc_pp_unique_id -m sub target\n"
                   "    acl has_paused date(0,ms),sub(txn.first_ms) %d:%d\n",
                   requests_max, CONNECT_TIMEOUT_MS - TICK_MS, REFUSAL_MS_MAX);
     buffer_add(text, ENTRY_HISTORY ":again\n");
@@ -72,8 +72,7 @@ static void write_reads(struct buffer *text, const struct ingress_route *route, 
                      "    acl is_kept var(txn.kept) -m found\n");
     buffer_printf(text, ANSWER(502, "ended") " if !is_kept is_repeated { date(0,ms),sub(txn.first_ms) gt %d }\n",
                   REFUSAL_MS_MAX);
-    buffer_add(text, "    http-request set-var(txn.tried_ms) date(0,ms) if is_kept\n"
-                     "    retry-on conn-failure empty-response\n"
+    buffer_add(text, "    retry-on conn-failure empty-response\n"
                      "    http-request disable-l7-retry unless is_kept !is_repeated\n"
                      "    use-server %[var(txn.kept)] if is_kept\n");
 }

@@ -19,9 +19,9 @@
 #include "node/ingress/stats.h"
 
 /* The text of a line for each frontend that leads to an entry. It gives the PROXY header for the relay
- * "ENTRY:TIME:SERVER": when and where a read has had its attempt, or nothing. The relay adds ":again" for one that it
- * has sent back. */
-#define ENTRY_HISTORY "    unique-id-format %b:%[var(txn.tried_ms)]:%[var(txn.kept)]"
+ * "ENTRY:TIME:SERVER", with the server to which a read has gone at that time, or none. The relay adds ":again" for one
+ * that it has sent back. */
+#define ENTRY_HISTORY "    unique-id-format %b:%[date(0,ms)]:%[var(txn.kept)]"
 
 /* Names a route's servers by numbers from 0. It has to be cleared before one of them is taken out. */
 #define ENTRY_SERVERS_FILE "kept-%u.map"

@@ -51,9 +51,20 @@ static void write_misdirection(struct buffer *text)
                                    "{ ssl_fc_has_sni } !{ var(txn.host),map_str(" SITE_NAMES_FILE ") -m found }\n");
 }
 
+/* Most requests need none of the rules below, which cost a twentieth of their time. */
+static void write_shortcut(struct buffer *text, const struct settings *settings)
+{
+    buffer_printf(text,
+                  "    http-request set-var(txn.entry) req.fhdr(host),map_str(" SITE_SHORTCUTS_FILE ")%s\n"
+                  "    http-request allow if { var(txn.entry) -m found }\n",
+                  settings->trusted_proxies ? " unless { var(txn.scheme) -m str http }" : "");
+}
+
 void site_rules_write(struct buffer *text, const struct settings *settings, bool is_tls, bool is_behind_router)
 {
     write_challenges(text, settings->acme.thumbprint);
+    if (is_tls)
+        write_shortcut(text, settings);
     write_naming(text);
     if (!is_tls)
         write_redirect(text, "!{ var(txn.scheme) -m str https }");
@@ -62,6 +73,7 @@ void site_rules_write(struct buffer *text, const struct settings *settings, bool
     if (is_tls && is_behind_router)
         write_misdirection(text);
     buffer_add(text, "    http-request set-var(txn.path) path\n"
+                     "    use_backend %[var(txn.entry)] if { var(txn.entry) -m found }\n"
                      "    use_backend %[var(txn.name),concat(,txn.path,/),map_beg(" SITE_ROUTES_FILE ")]\n"
                      "    default_backend unknown\n");
 }
@@ -75,6 +87,24 @@ void site_rules_write_names(struct buffer *text, const struct sites *sites)
 {
     for (size_t i = 0; i < sites->name_count; i++)
         buffer_printf(text, "%s %d\n", sites->names[i].name, sites->names[i].pair != NULL);
+}
+
+static bool has_paths(const struct settings *settings, const char *name)
+{
+    for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
+         route++)
+        if (text_is_among(name, route->names, route->name_count) && *route->path)
+            return true;
+    return false;
+}
+
+void site_rules_write_shortcuts(struct buffer *text, const struct settings *settings)
+{
+    for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
+         route++)
+        for (size_t i = 0; i < route->name_count; i++)
+            if (*route->names[i] != '*' && !route->redirect_to && !has_paths(settings, route->names[i]))
+                buffer_printf(text, "%s " BACKEND_NAME "\n", route->names[i], mode_name(MODE_ENTRY), route->id);
 }
 
 static void write_route(struct buffer *text, const struct ingress_route *route)

@@ -7,6 +7,7 @@
 
 #define SITE_NAMES_FILE "names.map" /* for each name 1 if it has a certificate, otherwise 0 */
 #define SITE_ROUTES_FILE "routes.map"
+#define SITE_SHORTCUTS_FILE "shortcuts.map" /* the exact names whose requests all go one way */
 
 /* The last lines of the frontend of HTTP or of HTTPS, and the section that both need. txn.scheme is the visitor's, if a
  * trusted proxy has told it. Behind a router, other gateways may have the same address. */
@@ -14,6 +15,7 @@ void site_rules_write(struct buffer *text, const struct settings *settings, bool
 void site_rules_write_common(struct buffer *text);
 
 void site_rules_write_names(struct buffer *text, const struct sites *sites);
+void site_rules_write_shortcuts(struct buffer *text, const struct settings *settings);
 void site_rules_write_routes(struct buffer *text, const struct settings *settings);
 
 #endif
