@@ -111,7 +111,6 @@ static void clear(void)
     tokens_clear(&web.tokens);
     cleanup_fd(&web.stop_fd);
     cleanup_fd(&web.address_fd);
-    web.stop_fd = web.address_fd = -1;
     web.service = NULL;
 }
 

@@ -46,13 +46,6 @@ struct run {
 
 static atomic_size_t running_in_process;
 
-static void drop(int *fd)
-{
-    if (*fd >= 0)
-        close(*fd);
-    *fd = -1;
-}
-
 /* Has the kernel kill the program's group if this process dies, for example of Ctrl-C, because nobody would enforce the
  * time limit then. Only this process holds the pipe: whichever end is closed first, the other one signals its owner
  * (O_ASYNC in fcntl(2)). PR_SET_PDEATHSIG would need a fork, and would miss the program's children. */
@@ -67,15 +60,15 @@ static void untie(struct run *run)
 {
     for (int i = 0; i < 2 && run->lifeline[i] >= 0; i++)
         fcntl(run->lifeline[i], F_SETFL, 0);
-    drop(&run->lifeline[0]);
-    drop(&run->lifeline[1]);
+    cleanup_fd(&run->lifeline[0]);
+    cleanup_fd(&run->lifeline[1]);
 }
 
 static void run_close(struct run *run)
 {
     for (int i = 0; i < WATCHED; i++)
-        drop(&run->fds[i]);
-    drop(&run->file);
+        cleanup_fd(&run->fds[i]);
+    cleanup_fd(&run->file);
     untie(run);
 }
 
@@ -235,7 +228,7 @@ static void listen_to(struct run *runs, size_t count)
     for (size_t i = 0; i < count; i++)
         for (size_t k = 0; k < WATCHED; k++)
             if (ready[i * WATCHED + k].revents && (k == EXIT || !take(&runs[i], k)))
-                drop(&runs[i].fds[k]);
+                cleanup_fd(&runs[i].fds[k]);
 }
 
 /* ---- Ending ---- */

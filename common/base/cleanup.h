@@ -17,6 +17,7 @@ static inline void cleanup_fd(int *fd)
 {
     if (*fd >= 0)
         close(*fd);
+    *fd = -1;
 }
 
 /* "unused": clang warns about a variable that is only there to be cleaned up. */

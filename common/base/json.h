@@ -11,6 +11,7 @@ bool json_has(json_object *array, json_object *value);
 /* Whether an array of strings has all of another array. */
 bool json_has_strings(json_object *array, json_object *strings);
 bool json_has_int(json_object *array, int64_t number);
+bool json_has_int_below(json_object *array, int64_t limit);
 /* The first element that has this member, or in which it is true; NULL if there is none. Borrowed. */
 json_object *json_find_having(json_object *array, const char *key);
 json_object *json_find_true(json_object *array, const char *key);

@@ -11,6 +11,14 @@ bool json_has_int(json_object *array, int64_t number)
     return false;
 }
 
+bool json_has_int_below(json_object *array, int64_t limit)
+{
+    for (size_t i = 0; i < json_count(array); i++)
+        if (json_object_get_int64(json_at(array, i)) < limit)
+            return true;
+    return false;
+}
+
 json_object *json_find_true(json_object *array, const char *key)
 {
     for (size_t i = 0; i < json_count(array); i++)

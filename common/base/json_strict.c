@@ -60,16 +60,9 @@ int json_parse_strict(const char *text, int depth_max, json_object **json, struc
 
 /* ---- Escaping ---- */
 
-static bool is_ascii(const char *text)
-{
-    while (*text && (unsigned char)*text < 0x80)
-        text++;
-    return !*text;
-}
-
 bool json_needs_escaping(const char *text)
 {
-    if (!text || is_ascii(text))
+    if (!text || utf8_is_ascii(text))
         return false;
     /* The version does not tell: the defect depends on the CPU, and distributions may patch it. */
     AUTO_JSON json_object *json = NULL;

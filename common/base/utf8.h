@@ -33,6 +33,13 @@ static inline size_t utf8_present_bytes(const char *at, size_t count)
     return present;
 }
 
+static inline bool utf8_is_ascii(const char *text)
+{
+    while (*text && (unsigned char)*text < 0x80)
+        text++;
+    return !*text;
+}
+
 /* The length of the beginning that is valid. */
 size_t utf8_valid_bytes(const char *bytes, size_t count);
 bool utf8_is_valid(const char *bytes, size_t count);

@@ -127,7 +127,6 @@ static void end_input(memories_backup_file *source)
 {
     backup_stream_free(STEAL(source->stream));
     cleanup_fd(&source->input);
-    source->input = -1;
 }
 
 /* *is_lasting: it can be opened by its path again. */

@@ -129,7 +129,6 @@ static int glance_at_former(struct backup_output *output, memories_error **error
     output->replaces = true;
     glance_take(&output->former, output->target.former, output->passphrase, configured);
     cleanup_fd(&output->target.former);
-    output->target.former = -1;
     if (output->offsite)
         unlink(output->offsite->path);
     return 0;

@@ -321,20 +321,13 @@ static int rewrite_service(json_object *node, json_object *service, bool is_isol
            json_set_string(json_ensure_object(service, "environment"), DATA_VARIABLE, "%d");
 }
 
-static bool has_low_port(json_object *ports)
-{
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_object_get_int(json_at(ports, i)) < IPPORT_RESERVED)
-            return true;
-    return false;
-}
-
 /* A low port in `ports` lets each account listen on such ports, unless its service says otherwise. The gateway's ports
  * must not give that right to the application. */
 static int add_ports(json_object *node)
 {
     json_object *added = json_get(json_get(node, MEMBER), "ports"), *services = part_of(node, "services");
-    bool must_deny = has_low_port(added) && !has_low_port(part_of(node, "ports"));
+    bool must_deny =
+        json_has_int_below(added, IPPORT_RESERVED) && !json_has_int_below(part_of(node, "ports"), IPPORT_RESERVED);
     int failed = 0;
     for (size_t i = 0; must_deny && !failed && i < json_count(services); i++)
         if (!json_get(json_at(services, i), "low_ports"))

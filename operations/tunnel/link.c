@@ -27,7 +27,6 @@
 static void stop_listening(struct link *link)
 {
     cleanup_fd(&link->errors_fd);
-    link->errors_fd = -1;
 }
 
 void link_stop(struct link *link, const char *problem)

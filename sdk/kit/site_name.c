@@ -8,6 +8,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
+#include "common/base/utf8.h"
 
 #define NAME_BYTES_MAX 253 /* RFC 1035 */
 #define LABEL_BYTES_MAX 63
@@ -89,13 +90,6 @@ static int32_t check_bare(const struct reading *reading, const char *text)
 
 /* ---- The name ---- */
 
-static bool is_ascii(const char *text)
-{
-    while (*text && (unsigned char)*text < 0x80)
-        text++;
-    return !*text;
-}
-
 static void cleanup_library(void **library)
 {
     if (*library)
@@ -158,7 +152,7 @@ int32_t site_name_read(struct memories_call *call, const char *typed, const char
     for (size_t length = strlen(text); length && text[length - 1] == ' ';)
         text[--length] = '\0';
     int32_t code = check_bare(&reading, text);
-    if (!code && !is_ascii(text))
+    if (!code && !utf8_is_ascii(text))
         code = encode(&reading, &text);
     if (code)
         return code;

@@ -118,6 +118,12 @@ void spec_warn(struct spec *spec, const char *format, ...)
     spec->failed |= json_add_string(spec->warnings, text);
 }
 
+const char *spec_log_level(const struct spec *spec)
+{
+    const char *level = json_get_string(json_get_object(spec->config, "logging"), "level");
+    return !level ? "info" : !strcmp(level, "warning") ? "warn" : level;
+}
+
 int32_t spec_finish(struct spec *spec)
 {
     balancer_introduce_peers(spec);

@@ -15,6 +15,8 @@ bool spec_add_sources(struct spec *spec, json_object *sources, int port);
 /* After spec_network: opens the TCP port that leads to a program past its gateway. It is for the operators, unless
  * rules of the configuration say who may reach that program, at the port `known`. */
 void spec_open_bypass(struct spec *spec, int port, int known);
+/* config.logging.level as etcd and dockerd spell it. */
+const char *spec_log_level(const struct spec *spec);
 
 /* ---- Shared hosts. With other providers these add nothing to the spec. ---- */
 

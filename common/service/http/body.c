@@ -133,7 +133,6 @@ void body_release(struct exchange *exchange)
 {
     release_memory(exchange);
     cleanup_fd(&exchange->request.body_fd);
-    exchange->request.body_fd = -1;
     exchange->service->spooled_bytes -= exchange->held_spooled_bytes;
     exchange->held_spooled_bytes = 0;
 }

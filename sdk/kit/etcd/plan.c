@@ -50,15 +50,6 @@ static const char *make_initial_cluster(const struct spec *spec, const struct sp
     return cluster;
 }
 
-/* etcd knows debug, info, warn, error. */
-static const char *log_level(const struct spec *spec)
-{
-    const char *level = json_get_string(json_get_object(spec->config, "logging"), "level");
-    if (!level)
-        return "info";
-    return !strcmp(level, "warning") ? "warn" : level;
-}
-
 /* Files of a bootstrap are text, but etcd reads revocation lists only in DER from 3.6 on. So a shell converts the list
  * and then becomes etcd. */
 static void add_conversion(struct spec *spec, json_object *command)
@@ -99,7 +90,7 @@ static void add_command(struct spec *spec, json_object *service, const struct sp
         { "--peer-key-file", etcd->key_service ? KEY_COPY : SPEC_ETCD_KEY },
         { "--logger", "zap" },
         { "--log-outputs", "stderr" },
-        { "--log-level", log_level(spec) },
+        { "--log-level", spec_log_level(spec) },
     };
     json_object *command = json_set_new_array(service, "command");
     if (!etcd->is_unguarded)

@@ -46,16 +46,6 @@ static json_object *variables_of(struct memories_call *call, const struct layout
     return failed ? NULL : STEAL(object);
 }
 
-/* Ports below 1024 are root's unless a service may take them. */
-static bool has_low_port(json_object *bootstrap)
-{
-    json_object *ports = json_get_array(bootstrap, "ports");
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_object_get_int(json_at(ports, i)) < 1024)
-            return true;
-    return false;
-}
-
 /* A service that is not root gets what the bootstrap gives its account, and no way to more. Devices stay, since some
  * need a graphics processor. Directories of shared data have the SGID bit, which copies of them get, too. When it fails
  * for want of rights, its log says what to do. */
@@ -64,7 +54,8 @@ static void append_fences(struct buffer *text, const struct layout *layout, json
 {
     bool is_apart = setup_account_is_apart(service);
     const char *name = json_get_string(service, "name");
-    bool needs_low_ports = json_get_bool(service, "low_ports", !is_apart && has_low_port(bootstrap));
+    bool has_low_port = json_has_int_below(json_get(bootstrap, "ports"), 1024);
+    bool needs_low_ports = json_get_bool(service, "low_ports", !is_apart && has_low_port);
     const char *capability = needs_low_ports ? "CAP_NET_BIND_SERVICE" : "";
     bool is_shared = !is_apart && setup_accounts_count(layout, json_get_array(bootstrap, "services")) > 1;
     buffer_printf(text, "User=%s\n", account);

@@ -266,14 +266,6 @@ static void read_commands(struct reader *reader, json_object *bootstrap, struct 
     }
 }
 
-static bool has_low_port(json_object *ports)
-{
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_object_get_int(json_at(ports, i)) < IPPORT_RESERVED)
-            return true;
-    return false;
-}
-
 static void read_hosts(struct reader *reader, json_object *from, struct node_definition *definition)
 {
     json_object *hosts = json_object_object_get(from, "hosts");
@@ -352,7 +344,7 @@ static void read_definition(struct reader *reader, json_object *from, struct nod
     read_commands(reader, bootstrap, definition);
     read_services(reader, bootstrap, definition);
     definition->files = json_get_array(bootstrap, "files");
-    definition->has_low_port = has_low_port(json_get_array(bootstrap, "ports"));
+    definition->has_low_port = json_has_int_below(json_get(bootstrap, "ports"), IPPORT_RESERVED);
     definition->private_directories = read_directories(reader, bootstrap, "private_directories");
 }
 

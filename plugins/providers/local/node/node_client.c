@@ -22,13 +22,6 @@
 #define ANSWER_TIMEOUT_MS 5000
 #define RESTART_POLL_MS 10
 
-static void close_fd(int *fd)
-{
-    if (*fd >= 0)
-        close(*fd);
-    *fd = -1;
-}
-
 static int open_directory(const char *directory)
 {
     return open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
@@ -81,7 +74,7 @@ static int compare_sweeping(const void *left, const void *right)
 static void give_up(struct sweeping *sweeping, int32_t code)
 {
     sweeping->job->result = code;
-    close_fd(&sweeping->lock);
+    cleanup_fd(&sweeping->lock);
 }
 
 static void lock_for_sweep(struct sweeping *sweeping)
@@ -148,8 +141,8 @@ static void sweep_some(struct node_job *const *nodes, size_t count)
             all[i].job->result = sweep_cgroup(all[i].lock, clock_monotonic_ms() + SWEEP_TIMEOUT_MS, &all[i].job->error);
         if (all[i].lock >= 0)
             unlinkat(all[i].directory, NODE_SOCKET_FILE, 0);
-        close_fd(&all[i].lock);
-        close_fd(&all[i].directory);
+        cleanup_fd(&all[i].lock);
+        cleanup_fd(&all[i].directory);
         free(all[i].path);
     }
 }

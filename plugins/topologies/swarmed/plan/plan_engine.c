@@ -37,14 +37,6 @@ static const char start_with_open_files[] = "files=$(ulimit -Hn)\n"
                                             "[ \"$files\" -lt 65536 ] || files=65536\n"
                                             "exec \"$0\" \"$@\" --default-ulimit \"nofile=$files:$files\"\n";
 
-static const char *log_level(const struct spec *spec)
-{
-    const char *level = json_get_string(json_get_object(spec->config, "logging"), "level");
-    if (!level)
-        return "info";
-    return !strcmp(level, "warning") ? "warn" : level;
-}
-
 /* dockerd's options go on its command line: they would clash with those in a file, and a file of the machine's own
  * (/etc/docker/daemon.json) must not speak here. */
 static void add_dockerd(struct spec *spec, json_object *command, const char *host)
@@ -53,7 +45,7 @@ static void add_dockerd(struct spec *spec, json_object *command, const char *hos
         "dockerd",     "--config-file",   "%c/daemon.json",   "--data-root",   "%d/docker",   "--exec-root",
         "/run/docker", "--pidfile",       "/run/docker.pid",  "--host",        ENGINE_SOCKET, "--host",
         host,          "--tlsverify",     "--tlscacert",      "%c/tls/ca.crt", "--tlscert",   "%c/tls/node.crt",
-        "--tlskey",    "%c/tls/node.key", "--storage-driver", "overlay2",      "--log-level", log_level(spec),
+        "--tlskey",    "%c/tls/node.key", "--storage-driver", "overlay2",      "--log-level", spec_log_level(spec),
     };
     spec_add_words(spec, command, words, ARRAY_COUNT(words));
 }
