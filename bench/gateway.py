@@ -157,8 +157,8 @@ def compare_peers(program: str, target: int, seconds: int) -> None:
             for i, name in enumerate(contenders):
                 rate, cost = map(statistics.median, zip(*(results[i] for results in rounds)))
                 ratio = statistics.median(results[0][1] / results[i][1] for results in rounds)
-                print(f"{kind:15} {name:32} {rate:6.0f} requests/s {cost:6.1f} µs each; the gateway: {ratio:.2f} times that",
-                      flush=True)
+                print(f"{kind:15} {name:32} {rate:6.0f} requests/s {cost:6.1f} µs each; "
+                      f"the gateway: {ratio:.2f} times that", flush=True)
 
 
 def settings_with_tls(pair: str, thumbprint: str, target: int) -> dict[str, tuple[int, dict[str, object]]]:

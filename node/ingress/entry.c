@@ -12,10 +12,10 @@
 
 #define COUNT_VARIABLE "proc.kept_%u" /* of the servers in ENTRY_SERVERS_FILE */
 #define TURN_VARIABLE "proc.turn_%u"
-#define BUSY_REQUESTS_PER_S 6 /* with fewer, a kept connection has been closed by the time of the next request */
+#define BUSY_REQUESTS_PER_S 6  /* with fewer, a kept connection has been closed by the time of the next request */
 #define CONNECT_TIMEOUT_MS 500 /* also the pause after a failed connection */
 #define REFUSAL_MS_MAX (3 * CONNECT_TIMEOUT_MS)
-#define TICK_MS 20             /* by which HAProxy's clocks may differ */
+#define TICK_MS 20 /* by which HAProxy's clocks may differ */
 
 int entry_write_files(const char *directory, const struct settings *settings, struct problem *problem)
 {

@@ -32,7 +32,7 @@ struct ingress_route {
 
     const char *const *names; /* only a site has some, and the other members of this group */
     size_t name_count;
-    const char *path; /* without a slash at its end, so it may be empty */
+    const char *path;                         /* without a slash at its end, so it may be empty */
     const char *redirect_to;                  /* the name to which its other names lead, or NULL */
     unsigned hsts_s, max_requests_per_minute; /* each 0 if there is none */
     int64_t max_body_bytes;                   /* likewise */

@@ -4,9 +4,9 @@
 
 #include "node/ingress/servers.h"
 
-#define FRONTEND_PREFIX "port-"  /* of the routes' frontends, before the port */
-#define OLD_VERSION_MARK "old"   /* there are servers of this name if HAProxy is older than 2.6 */
-#define STREAMS_TABLE "streams"  /* counts the streams of each server, by "BACKEND/SERVER" */
+#define FRONTEND_PREFIX "port-" /* of the routes' frontends, before the port */
+#define OLD_VERSION_MARK "old"  /* there are servers of this name if HAProxy is older than 2.6 */
+#define STREAMS_TABLE "streams" /* counts the streams of each server, by "BACKEND/SERVER" */
 
 enum slot_state {
     SLOT_UNUSED,

@@ -253,7 +253,8 @@ class Keys(PublicCase):
     def test_a_length_of_more_than_32_bits(self):
         self.serve_site(self.a, max_body_bytes=5 << 30)
         for length in (5 << 30) + 1, (1 << 63) - 1:
-            self.assertEqual(self.ask("POST", headers={"Content-Length": length, "Expect": "100-continue"})["status"], 413)
+            headers = {"Content-Length": length, "Expect": "100-continue"}
+            self.assertEqual(self.ask("POST", headers=headers)["status"], 413)
 
     def test_the_rate_of_a_visitor(self):
         self.set(site("a.test", self.a, max_requests_per_minute=20), site("b.test", self.b),
@@ -334,7 +335,8 @@ class Log(PublicCase):
         self.gateway.await_route(working=1)
         for status, words, arguments in (
                 (404, "no site", {"headers": {"Host": "c.test"}}), (413, "larger", {"body": b"xx"}),
-                (502, "closed the connection", {"path": "/mute"}), (503, "not running", {"headers": {"Host": "b.test"}})):
+                (502, "closed the connection", {"path": "/mute"}),
+                (503, "not running", {"headers": {"Host": "b.test"}})):
             with self.send("POST", **arguments).connection.getresponse() as answer:
                 self.assertEqual(answer.status, status)
                 self.assertIn("memories-gateway; error=", answer.headers["Proxy-Status"])
