@@ -66,9 +66,13 @@ size_t mask_apply(json_object *mask, char *bytes, size_t count)
     for (const char *from = bytes; from < bytes + count;) {
         size_t plain = secret_at(mask, from, false), encoded = secret_at(mask, from, true);
         size_t length = plain > encoded ? plain : encoded;
+        if (!length) {
+            *to++ = *from++;
+            continue;
+        }
         const char *mark = length >= strlen("(secret)") ? "(secret)" : "***";
-        to = length ? mempcpy(to, mark, strnlen(mark, length)) : (char *)memmove(to, from, 1) + 1;
-        from += length ? length : 1;
+        to = mempcpy(to, mark, strnlen(mark, length));
+        from += length;
     }
     *to = '\0';
     return (size_t)(to - bytes);

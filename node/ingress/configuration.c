@@ -37,13 +37,13 @@
 #define SPARE_KEPT_SLOTS_OF_NAME 14 /* whose addresses are not known yet, and change */
 #define KEPT_SLOTS_MAX 128          /* their list has to fit one command */
 #define PROXY_HOPS_MAX 4
+#define UNUSED_ADDRESS "127.0.0.1:1" /* of a disabled server, which is not even checked */
 
 /* How much of a body a client of HTTP/2 may send ahead. HAProxy's own 64 KiB make uploads from afar slow. But what a
  * target does not take stalls the whole connection unless the relay's buffers hold it, and a proxy's connection has
  * many visitors. */
 #define WINDOW_BYTES (1 << 20)
 #define SHARED_WINDOW_BYTES (1 << 17)
-#define UNUSED_ADDRESS "127.0.0.1:1" /* of a disabled server, which is not even checked */
 
 /* A connection takes two descriptors. */
 static unsigned long connections_max(const struct haproxy_setup *setup)
@@ -66,9 +66,9 @@ static unsigned long port_clients_max(const struct haproxy_setup *setup, enum pr
     return share < PORT_CLIENTS_MAX ? share : PORT_CLIENTS_MAX;
 }
 
-/* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit.
- * WebSockets keep connections of their own.
- * HAProxy 2.4 hides the clients of a frontend that has ended, and so it can't retire with HTTP/2 (generation.c). */
+/* HAProxy adds a descriptor for each server in the file, and has to start even if that is over the limit. Version 2.4
+ * hides the clients of a frontend that has ended, so it could not retire with HTTP/2 (generation.c). The workaround
+ * keeps WebSockets on connections of their own. */
 static void write_global(struct buffer *text, const struct haproxy_setup *setup)
 {
     buffer_printf(text,
@@ -95,8 +95,8 @@ static void write_global(struct buffer *text, const struct haproxy_setup *setup)
 
 /* TCP keep-alive probes keep a silent client known to a cloud's balancer. Google's forgets it after a minute, and sends
  * its next packet to another member if the healthy ones have changed. Probes also end the requests to a target whose
- * machine has died. There is no `abortonclose`: a client that has closed its half of the connection may still want the
- * answer. */
+ * machine has died. `abortonclose` is no default: a client that has closed its half of the connection may still want
+ * the answer. */
 static void write_defaults(struct buffer *text, const struct settings *settings)
 {
     buffer_printf(text,
