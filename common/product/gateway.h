@@ -16,8 +16,8 @@
 #define GATEWAY_CHECK_PORT 8436
 #define GATEWAY_CHECK_PATH "/healthz"
 #define GATEWAY_STATUS_PATH "/status"
-/* There the gateway also makes the workload's health check, which may take so long. */
 #define GATEWAY_RENEW_PATH "/renew/" /* and then HMAC/ID/TIME (docs/gateway-certificates.md) */
+/* There the gateway also makes the workload's health check, which may take so long. */
 #define GATEWAY_HEALTH_PATH "/workload"
 #define GATEWAY_HEALTH_TIMEOUT_MS 2000
 

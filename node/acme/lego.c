@@ -21,6 +21,7 @@
 #define ISSUANCE_TIMEOUT_S "90"
 
 #define ERROR_TYPE "urn:ietf:params:acme:error:" /* RFC 8555, section 6.7 */
+#define VALIDATED "Validations succeeded"
 
 #define WORDS(...) ((const char *const[]){ __VA_ARGS__, NULL })
 
@@ -186,17 +187,20 @@ enum outcome lego_judge_failure(const char *output, struct diagnosis *diagnosis)
         diagnosis_set(diagnosis, CAUSE_AUTHORITY, "the order at the certificate authority has failed. lego says: %s",
                       entry);
     bool is_refused = strstr(entry, "acme: error: 4") && !strstr(entry, "badNonce");
-    if (strstr(output, "Validations succeeded"))
+    if (strstr(output, VALIDATED))
         return is_refused ? OUTCOME_REFUSED : OUTCOME_UNKNOWN;
     return strstr(output, "Obtaining ") && (is_refused || strstr(output, " solve")) ? OUTCOME_REFUSED : OUTCOME_UNSENT;
 }
 
-/* lego puts a name that has failed behind a bracket, and Let's Encrypt one that it rejects in quotes. */
+/* lego puts a name that has failed behind a bracket, and Let's Encrypt one that it rejects in quotes. After the
+ * validations lego lists all names, so that only the authority's words count: "While processing CAA for NAME:". */
 bool lego_blames(const char *output, const char *name)
 {
-    const char *entry = find_last_entry(output);
+    const char *entry = find_last_entry(output), *openers = strstr(output, VALIDATED) ? " \"" : "[\"";
+    if (strstr(entry, "already issued")) /* the limit of a whole domain, which no smaller order escapes */
+        return false;
     for (const char *at = entry; (at = strstr(at, name)); at++)
-        if (at > entry && strchr("[\"", at[-1]) && strchr("]:\"\\", at[strlen(name)]))
+        if (at > entry && strchr(openers, at[-1]) && strchr("]:\"\\", at[strlen(name)]))
             return true;
     return false;
 }
@@ -344,7 +348,8 @@ enum outcome lego_order(const struct lego *lego, const struct acme_settings *set
         set_environment(&run, &place);
         *chain = run_order(&run, lego, settings, &place) ? read_chain(&place) : NULL;
         outcome = *chain ? OUTCOME_ISSUED : judge_run(&run, diagnosis);
-        for (size_t i = 0; outcome == OUTCOME_REFUSED && i < wanted->names.count; i++)
+        bool has_verdict = outcome == OUTCOME_REFUSED && diagnosis->cause != CAUSE_CLIENT;
+        for (size_t i = 0; has_verdict && i < wanted->names.count; i++)
             are_refused[i] = lego_blames(output_of(&run), wanted->names.items[i]);
     }
     scratch_remove(&place.scratch);

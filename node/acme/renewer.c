@@ -340,21 +340,24 @@ static void claim_and_order(struct work *work)
 
 /* ---- Which names ---- */
 
-/* A name that the check objects to is left to the authority after a while, unless it has no record at all. */
+/* A name that the check objects to is left to the authority after a while, unless it has no record at all. A mere doubt
+ * does not delay a name whose certificate is valid. */
 static bool is_candidate(struct work *work, size_t index)
 {
     struct name_state *name = &work->names[index];
     enum finding finding = name->check.finding;
     bool is_wrong = finding == FOUND_WRONG && work->record->orders.verdicts[index] != VERDICT_OVERRULED;
-    return finding == FOUND_RIGHT ||
-           (finding != FOUND_NO_RECORD &&
-            seconds_since(&name->found_ms) >= schedule_grace_s(is_wrong ? GRACE_WRONG : GRACE_DOUBTFUL, work->life_s));
+    if (finding == FOUND_NO_RECORD)
+        return false;
+    return finding == FOUND_RIGHT || (name->is_valid && !is_wrong) ||
+           seconds_since(&name->found_ms) >= schedule_grace_s(is_wrong ? GRACE_WRONG : GRACE_DOUBTFUL, work->life_s);
 }
 
-/* Chooses the candidates, with or without those that the authority has refused. Returns whether to order them now. */
+/* Chooses the candidates, with or without those that the authority has refused. Returns whether to order them now: a
+ * first certificate waits a little for the other names, and a renewal does not. */
 static bool choose_names(struct work *work, bool with_refused)
 {
-    bool is_due = false, is_whole = true, can_wait = true;
+    bool is_due = false, is_whole = true, is_renewal = false, can_wait = true;
     uint64_t chosen = FNV1A_64_START, candidates = FNV1A_64_START;
     for (size_t i = 0; i < work->record->names.count; i++) {
         struct name_state *name = &work->names[i];
@@ -364,14 +367,16 @@ static bool choose_names(struct work *work, bool with_refused)
         chosen = fnv1a_64(chosen, &name->is_chosen, sizeof name->is_chosen);
         is_whole &= name->is_chosen;
         is_due |= name->is_chosen && name->is_due;
-        can_wait &= !name->is_chosen || !name->is_due || name->is_settled;
+        bool needs_order = name->is_chosen && name->is_due && !name->is_settled;
+        is_renewal |= needs_order && name->is_valid;
+        can_wait &= !needs_order;
     }
     work->subset = is_whole ? 0 : (uint32_t)chosen | 1;
     work->candidates_ms = candidates == work->candidates ? work->candidates_ms : 0;
     work->candidates = candidates;
     int64_t grace_s = schedule_grace_s(can_wait ? GRACE_SERVED : GRACE_SUBSET, work->life_s);
     bool is_calm = seconds_since(&work->candidates_ms) >= grace_s; /* never, while a name's record flaps */
-    return is_due && (is_whole || is_calm || schedule_is_urgent(&work->serving, now_s()));
+    return is_due && (is_whole || is_renewal || is_calm || schedule_is_urgent(&work->serving, now_s()));
 }
 
 /* ---- Whether to order ---- */

@@ -36,6 +36,18 @@ start_gateway 2
 site_curl shop.test 127.0.1.2
 has_ordered 0 "a gateway without its disk"
 
+echo "a record that comes and goes does not hold up the others' next certificate"
+flap_until_renewed() {
+    if [ $(($(date +%s) / 10 % 2)) = 0 ]; then set_records a a.shop.test; else set_records a a.shop.test $front; fi
+    name_has 1 shop.test ".not_after > $end"
+}
+end=$(end_of shop.test)
+new_keys
+each configure
+wait_until 90 flap_until_renewed
+set_records a a.shop.test $front
+each await_name a.shop.test ".not_after > $end"
+
 echo "they get new keys, and short lives"
 stop_authority
 start_authority 80

@@ -14,6 +14,7 @@
 #define VALIDATED SOLVING AT "[INFO] [a.test] acme: Validations succeeded; requesting certificates\n"
 #define RETRY AT "[INFO] retry due to: " ERROR("400", "badNonce") "stale\n"
 #define FAILED AT "Could not obtain certificates:\n\t"
+#define CAA ERROR("403", "caa") "While processing CAA for www.a.test: CAA record for a.test prevents issuance\n"
 
 static const struct {
     const char *output;
@@ -57,9 +58,12 @@ START_TEST(a_refusal_is_about_the_names_that_it_lists)
         "error: one or more domains had a problem:\n[www.a.test] " ERROR("403", "unauthorized") "https://a.test/x\n",
         BEGUN FAILED ERROR("400", "rejectedIdentifier") "Cannot issue for \"www.a.test\": forbidden\n",
         "level=ERROR msg=Error error=\"a problem: [www.a.test: invalid] [a.test.example: invalid]\"\n",
+        VALIDATED FAILED "error: one or more domains had a problem:\n[a.test] " CAA "[www.a.test] " CAA,
+        VALIDATED FAILED "error: one or more domains had a problem:\na.test: " CAA "www.a.test: " CAA,
     };
     for (size_t i = 0; i < ARRAY_COUNT(outputs); i++)
         ck_assert(lego_blames(outputs[i], "www.a.test") && !lego_blames(outputs[i], "a.test"));
+    ck_assert(!lego_blames(BEGUN FAILED ERROR("429", "rateLimited") "50 already issued for \"a.test\"\n", "a.test"));
 }
 END_TEST
 
@@ -81,7 +85,7 @@ START_TEST(version_5_gets_an_account_with_our_key)
     const struct acme_settings settings = { .directory = "https://ca.test:444/dir",
                                             .email = "a@a.test",
                                             .account_key = "key" };
-    const struct wanted_certificate wanted = { .request = "request" };
+    const struct wanted_certificate wanted = { .names = { (const char *[]){ "a.test" }, 1 }, .request = "request" };
     const atomic_int cancel = 0;
     struct scratch scratch = { 0 };
     struct diagnosis diagnosis;
@@ -95,10 +99,12 @@ START_TEST(version_5_gets_an_account_with_our_key)
     ck_assert_int_eq(lego_order(&lego, &settings, &wanted, &cancel, &chain, NULL, &diagnosis), OUTCOME_ISSUED);
     ck_assert_str_eq(chain, "chain\n");
 
-    static const char stopped[] = "#!/bin/sh\nkill $$\n";
+    static const char stopped[] = "#!/bin/sh\necho '" SOLVING "'\nkill $$\n";
+    bool is_refused = false;
     AUTO_FREE char *none = NULL;
     ck_assert_int_eq(fs_replace(program, stopped, strlen(stopped), 0700, 0, NULL), 0);
-    lego_order(&lego, &settings, &wanted, &cancel, &none, NULL, &diagnosis);
+    lego_order(&lego, &settings, &wanted, &cancel, &none, &is_refused, &diagnosis);
+    ck_assert(!is_refused);
     ck_assert_msg(strstr(diagnosis.text, "was stopped during the order"), "%s", diagnosis.text);
     scratch_remove(&scratch);
 }
