@@ -16,6 +16,7 @@ static const char *const left_out[] = {
     "notify",
     "network.acme",
     "network.domain",
+    "network.http2",
     "network.join",
     "network.load_balancer",
     "network.operators",

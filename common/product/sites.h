@@ -15,7 +15,7 @@
 
 /* The keys of config.network, and of a site, that say how gateways treat requests. A topology that honours them repeats
  * them in the spec's load_balancer, and in its sites. */
-#define NETWORK_HTTP_KEYS "trusted_proxies", "request_log", "reuse_connections"
+#define NETWORK_HTTP_KEYS "trusted_proxies", "request_log", "reuse_connections", "http2"
 #define SITE_HTTP_KEYS "redirect_to", "max_body_mb", "max_requests_per_minute", "compress"
 
 /* The program that orders certificates, and its package. */

@@ -221,7 +221,8 @@ static void write_site_frontend(struct buffer *text, const struct haproxy_setup 
     const struct sites *sites = &setup->settings->sites;
     begin_frontend(text, setup, is_tls ? sites->https_port : sites->http_port, PROTOCOL_HTTP);
     if (is_tls)
-        buffer_printf(text, " ssl crt-list " SITE_PAIRS_FILE " alpn %s", setup->is_draining ? "http/1.1" : "\"$ALPN\"");
+        buffer_printf(text, " ssl crt-list " SITE_PAIRS_FILE " alpn %s",
+                      setup->is_draining || !setup->settings->offers_http2 ? "http/1.1" : "\"$ALPN\"");
     end_bind(text, setup, sites->accepts_proxy_protocol);
     buffer_add(text, ".if version_atleast(2.6)\n    option idle-close-on-response\n.endif\n");
     write_client_rules(text, setup);

@@ -78,10 +78,14 @@ static const char *find_cause(const char *const *fields)
 {
     char who = *fields[ENDING];
     unsigned status = (unsigned)strtoul(fields[STATUS], NULL, 10);
+    if (!strcmp(fields[SENDER], ANSWER_SENDER) && answers_find_cause(status, who == 'L'))
+        return answers_find_cause(status, who == 'L');
+    if (who == 'P' && !status) /* HTTP/2 has no answer for a head that can't be read */
+        return answers_find_cause(400, false);
     if (who == 'C' || (who == 'c' && status != 408))
         return "The client has not sent or read everything.";
     bool has_failed_early = who && who != '-' && fields[ENDING][1] != 'D';
-    bool is_own = who == 'L' || who == 'P' || has_failed_early || !strcmp(fields[SENDER], ANSWER_SENDER);
+    bool is_own = who == 'L' || who == 'P' || has_failed_early;
     const char *cause = is_own ? answers_find_cause(status, who == 'L') : NULL;
     if (cause || who == '-')
         return cause;

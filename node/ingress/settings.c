@@ -449,7 +449,7 @@ static int read_proxies(const struct json_member *member, struct settings *setti
 /* Unknown members are passed over, here and in a route: a running gateway may be older than its file. */
 static int read_document(const char *text, struct settings *settings, struct problem *problem)
 {
-    enum { HOLD, RESOLVER, AUTHORITY, ROUTES, SITES, ACME, HEALTH, PROXIES, LOG, REUSE, END };
+    enum { HOLD, RESOLVER, AUTHORITY, ROUTES, SITES, ACME, HEALTH, PROXIES, LOG, REUSE, HTTP2, END };
     struct json_member members[END + 1] = {
         [HOLD].name = "hold_s",
         [RESOLVER].name = "resolver",
@@ -461,12 +461,14 @@ static int read_document(const char *text, struct settings *settings, struct pro
         [PROXIES].name = "trusted_proxies",
         [LOG].name = "request_log",
         [REUSE].name = "reuse_connections",
+        [HTTP2].name = "http2",
     };
     if (json_members_take((struct json_span){ text, strlen(text) }, members, NULL, problem) ||
         read_number(&members[HOLD], HOLD_MAX_S, &settings->hold_s, problem) ||
         read_proxies(&members[PROXIES], settings, problem) ||
         read_log_detail(&members[LOG], &settings->log_detail, problem) ||
         read_flag(&members[REUSE], &settings->reuses_connections, problem) ||
+        read_flag(&members[HTTP2], &settings->offers_http2, problem) ||
         acme_read_resolver(&members[RESOLVER], &settings->arena, &settings->resolver, problem) ||
         read_named_file(&members[AUTHORITY], settings, &settings->fallback_authority, problem) ||
         read_routes(&members[ROUTES], read_port_route, GATEWAY_ROUTES_MAX, settings, problem))
@@ -481,7 +483,9 @@ static int read_document(const char *text, struct settings *settings, struct pro
 int settings_read(const char *path, struct settings *settings, struct problem *problem)
 {
     const char *text = NULL;
-    *settings = (struct settings){ .digest = FNV1A_64_START, .hold_s = DEFAULT_HOLD_S, .reuses_connections = true };
+    *settings = (struct settings){
+        .digest = FNV1A_64_START, .hold_s = DEFAULT_HOLD_S, .reuses_connections = true, .offers_http2 = true
+    };
     if (read_file(settings, path, &text, problem))
         return FAIL(problem, "can't read the file of routes: %s", problem->message);
     if (!read_document(text, settings, problem))

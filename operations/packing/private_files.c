@@ -11,8 +11,8 @@
 #include "operations/record/record.h"
 #include "operations/shared/state.h"
 
-#define PRIVATE_NAMES "@(.hg|.svn|.jj|.bzr|.envrc|.env[-._~]*|*.env)"
-#define SAMPLE_NAMES "?(*[-._])@(example|sample|template|dist)?(.*)"
+#define PRIVATE_NAMES "@(.hg|.svn|.jj|.bzr|.envrc|.flaskenv|.dev.vars*|?([.#]).env[-._~# ]*|*.env?(~|.bak|.old|.orig))"
+#define SAMPLE_NAMES "?(*[-._])@(example|sample|template|dist)?(.!(*local))"
 #define CONFIGURATION_NAMES "*.@(yaml|yml|json)*"
 #define TELLING_BYTES 4 /* less, such as "1", is in many files by chance: then their names decide */
 
@@ -66,7 +66,7 @@ bool private_files_include(const char *path, const struct stat *info, void *user
 {
     struct packing *packing = user_data;
     const char *name = basename(path);
-    if (!fnmatch(PRIVATE_NAMES, name, FNM_EXTMATCH) && fnmatch(SAMPLE_NAMES, name, FNM_EXTMATCH))
+    if (!fnmatch(PRIVATE_NAMES, name, FNM_EXTMATCH | FNM_CASEFOLD) && fnmatch(SAMPLE_NAMES, name, FNM_EXTMATCH))
         return true;
     bool may_configure = !fnmatch(CONFIGURATION_NAMES, name, FNM_EXTMATCH);
     size_t count = (size_t)info->st_size;

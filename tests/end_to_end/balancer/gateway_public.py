@@ -50,6 +50,10 @@ class PublicCase(SitesCase):
         wait_until(lambda: any(Pending(connection).answer()["turn"] > 1 for _ in range(20)))
         return connection
 
+    def need_haproxy_3(self, fault):
+        if b"version 2." in subprocess.check_output(["haproxy", "-v"]):
+            self.skipTest("this HAProxy " + fault)
+
     def line_of(self, **fields):
         return wait_until(lambda: [line for line in self.gateway.logged() if fields.items() <= line.items()])[0]
 
@@ -166,8 +170,7 @@ class Http2(PublicCase):
         return connection
 
     def test_a_request_that_was_cancelled_is_held_no_longer(self):
-        if b"version 2." in subprocess.check_output(["haproxy", "-v"]):
-            self.skipTest("this HAProxy does not see a client leave whose request is complete")
+        self.need_haproxy_3("does not see a client leave whose request is complete")
         self.set(site("a.test", self.target("dead")))
         connection = self.open_connection()
         connection.sendall(posts("/", [1, 3]))
@@ -186,6 +189,28 @@ class Http2(PublicCase):
             self.open_connection().sendall(posts("/slow", range(1, 200, 2)))
         wait_until(lambda: len(self.a.requests) + self.gateway.status()["routes"][0]["held"] == 500)
         self.assertEqual(Pending(self.connect("b.test"), "POST").answer()["name"], "b")
+
+    def assert_sees_a_cut(self):
+        with subprocess.Popen(self.curl_command("-N", "https://a.test/drip"), stdout=subprocess.PIPE) as client:
+            client.stdout.readline()
+            self.a.kill()
+        self.a.may_answer.set()
+        self.assertNotEqual(client.returncode, 0)
+        return self.line_of(path="/drip", cause="The answer has been cut off.")["protocol"]
+
+    def test_an_answer_that_is_cut_off_looks_so(self):
+        self.need_haproxy_3("ends it like a whole one")
+        self.serve_site(self.a)
+        self.assertEqual(self.assert_sees_a_cut(), "HTTP/2.0")
+
+    def test_it_can_be_turned_off(self):
+        self.serve_site(self.a, top={"http2": False})
+        self.assertEqual(self.assert_sees_a_cut(), "HTTP/1.1")
+
+    def test_a_head_that_is_too_large_has_its_cause(self):
+        self.serve_site(self.a)
+        self.curl("--http2", "-H", "Cookie: " + "x" * 17000)
+        self.assertIn("15 KiB", self.line_of(method="-")["cause"])
 
     def test_the_target_is_told_the_same(self):
         self.serve_site(self.a)

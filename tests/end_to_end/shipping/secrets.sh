@@ -33,6 +33,7 @@ says() { contains "$(cat "$1")" "$2"; }
 echo "what may hold secrets is left out, with one note"
 mkdir -p sub/.hg .svn .jj .bzr
 touch .env .env.production sub/.env.local sub/prod.env .envrc .git sub/.hg/f .svn/f .jj/f .bzr/f
+touch 'sub/.env copy' 'sub/#.env#' sub/..env.swp sub/prod.env.bak sub/.env.dist.local sub/.ENV sub/.flaskenv
 touch .env.example .env.local.sample sample.env environment.txt empty
 echo 'hush @/key' >stripe.txt
 printf 'hush @/key' >sub/copy

@@ -97,6 +97,7 @@ static const struct {
     { ON("8080") "network: {load_balancer: true, " BEHIND_CDN "}", "/settings/request_log", "short" },
     { "network: {load_balancer: true, " BEHIND_CDN "}", "/load_balancer/request_log", "null" },
     { DOMAIN(""), "/settings/request_log", "null" },
+    { DOMAIN("http2: false"), "/settings/http2", "false" },
     { DOMAIN("reuse_connections: false"), "/settings/reuse_connections", "false" },
 
     { CHECKED("") SITES("{names: [www.a.example, a.example], redirect_to: A.example.}"), ROUTE,
