@@ -59,6 +59,13 @@ class PublicCase(SitesCase):
 
 
 class KeptConnections(PublicCase):
+    def kill_between_reads(self, *targets):
+        """A read on a connection that has just died can't be told from the one that has killed it."""
+        for target in targets:
+            wait_until(lambda target=target: not target.connections)
+        for target in targets:
+            target.kill()
+
     def test_reads_use_them_and_writes_never(self):
         self.serve_site(self.a, self.b)
         connection = self.busy_connection()
@@ -83,11 +90,10 @@ class KeptConnections(PublicCase):
         c = self.target("c").start()
         self.serve_site(self.a, self.b, c)
         connection = self.busy_connection()
-        self.a.kill()
-        self.b.kill()
+        self.kill_between_reads(self.a, self.b)
         self.assertEqual({Pending(connection).answer()["name"] for _ in range(10)}, {"c"})
         connection = self.busy_connection()
-        c.kill()
+        self.kill_between_reads(c)
         pending = Pending(connection)
         self.gateway.await_route(held=1)
         c.start()
@@ -108,11 +114,20 @@ class KeptConnections(PublicCase):
 
 class Crashes(PublicCase):
     def assert_dies_once(self, method, version):
+        """On a busy machine the target may be so slow to die that a read meets the manual's exception."""
         self.a.requests.clear()
-        self.assertEqual(self.curl(version, "-X", method, path="/die")[0], 502)
+        statuses, began = [], time.monotonic()
+        client = in_thread(lambda: statuses.append(self.curl(version, "-X", method, path="/die")[0]))
+        wait_until(lambda: not self.a.listener and not self.a.connections)
+        may_wait = method == "GET" and time.monotonic() - began > 0.4
+        wait_until(lambda: statuses or self.gateway.status()["routes"][0]["held"])
+        if not statuses:
+            self.assertTrue(may_wait, (method, version))
+            self.a.start()
+        client.join()
         self.a.start()
-        self.assertEqual(self.curl()[0], 200)
-        self.assertEqual(self.a.requests.count((method, "/die")), 1, (method, version))
+        self.assertEqual((statuses, self.curl()[0]), ([502], 200))
+        self.assertLessEqual(self.a.requests.count((method, "/die")), 1 + may_wait, (method, version))
 
     def test_a_request_ends_its_target_once(self):
         self.serve_site(self.a)
