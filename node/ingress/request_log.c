@@ -10,6 +10,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
+#include "common/product/gateway.h"
 #include "node/ingress/answers.h"
 
 #define RECORD_BYTES_MAX 2048 /* a pipe takes that in one piece */
@@ -78,17 +79,18 @@ static const char *find_cause(const char *const *fields)
 {
     char who = *fields[ENDING];
     unsigned status = (unsigned)strtoul(fields[STATUS], NULL, 10);
-    if (!strcmp(fields[SENDER], ANSWER_SENDER) && answers_find_cause(status, who == 'L'))
-        return answers_find_cause(status, who == 'L');
+    const char *own = answers_find_cause(status, who == 'L');
+    if (own && !strcmp(fields[SENDER], ANSWER_SENDER))
+        return own;
     if (who == 'P' && !status) /* HTTP/2 has no answer for a head that can't be read */
         return answers_find_cause(400, false);
     if (who == 'C' || (who == 'c' && status != 408))
         return "The client has not sent or read everything.";
     bool has_failed_early = who && who != '-' && fields[ENDING][1] != 'D';
-    bool is_own = who == 'L' || who == 'P' || has_failed_early;
-    const char *cause = is_own ? answers_find_cause(status, who == 'L') : NULL;
-    if (cause || who == '-')
-        return cause;
+    if (own && (who == 'L' || who == 'P' || has_failed_early))
+        return own;
+    if (who == '-')
+        return NULL;
     if (who != 'L')
         return "The answer has been cut off.";
     return status == 308 ? "The gateway has redirected it." : "The gateway has answered the authority's challenge.";
@@ -122,7 +124,8 @@ void request_log_word(char *record, struct buffer *lines)
     if (!split(record, fields))
         return;
     const char *cause = find_cause(fields);
-    add_word(lines, "request client=", *fields[DETAIL] == 's' ? shorten(fields[CLIENT], address) : fields[CLIENT]);
+    add_word(lines, GATEWAY_REQUEST_LINE "client=",
+             *fields[DETAIL] == 's' ? shorten(fields[CLIENT], address) : fields[CLIENT]);
     add_word(lines, " method=", fields[METHOD]);
     add_word(lines, " host=", fields[HOST]);
     add_word(lines, " path=", fields[PATH]);
