@@ -73,7 +73,7 @@ static const struct source_kind absent_kind = {
     .describe = describe_nothing,
     .answer_items = refuse_request,
     .answer_item = refuse_item,
-    .answer_value = refuse_request,
+    .answer_value = refuse_item,
 };
 
 int kinds_set_up(struct problem *problem)
