@@ -441,6 +441,7 @@ int redesign_record(struct session *session, const struct update *update, uint32
     struct redesign redesign = { .session = session, .update = *update };
     bool runs = record_has_goal(session->record, "running");
     bool is_allowed = flags & MEMORIES_ALLOW_DATA_LOSS;
+    session->may_lose_data = is_allowed;
     session->forgetting = update->forgets ? update->replaced : NULL;
     int failed = restore_refuse_pending(session, error);
     if (!failed && runs)

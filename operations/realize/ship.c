@@ -135,17 +135,21 @@ static bool can_restart_services(const struct plugin *provider)
 /* Whether the node keeps something for each version: among the data, or in the version's tree. */
 static bool prepares_versions(json_object *shipment)
 {
-    return json_get(shipment, "release") || json_get(shipment, "build");
+    return json_get(shipment, "release") || json_get(shipment, "build") || json_get(shipment, "keep");
 }
 
-/* Which releases may come back, and whether the data are a backup's. */
-static int add_occasion(json_object *settings, json_object *record)
+/* Which releases may come back, whether the data are a backup's, and what the caller has asked for. */
+static int add_occasion(json_object *settings, const struct session *session)
 {
+    json_object *record = session->record, *tools = pending_get(record, PENDING_TOOLS);
     json_object *occasion = json_set_new_object(settings, "occasion");
     json_object *bundles = json_get_array(pending_get(record, PENDING_RESTORING), "bundles");
     int64_t number = json_get_int(pending_get(record, PENDING_ORIGIN), "number", 1);
     return json_set_int(occasion, "release", number) ||
            json_set_int(occasion, "oldest_release", number - STORE_RELEASES_MAX - 1) ||
+           json_set_bool(occasion, "is_update", session->reason == FOR_UPDATE) ||
+           json_set_bool(occasion, "may_lose_data", session->may_lose_data) ||
+           (tools && json_set(occasion, "tools", json_ref(tools))) ||
            (pending_is_restoring(record, "check") &&
             json_set_new(occasion, "restored_bundles", bundles ? json_ref(bundles) : json_object_new_array()));
 }
@@ -161,7 +165,7 @@ static json_object *settings_of(const struct delivery *delivery, json_object *sh
     for (size_t i = 0; is_here && i < json_count(services); i++)
         if (json_set_string(json_object_array_get_idx(services, i), "restart", "never"))
             return NULL;
-    if (prepares_versions(shipment) && add_occasion(settings, delivery->receiver.session->record))
+    if (prepares_versions(shipment) && add_occasion(settings, delivery->receiver.session))
         return NULL;
     return gateway_complete_acme(settings, delivery->entrances) ? NULL : STEAL(settings);
 }
@@ -233,7 +237,9 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
                                          .too_late = "did not get its files",
                                          .user_data = delivery };
     int failed = session_repeat(session, &steps, &answer, error);
-    json_object *warnings = json_get_array(answer, "warnings");
+    json_object *warnings = json_get_array(answer, "warnings"), *tools = json_get_object(answer, "tools");
+    if (!failed && tools && !json_equal(tools, pending_get(session->record, PENDING_TOOLS)))
+        failed = session_set_pending(session, PENDING_TOOLS, json_ref(tools), error);
     for (size_t i = 0; i < json_count(warnings) && json_string_at(warnings, i); i++)
         session_printf(session, MEMORIES_EVENT_WARNING, "change", "%s: %s", name, json_string_at(warnings, i));
     delivery->has_restarted =

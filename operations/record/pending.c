@@ -23,7 +23,7 @@ static const struct {
     [PENDING_ORIGIN] = { "origin", false, true },         [PENDING_ARRIVED] = { "server_arrived", true, true },
     [PENDING_ACTION] = { "action", true, true },          [PENDING_MOVE] = { "move", true, true },
     [PENDING_REFERENCES] = { "references", true, true },  [PENDING_REBUILDING] = { "rebuilding", true, true },
-    [PENDING_GROWING] = { "growing", true, true },
+    [PENDING_GROWING] = { "growing", true, true },        [PENDING_TOOLS] = { "tools", true, true },
 };
 
 json_object *pending_get(json_object *record, enum pending work)

@@ -27,6 +27,7 @@ enum pending {
     PENDING_SOURCES,     /* files that the next update reads if they have changed (operations/packing/sources.h) */
     PENDING_SHIPPED,     /* the reverse: goes when the nodes may lack their shipments (operations/realize/ship.h) */
     PENDING_ARRIVED,     /* true: nodes have got a shipment that has a stand-in (operations/realize/ship.h) */
+    PENDING_TOOLS,       /* {tool and range: version} that a node has chosen for builds (operations/realize/ship.h) */
     PENDING_ACTION,      /* {"name", "sealed": the order, encrypted}, see operations/realize/action.h */
     PENDING_MOVE,        /* {"verb", …}: it may be in shared state too, so no work begins (pending_refuse_moving) */
     PENDING_REFERENCES,  /* {fingerprint in an earlier store: that in this one}, see operations/api/export.h */

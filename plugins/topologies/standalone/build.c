@@ -12,13 +12,20 @@
 #define KEY "config.workload.build"
 #define TIMEOUT_S 1800
 
-/* python3-venv has no command: a host may have python3 without it. */
+#define DOCKERFILE "dockerfile"
+
+/* What a kind of build needs of the distribution. A package without a command may be lacking on a host that has its
+ * programs. */
 static const struct {
     const char *language, *package, *command;
-} tools[] = {
-    { "python", "python3-venv", NULL },
-    { "node", "nodejs", "node" },
-    { "node", "npm", "npm" },
+} packages[] = {
+    { "python", "python3-venv", NULL }, { "node", "nodejs", "node" },
+    { "node", "npm", "npm" },           { DOCKERFILE, "podman", "podman" },
+};
+
+/* Frameworks put variables with such names into their pages. */
+static const char *const public_prefixes[] = {
+    "EXPO_PUBLIC_", "GATSBY_", "NEXT_PUBLIC_", "NG_APP_", "NUXT_PUBLIC_", "PUBLIC_", "REACT_APP_", "VITE_", "VUE_APP_",
 };
 
 /* The number of names in a path; -1 if it is absolute or has "..". */
@@ -36,64 +43,120 @@ static int depth_of(const char *path)
     return depth;
 }
 
+static int32_t check_path(struct spec *spec, const char *path, int least_depth, const char *where)
+{
+    if (!path || (depth_of(path) >= least_depth && !strchr(path, '%')))
+        return MEMORIES_OK;
+    return plugin_fail(spec->call, MEMORIES_INVALID, where, "write it like static/css, without a placeholder",
+                       "expected a path below workload.directory, found \"%s\"", path);
+}
+
 /* asked: one path, or a list. */
 static int32_t add_paths(struct spec *spec, json_object *paths, json_object *asked, int least_depth, const char *where)
 {
     bool is_list = json_object_is_type(asked, json_type_array);
-    for (size_t i = 0; i < (is_list ? json_count(asked) : 1); i++) {
+    int32_t code = MEMORIES_OK;
+    for (size_t i = 0; !code && i < (is_list ? json_count(asked) : 1); i++) {
         const char *path = json_object_get_string(is_list ? json_at(asked, i) : asked);
-        if (depth_of(path) < least_depth || strchr(path, '%'))
-            return plugin_fail(spec->call, MEMORIES_INVALID, where, "write it like static/css, without a placeholder",
-                               "expected a path below workload.directory, found \"%s\"", path);
+        code = check_path(spec, path, least_depth, where);
         spec->failed |= json_add_string(paths, path);
     }
-    return MEMORIES_OK;
+    return code;
+}
+
+static bool has_secret(json_object *value)
+{
+    const char *text = json_object_to_json_string(value);
+    return text && (strstr(text, "\"secret:") || specifiers_find_secret(text));
+}
+
+const char *build_dockerfile(json_object *workload)
+{
+    return json_says(workload, "build", DOCKERFILE) ? "Dockerfile"
+                                                    : json_get_string(json_get_object(workload, "build"), DOCKERFILE);
 }
 
 static int32_t check_build(struct spec *spec, json_object *workload, json_object *asked, const char *language)
 {
     json_object *command = json_get(asked, "command");
-    if (!json_get(workload, "directory"))
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "add workload.directory, as in directory: .",
-                           "there is no directory to build");
-    if (!language && !command)
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "add one of them, or both",
+    if (!language && !command && !json_get_object(asked, "tools"))
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "add one of them, or both; or dockerfile",
                            "expected language or command, found neither");
+    if (build_dockerfile(workload) && (json_get(asked, "language") || command || json_get(asked, "tools") ||
+                                       json_get(asked, "inputs") || json_get(workload, "static")))
+        return plugin_fail(spec->call, MEMORIES_INVALID, KEY, "leave them out, and let the Dockerfile do that",
+                           "a Dockerfile takes the place of language, tools, command, inputs and workload.static");
     if (json_get(asked, "output") && !command)
         return plugin_fail(spec->call, MEMORIES_INVALID, KEY ".output", "add command, or leave output out",
                            "there is no command that makes it");
-    const char *text = json_object_to_json_string(asked);
-    if (text && (strstr(text, "\"secret:") || specifiers_find_secret(text)))
-        return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
-                           "put private packages into workload.directory, or use the secret in workload.release",
-                           "a build gets no secrets, since it runs the code of all its dependencies");
-    return command_check(spec, command, KEY ".command");
+    json_each_member(asked, key, value) {
+        if (strcmp(key, "secrets") && has_secret(value))
+            return plugin_fail(spec->call, MEMORIES_INVALID, KEY,
+                               "name it in build.secrets, which only the installation of dependencies gets",
+                               "a build gets no secrets, since it runs the code of all its dependencies");
+    }
+    int32_t code = check_path(spec, build_dockerfile(workload), 1, KEY "." DOCKERFILE);
+    return code ? code : command_check(spec, command, KEY ".command");
 }
 
-int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootstrap)
+static void add_public_variables(struct spec *spec, json_object *workload, json_object *build)
 {
-    json_object *asked = json_get_object(workload, "build");
-    const char *language = asked ? json_get_string(asked, "language") : json_get_string(workload, "build");
-    if (!asked && !language)
-        return MEMORIES_OK;
+    json_each_member(json_get(workload, "environment"), name, value) {
+        for (size_t i = 0; i < ARRAY_COUNT(public_prefixes); i++) {
+            if (!text_begins_with(name, public_prefixes[i]) || json_get(json_get(build, "environment"), name))
+                continue;
+            if (has_secret(value))
+                spec_warn(spec, "%s is a secret, so the build does not get it; if pages need it, write its value", name);
+            else
+                spec->failed |= json_set(json_ensure_object(build, "public"), name, json_ref(value));
+        }
+    }
+}
+
+static int32_t add_build(struct spec *spec, json_object *workload, json_object *bootstrap)
+{
+    static const char *const taken[] = { "environment", "secrets", "mirrors", NULL };
+    json_object *asked = json_get_object(workload, "build"), *tools = json_get(asked, "tools");
+    const char *dockerfile = build_dockerfile(workload);
+    const char *language = dockerfile ? DOCKERFILE : json_get_string(asked ? asked : workload, asked ? "language" : "build");
     int32_t code = check_build(spec, workload, asked, language);
     if (code)
         return code;
-    for (size_t i = 0; i < ARRAY_COUNT(tools); i++)
-        if (text_equals(language, tools[i].language))
-            spec->failed |= packages_require(bootstrap, tools[i].package, tools[i].command);
+    for (size_t i = 0; !tools && i < ARRAY_COUNT(packages); i++)
+        if (text_equals(language, packages[i].language))
+            spec->failed |= packages_require(bootstrap, packages[i].package, packages[i].command);
     json_object *build = json_set_new_object(json_get(bootstrap, "shipment"), "build");
-    spec->failed |= json_set_int(build, "timeout_s", json_get_int(asked, "timeout_s", TIMEOUT_S));
-    spec->failed |= json_set_bool(build, "in_backups", json_get_bool(asked, "in_backups", true));
+    spec->failed |= json_set_int(build, "timeout_s", json_get_int(asked, "timeout_s", TIMEOUT_S)) ||
+                    json_set_bool(build, "in_backups", json_get_bool(asked, "in_backups", true)) ||
+                    json_take_members(build, asked, taken);
     if (language)
-        spec->failed |= json_set_string(build, "language", language);
+        spec->failed |= json_set_string(build, dockerfile ? DOCKERFILE : "language", dockerfile ? dockerfile : language);
+    if (tools)
+        spec->failed |= json_set_all(json_set_new_object(build, "tools"), json_get_object(asked, "tools"));
     if (json_get(asked, "command"))
         spec->failed |= json_set_new(build, "command", command_of(spec, json_get(asked, "command")));
-    if (json_get(asked, "environment"))
-        spec->failed |= json_set(build, "environment", json_ref(json_get(asked, "environment")));
+    add_public_variables(spec, workload, build);
     if (json_get(asked, "inputs"))
         code = add_paths(spec, json_set_new_array(build, "inputs"), json_get(asked, "inputs"), 0, KEY ".inputs");
     if (!code && json_get(asked, "output"))
         code = add_paths(spec, json_set_new_array(build, "outputs"), json_get(asked, "output"), 1, KEY ".output");
     return code;
+}
+
+int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootstrap)
+{
+    static const char *const keys[] = { "static", "keep", "build" };
+    json_object *shipment = json_get(bootstrap, "shipment");
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
+        if (json_get(workload, keys[i]) && !json_get(workload, "directory"))
+            return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.%s", keys[i]),
+                               "add workload.directory, as in directory: .", "there is no directory to %s",
+                               i ? keys[i] : "serve");
+    spec->failed |= json_take_members(shipment, workload, (const char *const[]){ "static", "keep", NULL });
+    int32_t code = check_path(spec, json_get_string(workload, "static"), 0, "config.workload.static");
+    for (size_t i = 0; !code && i < json_count(json_get(workload, "keep")); i++) {
+        const char *path = json_string_at(json_get(workload, "keep"), i);
+        code = check_path(spec, path + (*path == '/' && build_dockerfile(workload)), 1, "config.workload.keep");
+    }
+    return code || !json_get(workload, "build") ? code : add_build(spec, workload, bootstrap);
 }

@@ -9,7 +9,6 @@
 #include "common/base/json.h"
 #include "sdk/kit/balancer.h"
 
-#define WEB "web"
 #define WEB_PORT 8080
 /* Below the ports of gateways, and those that the kernel hands out. */
 #define LOCAL_PORT_FIRST 10000
@@ -63,11 +62,11 @@ static int32_t expand_command(struct spec *spec, json_object *holder, const char
 
 /* Many programs listen on all addresses. So deployments that may share this machine's network need ports of their own,
  * as do those that share a host. */
-static int choose_port(struct spec *spec)
+int forms_choose_port(struct spec *spec, int usual, int first, int count)
 {
     if (!spec->deployment || !json_get_bool(spec->request, "on_this_machine", false))
-        return spec_use_inner_port(spec, WEB_PORT);
-    return LOCAL_PORT_FIRST + (int)(fnv1a_32(spec->deployment) % LOCAL_PORT_COUNT);
+        return spec_use_inner_port(spec, usual);
+    return first + (int)(fnv1a_32(spec->deployment) % (unsigned)count);
 }
 
 static bool mentions_port(json_object *program)
@@ -111,7 +110,7 @@ static int32_t serve_web(struct spec *spec, json_object *workload, json_object *
     if (!typed && (!port || mentions_port(program)))
         spec->failed |= json_set_bool(program, "takes_port", true);
     if (!port)
-        port = choose_port(spec);
+        port = forms_choose_port(spec, WEB_PORT, LOCAL_PORT_FIRST, LOCAL_PORT_COUNT);
     if (!json_count(ports))
         spec->failed |= json_add(ports, json_object_new_int(port));
     const char *number = typed ? typed : plugin_format(spec->call, "%d", port);
@@ -137,6 +136,8 @@ static int32_t expand_program(struct spec *spec, json_object *workload, json_obj
     if (json_get(workload, "directory") && (is_short || json_get(workload, "build")))
         spec->failed |= json_set_string(program, "directory_of_start", "%p");
     int32_t code = is_short && is_web(spec, workload, program) ? serve_web(spec, workload, program) : MEMORIES_OK;
+    if (build_dockerfile(workload) && json_says(program, "command", IMAGE_COMMAND))
+        SPEC_ADD_WORDS(spec, json_set_new_array(program, "command"), IMAGE_COMMAND);
     return code ? code : expand_command(spec, program, "command", where);
 }
 
@@ -163,6 +164,8 @@ static int list_services(json_object *workload)
 int32_t forms_expand(struct spec *spec, json_object *workload)
 {
     struct memories_call *call = spec->call;
+    if (build_dockerfile(workload) && !json_get(workload, "services") && !json_get(workload, "command"))
+        spec->failed |= json_set_string(json_set_new_object(workload, "services"), WEB, IMAGE_COMMAND);
     bool is_map = json_get_object(workload, "services");
     if (is_map && list_services(workload))
         return plugin_no_memory(call);

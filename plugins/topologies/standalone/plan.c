@@ -140,6 +140,8 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     wish->ships = uses || shipment_is_wanted(wish->workload);
     int32_t code = shipment_check_specifiers(spec, wish->workload);
     if (!code)
+        code = static_site_expand(spec, wish->workload);
+    if (!code)
         code = forms_expand(spec, wish->workload);
     if (!code)
         code = check_workload(wish);
@@ -147,6 +149,8 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         code = backup_expand(spec, wish->workload);
     if (!code)
         code = database_expand(spec, wish->workload);
+    if (!code)
+        code = cache_expand(spec, wish->workload);
     used_add(spec, wish->workload, "environment");
     if (!code)
         code = read_ports(wish);
@@ -189,6 +193,8 @@ static void add_service(struct wish *wish, json_object *services, json_object *f
         wish->spec->failed |= json_set_string(service, "directory", json_get_string(from, "directory_of_start"));
     if (wish->ships)
         copy(wish, from, service, "takes_port");
+    if (build_dockerfile(wish->workload))
+        wish->spec->failed |= json_set_bool(service, "starts_as_root", true);
 }
 
 /* A backup has a snapshot in place of the files that the server is writing to. One without notes is left out, so that
@@ -234,6 +240,7 @@ static void add_workload(struct wish *wish, json_object *bootstrap)
         add_service(wish, services, wish->workload, "workload");
     for (size_t i = 0; i < json_count(asked); i++)
         add_service(wish, services, json_at(asked, i), json_get_string(json_at(asked, i), "name"));
+    cache_add_service(wish->spec, wish->workload, services);
     database_add_service(wish->spec, wish->workload, services);
     if (wish->ships)
         shipment_add(wish->spec, wish->workload, bootstrap);

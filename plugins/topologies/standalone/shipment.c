@@ -12,7 +12,7 @@ bool shipment_is_wanted(json_object *workload)
 {
     return json_find_having(json_get_array(workload, "files"), "source") || json_get(workload, "directory") ||
            json_get(workload, "database") || json_get(workload, "release") || json_get(workload, "jobs") ||
-           json_get(json_get(workload, "backup"), "service");
+           json_get(workload, "cache") || json_get(json_get(workload, "backup"), "service");
 }
 
 int32_t shipment_check(struct spec *spec, json_object *workload, const int *ports, size_t port_count)

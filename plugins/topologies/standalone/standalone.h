@@ -10,6 +10,9 @@
 #include "sdk/kit/balancer.h"
 
 #define NODE "node1"
+#define WEB "web"
+/* In place of a command: that of the image. */
+#define IMAGE_COMMAND "CMD"
 #define PORTS_MAX 64
 /* The default of start_period_s: how long a workload may keep ending before it counts as broken. */
 #define START_PERIOD_S 10
@@ -33,6 +36,9 @@ bool health_passes(json_object *health, int status);
  *   health.status_below  500, to a check whose path the user has not chosen
  */
 int32_t forms_expand(struct spec *spec, json_object *workload);
+
+/* A port for the node's own use: `usual`, or on this machine one of `count` from `first`. */
+int forms_choose_port(struct spec *spec, int usual, int first, int count);
 
 /* A command as a list of words; a text is run by sh. New reference; NULL, with spec->failed, without memory. */
 json_object *command_of(struct spec *spec, json_object *value);
@@ -61,6 +67,16 @@ int32_t database_expand(struct spec *spec, json_object *workload);
 /* Adds the service to those of a bootstrap, which are its clients. */
 void database_add_service(struct spec *spec, json_object *workload, json_object *services);
 
+/* ---- cache.c: the key `cache`: Redis as one more service. As the two functions above ---- */
+
+int32_t cache_expand(struct spec *spec, json_object *workload);
+void cache_add_service(struct spec *spec, json_object *workload, json_object *services);
+
+/* ---- static_site.c: the key `static` ---- */
+
+/* Before forms_expand: adds the service `web`, if there is that key. */
+int32_t static_site_expand(struct spec *spec, json_object *workload);
+
 /* ---- shipment.c: a workload whose files come from the deploying machine (docs/shipping.md) ---- */
 
 bool shipment_is_wanted(json_object *workload);
@@ -73,7 +89,9 @@ void shipment_add(struct spec *spec, json_object *workload, json_object *bootstr
 
 /* ---- build.c: workload.build: what the node makes of the shipped directory; node/updater/build.py runs it ---- */
 
-/* Adds the build, if the workload has one, to the bootstrap's shipment, and its tools to the packages. */
+/* The path of the Dockerfile that the workload is built from; or NULL. */
+const char *build_dockerfile(json_object *workload);
+/* Adds the workload's `build`, `static` and `keep` to the bootstrap's shipment, and what they need to its packages. */
 int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootstrap);
 
 /* ---- jobs.c: the commands that a workload's node runs at set times (docs/application/jobs.md) ---- */

@@ -1,9 +1,11 @@
 standalone_json = plugins/topologies/standalone/standalone.json
+static_site_conf = plugins/topologies/standalone/static_site.conf
 noinst_LTLIBRARIES += plugins/topologies/standalone/libstandalone.la
 plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/backup.c \
 	plugins/topologies/standalone/balancing.c \
 	plugins/topologies/standalone/build.c \
+	plugins/topologies/standalone/cache.c \
 	plugins/topologies/standalone/database.c \
 	plugins/topologies/standalone/forms.c \
 	plugins/topologies/standalone/shell_line.c \
@@ -13,13 +15,17 @@ plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/jobs.c \
 	plugins/topologies/standalone/standalone.c \
 	plugins/topologies/standalone/standalone.h \
+	plugins/topologies/standalone/static_site.c \
 	plugins/topologies/standalone/status.c
-nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/postgresql.py.c
+nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/postgresql.py.c \
+	$(static_site_conf).c
+$(static_site_conf).c: $(static_site_conf)
+	$(call embed,static_site_conf)
 plugins_topologies_standalone_libstandalone_la_CFLAGS = $(plugin_cflags)
 
 in_tree_plugins += plugins/topologies/standalone/topology-standalone.la
 plugins_topologies_standalone_topology_standalone_la_SOURCES =
 plugins_topologies_standalone_topology_standalone_la_LDFLAGS = $(plugin_ldflags)
 plugins_topologies_standalone_topology_standalone_la_LIBADD = plugins/topologies/standalone/libstandalone.la $(plugin_libs)
-CLEANFILES += $(standalone_json:.json=.description.c)
-EXTRA_DIST += $(standalone_json) docs/topologies/standalone.md
+CLEANFILES += $(standalone_json:.json=.description.c) $(static_site_conf).c
+EXTRA_DIST += $(standalone_json) $(static_site_conf) docs/topologies/standalone.md

@@ -58,18 +58,23 @@ static void append_fences(struct buffer *text, const struct layout *layout, json
     bool needs_low_ports = json_get_bool(service, "low_ports", !is_apart && has_low_port);
     const char *capability = needs_low_ports ? "CAP_NET_BIND_SERVICE" : "";
     bool is_shared = !is_apart && setup_accounts_count(layout, json_get_array(bootstrap, "services")) > 1;
-    buffer_printf(text, "User=%s\n", account);
+    bool starts_as_root = json_get_bool(service, "starts_as_root", false);
+    if (!starts_as_root)
+        buffer_printf(text, "User=%s\n", account);
     if (!is_apart)
         buffer_printf(text, "SupplementaryGroups=%s\n", layout->stem);
     if (*layout->readers)
         buffer_printf(text, "SupplementaryGroups=%s\n", layout->readers);
+    buffer_add(text, is_shared ? "UMask=0002\n" : "");
+    if (!starts_as_root)
+        buffer_printf(text, "AmbientCapabilities=%s\nCapabilityBoundingSet=%s\n", capability, capability);
     buffer_printf(text,
-                  "%sAmbientCapabilities=%s\nCapabilityBoundingSet=%s\nNoNewPrivileges=yes\n"
+                  "NoNewPrivileges=yes\n"
                   "ProtectSystem=full\nProtectHome=yes\nPrivateTmp=yes\nProtectControlGroups=yes\n"
                   "ProtectKernelLogs=yes\nProtectKernelModules=yes\nProtectKernelTunables=yes\n"
                   "%sLockPersonality=yes\nMemoryMax=95%%\n",
-                  is_shared ? "UMask=0002\n" : "", capability, capability, is_shared ? "" : "RestrictSUIDSGID=yes\n");
-    if (is_apart && *layout->readers) /* it can't read its log */
+                  is_shared ? "" : "RestrictSUIDSGID=yes\n");
+    if (starts_as_root || (is_apart && *layout->readers)) /* root must not read its log, and the other can't */
         return;
     layout_printf(text, layout,
                   "ExecStopPost=-/bin/sh -c \"[ $$SERVICE_RESULT = success ] || ! tail -n 20 @logs@"

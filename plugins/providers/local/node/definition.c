@@ -217,6 +217,7 @@ static void read_service(struct reader *reader, json_object *from, size_t index,
         wrong(reader, where, "user", "the name of an account");
     service->is_apart = json_object_get_boolean(json_object_object_get(from, "apart"));
     service->has_low_ports = json_object_get_boolean(json_object_object_get(from, "low_ports"));
+    service->starts_as_root = json_object_get_boolean(json_object_object_get(from, "starts_as_root"));
     service->manages_children = json_object_get_boolean(json_object_object_get(from, "manages_children"));
     definition->has_users |= service->user != NULL;
     service->restart = read_restart(reader, from, where);

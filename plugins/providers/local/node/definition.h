@@ -24,6 +24,7 @@ struct service_definition {
     bool has_low_ports; /* it may listen below 1024, although it is apart */
     bool is_apart;      /* its account shares nothing with the others */
     bool manages_children;
+    bool starts_as_root; /* its program becomes `user` itself */
     enum restart_policy restart;
     uint32_t start_delay_ms;
     uint32_t restart_delay_ms; /* before the first restart; doubles with each that follows soon */
