@@ -12,6 +12,7 @@ bench_scripts += bench/clouds.sh bench/formation.sh bench/nodes.sh bench/plan.sh
 bench_scripts += bench/agent.sh bench/gateway.sh bench/maps.sh bench/server.sh bench/window.sh
 bench_scripts += bench/overlap.sh bench/postgres.sh bench/search.sh bench/ssh.sh bench/team.sh
 bench_scripts += bench/first_site.sh bench/idle.sh
+EXTRA_DIST += bench/init.sh
 EXTRA_DIST += bench/bare_debian.sh bench/wheels.py
 EXTRA_DIST += bench/delay.py bench/gateway.py bench/maps.py bench/window.py
 EXTRA_DIST += $(bench_scripts) bench/server/compare.py bench/server/contender.py bench/server/memories_server.py \

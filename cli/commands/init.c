@@ -35,35 +35,27 @@ static const char *guess_name(struct project *project)
     return length ? project_format(project, "%.*s", length - (name[length - 1] == '-'), name) : "app";
 }
 
-static const char *find_compose_file(void)
-{
-    static const char *const names[] = { "compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml" };
-    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
-        if (project_has(names[i]))
-            return names[i];
-    return NULL;
-}
-
 /* These two return the configuration, which the project owns, or NULL. */
 
 static json_object *of_workload(struct project *project)
 {
-    static const char ignored[] = "# What is not shipped to the node, in the notation of .gitignore\n"
-                                  "/" CONFIGURATION "\n.env\n.env.*\n.venv\n/venv\n__pycache__\nnode_modules\n"
-                                  "/db.sqlite3*\n";
-    static const char *const order[] = { "directory", "packages", "build", "database", "environment",
-                                         "release",   "services", "ports", NULL };
+    static const char *const order[] = { "directory",   "packages", "build",  "database", "cache", "keep",
+                                         "environment", "release",  "static", "services", "ports", NULL };
     project_set(project, NULL, "directory", ".");
     guess_variables(project);
+    const char *ignored = project_format(
+        project, "# What is not shipped to the node, in the notation of .gitignore\n%s\n/" CONFIGURATION "\n%s",
+        rules_hold(project, "$copies_gitignore") ? project_read(project, ".gitignore") : "",
+        json_get_string(project->variables, "ignored") ?: "");
     if (!project_add_file(project, IGNORE_FILE, ignored))
         project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
-    if (find_compose_file())
-        project_say(project, find_compose_file(), "it is not used; `memories import` makes a swarm of it");
     json_object *file = project_keep(project, json_object_new_object());
     json_object *workload = json_set_new_object(json_set_new_object(file, "config"), "workload");
     project->no_memory |= json_set_string(file, "topology", "standalone") != 0;
     for (const char *const *key = order; *key; key++) {
         json_object *value = json_get(project->workload, *key);
+        if (json_get(value, "language") && json_object_object_length(value) == 1)
+            value = json_get(value, "language");
         project->no_memory |= value && json_set(workload, *key, json_ref(value));
     }
     return file;
@@ -123,17 +115,10 @@ static int guess(struct program *program, struct project *project)
     memories_error *error = NULL;
     json_object *file = NULL;
     guess_procfile(project);
-    guess_django(project);
-    guess_language(project);
-    if (json_get(project->workload, "services")) {
-        file = of_workload(project);
-    } else if (find_compose_file()) {
-        project->guesses = project_keep(project, json_object_new_array());
-        file = of_compose(project, program->context, find_compose_file(), &error);
-    } else {
-        project_fail(project, "write a Procfile with a line like this one: web: python3 server.py --port $PORT",
-                     "no Procfile, manage.py, package.json, go.mod or compose.yaml tells what to start");
-    }
+    guess_by_rules(project);
+    const char *compose_file = json_get_string(project->variables, "swarm");
+    if (!project->problem)
+        file = compose_file ? of_compose(project, program->context, compose_file, &error) : of_workload(project);
     if (error)
         return report_error(program, error);
     int code = file && !project->problem ? add_configuration(program, project, file) : EXIT_OK;

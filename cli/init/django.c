@@ -45,25 +45,21 @@ static void add_requirements(struct project *project, const char *package)
     project_say(project, MANAGE, "the new requirements.txt has Django, gunicorn and whitenoise; add what else you use");
 }
 
-static void add_build_step(struct project *project, const char *command, const char *output)
+static bool requires(struct project *project, const char *package)
 {
-    json_object *build = json_get(project->workload, "build");
-    const char *before = json_get_string(build, "command");
-    project->no_memory |=
-        json_set_string(build, "command", before ? project_format(project, "%s && %s", before, command) : command) ||
-        (output && json_add_string(json_ensure_array(build, "output"), output));
+    return rules_hold(project, project_format(project, "{requires}%s", package));
 }
 
 /* The user's list is not changed, so what it lacks is installed beside it. */
 static void add_extras(struct project *project)
 {
     const char *web = json_get_string(json_get(project->workload, "services"), "web");
-    bool lacks_server = web && strstr(web, "gunicorn") && !python_requires(project, "gunicorn");
+    bool lacks_server = web && strstr(web, "gunicorn") && !requires(project, "gunicorn");
     const char *extras = project_format(project, "%s%s", lacks_server ? " gunicorn" : "",
-                                        python_requires(project, "whitenoise") ? "" : " whitenoise");
+                                        requires(project, "whitenoise") ? "" : " whitenoise");
     if (!*extras)
         return;
-    add_build_step(project, project_format(project, "python -m pip install -t " EXTRAS "%s", extras), EXTRAS);
+    project_add_step(project, project_format(project, "python -m pip install -t " EXTRAS "%s", extras), EXTRAS);
     project_set_variable(project, "PYTHONPATH", "%p/" EXTRAS, "%p/" EXTRAS);
     project_say(project, MANAGE, "`build` installs, for each version, what the requirements lack:%s", extras);
 }
@@ -71,9 +67,9 @@ static void add_extras(struct project *project)
 /* Not by `release`: that can write only among the data, where a rollback would find the files of the later version. */
 static void add_static_files(struct project *project, const char *package)
 {
-    add_build_step(project, "mkdir -p " STATIC_ROOT " && python manage.py collectstatic --noinput", STATIC_ROOT);
+    project_add_step(project, "mkdir -p " STATIC_ROOT " && python manage.py collectstatic --noinput", STATIC_ROOT);
     if (strstr(read_settings(project, package), "\nCOMPRESS_OFFLINE = True"))
-        add_build_step(project, "python manage.py compress", NULL);
+        project_add_step(project, "python manage.py compress", NULL);
     project_say(project, MANAGE,
                 "`build` collects the static files; variables that the settings demand need a value there too");
 }
@@ -114,9 +110,8 @@ void guess_django(struct project *project)
     const char *command = project_format(project, "gunicorn -b %%a:$PORT " GUNICORN_THREADS " %s", application);
     if (project_set(project, "services", "web", command))
         project_say(project, MANAGE, "gunicorn serves %s", application);
-    project_set(project, "build", "language", "python");
     project->build_loads_settings = true;
-    if (project_has("requirements.txt") || project_has("pyproject.toml"))
+    if (rules_hold(project, "{python_manifests}"))
         add_extras(project);
     else
         add_requirements(project, package);

@@ -9,15 +9,21 @@
 #include "common/base/encoding.h"
 #include "common/base/fs.h"
 
-#define FILE_BYTES_MAX (1u << 20)
-
 struct project project_new(void)
 {
     struct project project = { .kept = json_object_new_array() };
-    project.workload = project_keep(&project, json_object_new_object());
-    project.files = project_keep(&project, json_object_new_object());
-    project.guesses = project_keep(&project, json_object_new_array());
+    project.paths = project_keep(&project, json_object_new_array());
+    project_forget(&project);
     return project;
+}
+
+void project_forget(struct project *project)
+{
+    project->workload = project_keep(project, json_object_new_object());
+    project->files = project_keep(project, json_object_new_object());
+    project->guesses = project_keep(project, json_object_new_array());
+    project->variables = project_keep(project, json_object_new_object());
+    project->build_loads_settings = false;
 }
 
 void project_clear(struct project *project)
@@ -123,6 +129,15 @@ void project_set_variable(struct project *project, const char *name, const char 
         return;
     json_object *variables = json_ensure_object(json_get(project->workload, "build"), "environment");
     project->no_memory |= json_set_string(variables, name, in_build) != 0;
+}
+
+void project_add_step(struct project *project, const char *command, const char *output)
+{
+    json_object *build = json_ensure_object(project->workload, "build");
+    const char *before = json_get_string(build, "command");
+    project->no_memory |=
+        json_set_string(build, "command", before ? project_format(project, "%s && %s", before, command) : command) ||
+        (output && json_add_string(json_ensure_array(build, "output"), output));
 }
 
 bool project_add_file(struct project *project, const char *name, const char *content)

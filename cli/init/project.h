@@ -13,13 +13,17 @@
 #define UPPER_CASE "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define WORD_CHARACTERS UPPER_CASE "abcdefghijklmnopqrstuvwxyz0123456789_"
 #define UNUSED_VALUE "unused"
+#define FILE_BYTES_MAX (1u << 20)
 
 struct project {
     json_object *workload;
     json_object *files;   /* {name: content} of those to be written */
     json_object *guesses; /* [{"file", "text"}] */
     json_object *kept;    /* owns texts and documents */
-    const char *domain;   /* of the command line, or NULL */
+    json_object *rules, *variables;
+    json_object *paths;  /* those near the top first; a directory's ends in "/" */
+    size_t source_bytes; /* read so far of the files that wildcards have found */
+    const char *domain;  /* of the command line, or NULL */
     const char *problem, *hint;
     bool build_loads_settings; /* and so fails without the application's variables */
     bool no_memory;
@@ -29,6 +33,8 @@ struct project {
 
 struct project project_new(void);
 void project_clear(struct project *project);
+/* Drops all that has been guessed. */
+void project_forget(struct project *project);
 
 /* Takes the reference over. */
 json_object *project_keep(struct project *project, json_object *value);
@@ -49,6 +55,8 @@ bool project_set(struct project *project, const char *group, const char *key, co
 /* A variable of the workload, unless `value` is NULL. A build that needs it gets `in_build`, since it has neither
  * secrets nor data. */
 void project_set_variable(struct project *project, const char *name, const char *value, const char *in_build);
+/* Appends to `build.command`, and to `build.output` unless `output` is NULL. */
+void project_add_step(struct project *project, const char *command, const char *output);
 /* Adds a file to be written, unless something has its name: then false. */
 bool project_add_file(struct project *project, const char *name, const char *content);
 
@@ -56,10 +64,16 @@ bool project_add_file(struct project *project, const char *name, const char *con
 
 void guess_procfile(struct project *project);
 void guess_django(struct project *project);
-void guess_language(struct project *project);
+void guess_by_rules(struct project *project);
 void guess_variables(struct project *project);
 
-/* languages.c: whether the requirements name a Python package that begins so. */
-bool python_requires(struct project *project, const char *package);
+/* ---- conditions.c and rules.c ---- */
+
+/* Fills `paths`. */
+void project_list(struct project *project);
+/* For each match, or only the first, the variables that it gives: [{name: text}]. */
+json_object *condition_find(struct project *project, const char *condition, bool wants_all);
+/* The condition may be negated, and have variables in it. A match sets variables. */
+bool rules_hold(struct project *project, const char *condition);
 
 #endif

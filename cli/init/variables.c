@@ -36,9 +36,18 @@ static void add_variable(struct project *project, const char *file, const char *
         (!strcmp(name, "DATABASE_URL") && json_get(project->workload, "database")))
         return;
     const char *value = json_get(project->workload, "database") ? find_database_value(name) : NULL;
-    if (value) {
+    project->no_memory |= json_set_string(project->variables, "name", name) != 0;
+    if (rules_hold(project, "$name ~ ^{public}")) {
+        project_say(project, file, "%s is public, and not set; the pages get the value that it has in `environment`",
+                    name);
+    } else if (json_get(project->workload, "cache") && text_begins_with(name, "REDIS_")) {
+        if (strcmp(name, "REDIS_URL"))
+            project_say(project, file, "%s is not set; have the application read REDIS_URL, which `cache` gives", name);
+    } else if (value) {
         project_set_variable(project, name, value, UNUSED_VALUE);
         project_say(project, file, "%s is that of the node's database", name);
+    } else if (sounds_secret(name) && json_get(project->workload, "static")) {
+        project_say(project, file, "%s is not set: a static site has no program that could keep a secret", name);
     } else if (sounds_secret(name)) {
         project_set_variable(project, name, project_format(project, "secret:%s", name), UNUSED_VALUE);
         project_say(project, file, "%s is a secret: random, unless you deploy with --secret %s=FILE", name, name);

@@ -97,14 +97,14 @@ done
 project node
 printf '\357\273\277{"scripts": {"start": "node a.js"}, "dependencies": {"postgres": "3"}}' >package.json
 echo 'server.listen(3000)' >a.js
-writes "build: node" "web: npm start" 3000 "DATABASE_URL: postgresql:///app"
+writes "language: node" "web: npm start" 3000 "DATABASE_URL: postgresql:///app"
 memories validate memories.yaml 2>&1 | lacks "goes before"
 rm memories.yaml
-echo '{"scripts": {"start": "a", "migrate": "knex migrate:latest"}, "dependencies": {"pg": "8", "sqlite3": "5"}}' \
+echo '{"scripts": {"start": "node a.js", "migrate": "knex migrate:latest"}, "dependencies": {"pg": "8", "sqlite3": "5"}}' \
     >package.json
 printf '%s\n' DB_HOST=localhost DB_USER=me >.example.env
 writes "release: npm run migrate" "DB_HOST: %d/.database/live" "DB_USER: app"
-contains "$out" "keep that file in %d"
+contains "$out" "name that file in \`keep\`"
 rm memories.yaml
 sed -i 's/knex migrate:latest/prisma migrate dev/' package.json
 writes
@@ -112,8 +112,9 @@ lacks release <memories.yaml
 
 project go
 mkdir -p cmd/shop
-touch go.mod
-writes "go build -o bin/web ./cmd/shop/"
+echo "module example.org/shop" >go.mod
+printf "package main\nfunc main() { http.ListenAndServe(address, nil) }" >cmd/shop/main.go
+writes "build: go" "web: bin/shop"
 
 project compose
 echo 'services: {web: {image: "nginx:${TAG:-1}"}}' >compose.yaml

@@ -1,0 +1,115 @@
+/* rules.c - applies rules.json, which has what init knows of languages and frameworks. README.md has its format. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/init/project.h"
+
+extern const char schema_rules[]; /* rules.json */
+
+static void apply_list(struct project *project, json_object *rules, bool only_first);
+
+/* With the values of variables in place of {name}. */
+static const char *expand(struct project *project, const char *text)
+{
+    for (const char *at = text; (at = strchr(at, '{')); at++) {
+        int length = (int)strspn(at + 1, "abcdefghijklmnopqrstuvwxyz_");
+        if (!length || at[length + 1] != '}')
+            continue;
+        const char *value = json_get_string(project->variables, project_format(project, "%.*s", length, at + 1));
+        return project_format(project, "%.*s%s%s", (int)(at - text), text, value ? value : "",
+                              expand(project, at + length + 2));
+    }
+    return text;
+}
+
+bool rules_hold(struct project *project, const char *condition)
+{
+    bool is_negated = *condition == '!';
+    json_object *match = json_at(condition_find(project, expand(project, condition + is_negated), false), 0);
+    project->no_memory |= !is_negated && json_set_all(project->variables, match);
+    return is_negated == !match;
+}
+
+/* The first value for a key counts, and lists grow. */
+static void merge(struct project *project, json_object *target, json_object *fragment)
+{
+    json_each_member(fragment, pattern, value) {
+        const char *key = expand(project, pattern);
+        if (json_object_is_type(value, json_type_object) && !json_get_string(target, key))
+            merge(project, json_ensure_object(target, key), value);
+        if (json_object_is_type(value, json_type_string) && !json_get(target, key))
+            project->no_memory |= json_set_string(target, key, expand(project, json_object_get_string(value))) != 0;
+        for (size_t i = 0; i < json_count(value); i++) {
+            json_object *list = json_ensure_array(target, key), *element = json_at(value, i);
+            const char *text = expand(project, json_string_at(value, i));
+            if (json_object_is_type(element, json_type_string))
+                element = project_keep(project, strcmp(key, "ports") ? json_object_new_string(text)
+                                                                     : json_object_new_int64(strtol(text, NULL, 10)));
+            project->no_memory |= !json_has(list, element) && json_add(list, json_ref(element));
+        }
+    }
+}
+
+static void apply_effect(struct project *project, const char *effect, json_object *value)
+{
+    const char *text =
+        json_object_is_type(value, json_type_string) ? expand(project, json_object_get_string(value)) : "";
+    if (!strcmp(effect, "let")) {
+        json_each_member(value, name, one)
+            project->no_memory |=
+                json_set_string(project->variables, name, expand(project, json_object_get_string(one))) != 0;
+    } else if (!strcmp(effect, "set")) {
+        merge(project, project->workload, value);
+    } else if (!strcmp(effect, "step")) {
+        project_add_step(project, text, NULL);
+    } else if (!strcmp(effect, "say") && strstr(text, ": ")) {
+        const char *end = strstr(text, ": ");
+        project_say(project, project_format(project, "%.*s", (int)(end - text), text), "%s", end + strlen(": "));
+    } else if (!strcmp(effect, "refuse")) {
+        merge(project, project->variables, value);
+    } else if (!strcmp(effect, "forget")) {
+        project_forget(project);
+    } else if (!strcmp(effect, "all") || !strcmp(effect, "first")) {
+        apply_list(project, value, !strcmp(effect, "first"));
+    } else if (!strcmp(effect, "use") && !strcmp(text, "Django")) {
+        guess_django(project);
+    } else if (!strcmp(effect, "use")) {
+        apply_list(project, json_get(project->rules, text), false);
+    }
+}
+
+/* Returns whether its conditions have held. */
+static bool apply_rule(struct project *project, json_object *rule)
+{
+    const char *each = json_get_string(rule, "each"), *only = json_get_string(rule, "if");
+    json_object *matches = each ? condition_find(project, expand(project, each), true) : NULL;
+    json_object *conditions = json_get(rule, "if");
+    bool has_held = false;
+    for (size_t i = 0; i < (each ? json_count(matches) : 1); i++) {
+        project->no_memory |= json_set_all(project->variables, json_at(matches, i)) != 0;
+        bool holds = !only || rules_hold(project, only);
+        for (size_t j = 0; holds && j < json_count(conditions); j++)
+            holds = rules_hold(project, json_string_at(conditions, j));
+        json_each_member(holds ? rule : NULL, effect, value)
+            apply_effect(project, effect, value);
+        has_held |= holds;
+    }
+    return has_held;
+}
+
+static void apply_list(struct project *project, json_object *rules, bool only_first)
+{
+    for (size_t i = 0; i < json_count(rules) && !project->problem; i++)
+        if (apply_rule(project, json_at(rules, i)) && only_first)
+            return;
+}
+
+void guess_by_rules(struct project *project)
+{
+    project->rules = project_keep(project, json_tokener_parse(schema_rules));
+    project_list(project);
+    apply_list(project, json_get(project->rules, "project"), false);
+    const char *problem = json_get_string(project->variables, "problem");
+    if (problem)
+        project_fail(project, json_get_string(project->variables, "hint"), "%s", problem);
+}
