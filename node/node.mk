@@ -54,7 +54,10 @@ updater_modules = \
 	node/updater/programs.py node/updater/recipes.py node/updater/release.py node/updater/relocate.py \
 	node/updater/routes.py node/updater/runner.py node/updater/sandbox.py node/updater/saved_build.py \
 	node/updater/settings.py node/updater/state.py node/updater/store.py node/updater/timetable.py \
-	node/updater/restrictions.py node/updater/space.py node/updater/trees.py node/updater/update.py
+	node/updater/restrictions.py node/updater/space.py node/updater/trees.py node/updater/update.py \
+	node/updater/container.py node/updater/image.py node/updater/kept.py node/updater/languages.json \
+	node/updater/languages.py node/updater/static_site.py node/updater/steps.py node/updater/tools.py \
+	node/updater/versions.py node/scripts/image.sh
 CLEANFILES += node/receiver.py node/receiver.py.c node/updater.py node/updater.py.c
 EXTRA_DIST += node/strip.awk node/receiver/receiver.py node/pack.py node/updater_stub.py $(updater_modules)
 strip_python = $(AM_V_GEN)$(MKDIR_P) $(@D) && $(AWK) -f $(srcdir)/node/strip.awk $< > $@.tmp && mv $@.tmp $@

@@ -1,6 +1,7 @@
 """The updater as the one text that receivers of all releases take. node/pack.py adds the zip of node/updater.
 
-The receiver executes it, and then calls `handle` and `pause`. With `run` or `run-versions` it is a program.
+The receiver executes it, and then calls `handle` and `pause`. With `run`, `run-versions` or `enter` it is a
+program.
 """
 import binascii
 import os
@@ -28,6 +29,9 @@ if sys.argv[1] == "run":
 elif sys.argv[1] == "run-versions":
     from updater.master import run_versions
     run_versions(sys.argv[2], sys.argv[3])
+elif sys.argv[1] == "enter":
+    from updater.container import enter
+    enter(*sys.argv[2:])
 else:
     from typing import IO
 

@@ -1,32 +1,23 @@
 """Runs the steps of `build`, and adds their outputs to a tree.
 
-Each step runs in %c/shipping/builds/KEY, on copies of its inputs and of what the steps before have made. The key is a
-digest of all that, so versions share the result. It stays there, because a virtual environment names its own path.
+A step's key is a digest of its command, inputs and tools, and of the steps before it, so versions share the result. It
+stays where it was made, because a virtual environment names its own path.
 """
-import filecmp
 import os
 import re
-import shutil
-import stat
 import subprocess
-from typing import Iterator
 
 from .base import Refusal, digest_of, read, remove, require
-from .commands import run_tool
+from .image import image_step, lend_bases, seal_image
+from .languages import TOOL_LINKS, TOOLS
 from .manifest import Entry, entries
 from .node import Node
-from .programs import search_path
-from .recipes import Step, is_among, steps_of
-from .sandbox import BUILD_HOME, run_confined
+from .recipes import EVERYTHING, Step, is_among, steps_of
+from .sandbox import BUILD_HOME
 from .saved_build import saved_name, unpack_build
-from .settings import Build
-from .space import refusal, require_space, size_of, spare_bytes
-
-
-def system_name() -> list[str]:
-    """What was built on another system may not run on this one."""
-    text = read("/etc/os-release") if os.path.exists("/etc/os-release") else ""
-    return [os.uname().machine, *sorted(re.findall("(?m)^(?:ID|VERSION_ID)=.*", text))]
+from .settings import Build, Settings
+from .steps import add_outputs, link_tools, run_step_in_space, system_name
+from .tools import Toolbox
 
 
 def describe_system() -> str:
@@ -36,7 +27,8 @@ def describe_system() -> str:
 
 
 def has_other_python(directory: str, system: str) -> bool:
-    text = read(path) if os.path.isfile(path := directory + "/.venv/pyvenv.cfg") else ""
+    is_own = os.path.islink(f"{directory}/{TOOL_LINKS}/python")
+    text = read(path) if os.path.isfile(path := directory + "/.venv/pyvenv.cfg") and not is_own else ""
     return any(not system.endswith(" " + version) for version in re.findall(r"(?m)^version = (\d+\.\d+)", text))
 
 
@@ -52,119 +44,18 @@ def inputs_of(step: Step, manifest: list[Entry]) -> list[Entry]:
             and (entry.path in step.inputs or not is_among(entry.path, step.outputs or []))]
 
 
-def plan_build(build: Build, bundle: str, tree: str) -> list[Step]:
+def plan_build(node: Node, build: Build, bundle: str, tree: str, tools: dict[str, str]) -> list[Step]:
+    """Public variables are for the steps that see the code, so that a new value installs nothing."""
     manifest = list(entries(bundle))
-    require(os.path.isdir(tree), "build: workload.directory is a file, not a directory")
-    steps = steps_of(build, tree, {entry.path for entry in manifest})
-    key = digest_of([system_name(), build.environment])
+    paths = {entry.path for entry in manifest}
+    steps = [image_step(node, build, tree)] if build.dockerfile else steps_of(build, tree, paths)
+    key = digest_of([system_name(), build.environment, *sorted(tools.values())])
     for step in steps:
-        step.entries = inputs_of(step, manifest)
-        step.key = key = digest_of([key, step.command, step.outputs, [entry.line() for entry in step.entries]])[:32]
+        step.entries, step.tools = inputs_of(step, manifest), tools
+        step.public = build.public or {} if EVERYTHING in step.inputs or not step.installs else {}
+        step.key = key = digest_of([key, step.name or step.command, step.outputs,
+                                    [entry.line() for entry in step.entries], *sorted(step.public.items())])[:32]
     return steps
-
-
-def copy_inputs(step: Step, directory: str) -> None:
-    """From the objects, since a program may have changed the tree; and no hard links, since a build may write."""
-    os.makedirs(directory)
-    for entry in step.entries:
-        target = f"{directory}/{entry.path}"
-        os.makedirs(target if entry.kind == "directory" else os.path.dirname(target), exist_ok=True)
-        if entry.kind == "link":
-            os.symlink(entry.target, target)
-        elif entry.is_file:
-            shutil.copyfile("objects/" + entry.digest, target)
-            os.chmod(target, entry.mode)
-
-
-def is_kind(path: str, kind: int) -> bool:
-    return os.path.lexists(path) and stat.S_IFMT(os.lstat(path).st_mode) == kind
-
-
-def are_equal_files(one: str, other: str) -> bool:
-    return (is_kind(one, stat.S_IFREG) and is_kind(other, stat.S_IFREG)
-            and os.stat(one).st_mode == os.stat(other).st_mode and filecmp.cmp(one, other, shallow=False))
-
-
-def leaves(source: str, target: str) -> Iterator[str]:
-    """The paths in `source`, as deep as both have directories. So none leads through a link that a build has laid."""
-    waiting = os.listdir(source)
-    while waiting:
-        path = waiting.pop()
-        if is_kind(f"{source}/{path}", stat.S_IFDIR) and is_kind(f"{target}/{path}", stat.S_IFDIR):
-            waiting += [f"{path}/{name}" for name in os.listdir(f"{source}/{path}")]
-        else:
-            yield path
-
-
-def leads_through_link(top: str, path: str) -> bool:
-    parent = os.path.dirname(f"{os.path.realpath(top)}/{path}")
-    return os.path.realpath(parent) != parent
-
-
-def add_outputs(node: Node, steps: list[Step], top: str, is_tree: bool, may_share: bool = False) -> None:
-    """A step without `outputs` has those of the steps before it. Packages are too many to be copied for each tree."""
-    first = max([index for index, step in enumerate(steps) if not step.outputs], default=0)
-    for step in steps[first:]:
-        built = node.layout.builds + step.key
-        for path in step.outputs or leaves(built, top):
-            source, target = f"{built}/{path}", f"{top}/{path}"
-            require(not leads_through_link(top, path) and not leads_through_link(built, path),
-                    f"build: the output {path} lies behind a link; name its real place")
-            if are_equal_files(source, target):
-                continue
-            remove(target)
-            os.makedirs(os.path.dirname(target), exist_ok=True)
-            if os.path.exists(source + "/pyvenv.cfg"):
-                os.symlink(source, target)
-            else:
-                is_shared = is_tree and (may_share or os.path.basename(path) == "node_modules")
-                run_tool(node, "cp", "-alT" if is_shared else "-aT", source, target)
-
-
-def share_unchanged(source: str, target: str) -> None:
-    for path in leaves(source, target):
-        if are_equal_files(f"{source}/{path}", f"{target}/{path}"):
-            os.unlink(f"{target}/{path}")
-            os.link(f"{source}/{path}", f"{target}/{path}")
-
-
-def run_step(node: Node, build: Build, step: Step, earlier: list[Step]) -> None:
-    layout, directory = node.layout, node.layout.builds + step.key
-    remove(directory)
-    copy_inputs(step, directory)
-    add_outputs(node, earlier, directory, is_tree=False)
-    variables = {name: layout.expand(value, directory) for name, value in (build.environment or {}).items()}
-    variables["PATH"] = search_path(build, directory, variables)
-    run_confined(node, [layout.expand(word, directory) for word in step.command], directory, variables, build.timeout_s)
-    for path in step.outputs or []:
-        require(os.path.lexists(f"{directory}/{path}"), f"the build has not made its output {path}")
-    if earlier:
-        share_unchanged(layout.builds + earlier[-1].key, directory)
-    run_tool(node, "sync", "-f", directory)
-    with node.changing() as state:
-        state.built = [*state.built, step.key]
-
-
-def run_step_in_space(node: Node, build: Build, step: Step, earlier: list[Step]) -> None:
-    """Expects what the step takes in the running version. If it fills the disk, it goes, and old releases make way."""
-    builds, running = node.layout.builds, node.state.trees.get(node.state.settings.tree_name)
-    before = [builds + key for key in running.builds[len(earlier):][:1]] if running else []
-    require_space(node, "the build", max(size_of(*before), sum(each.size for each in step.entries)), len(step.entries))
-    reserve = spare_bytes(0) // 2  # as in run_confined
-    try:
-        return run_step(node, build, step, earlier)
-    except (OSError, Refusal) as failure:
-        output = getattr(failure, "output", str(failure)) or ""  # It may speak of another disk, such as /tmp.
-        if spare_bytes(reserve) >= 0 and not ("No space left on device" in output and spare_bytes() < 1 << 28):
-            raise
-    remove(builds + step.key)
-    remove(builds + BUILD_HOME)
-    had = spare_bytes()
-    while spare_bytes() <= 2 * max(had, 0) and node.make_way(0):
-        pass
-    if spare_bytes() < had + (1 << 20):
-        raise refusal(node, "the build was ended and removed: it needs more disk space", output=output)
-    run_step_in_space(node, build, step, earlier)
 
 
 def is_outdated(node: Node, key: str, system: str) -> bool:
@@ -172,38 +63,63 @@ def is_outdated(node: Node, key: str, system: str) -> bool:
     return system not in systems if systems else has_other_python(node.layout.builds + key, system)
 
 
-def run_build(node: Node, build: Build, bundle: str, tree: str, may_share: bool, system: str) -> list[str]:
-    """Returns the keys of the steps. Another Python alone changes none: a salt then spares the running build."""
-    steps = plan_build(build, bundle, tree)
+def settle_keys(node: Node, steps: list[Step], system: str) -> list[str]:
+    """Another Python alone changes no key: a salt then spares the running build."""
     salted = [digest_of([step.key, system])[:32] for step in steps]
     has_salt = set(salted) & set(node.state.built) or os.path.isfile(f"{node.layout.data}/{saved_name(salted)}")
     if has_salt or any(is_outdated(node, step.key, system) for step in steps):
         for step, key in zip(steps, salted):
             step.key = key
-    keys = [step.key for step in steps]
-    with node.changing() as state:
-        state.built = [key for key in state.built if os.path.isdir(node.layout.builds + key)]
-        state.last_build = keys
-    if not node.state.settings and not node.state.built:
-        unpack_build(node, keys)
+    return [step.key for step in steps]
+
+
+def run_steps(node: Node, build: Build, steps: list[Step]) -> None:
     caveats = [step.caveat for step in steps if step.caveat]
     try:
         for index, step in enumerate(steps):
             if step.key not in node.state.built:
                 run_step_in_space(node, build, step, steps[:index])
+                node.note_built(step.key)
     except Refusal as failure:
         failure.message = "; ".join([failure.message, *caveats])
         raise
     for caveat in caveats:
         node.warn(caveat)
+
+
+def run_build(node: Node, settings: Settings, tree: str, may_share: bool, system: str,
+              recorded: dict[str, str]) -> tuple[list[str], list[str]]:
+    """Returns the keys of the steps, and of the tools. recorded: as for Toolbox."""
+    build, running = settings.build, node.state.trees.get(node.state.settings.tree_name)
+    assert build
+    require(os.path.isdir(tree), "build: workload.directory is a file, not a directory")
+    with node.changing() as state:
+        state.built = [key for key in state.built if os.path.isdir(node.layout.builds + key)]
+    is_new = not node.state.settings and not node.state.trees.keys() - {settings.tree_name}
+    toolbox = Toolbox(node, build, tree, recorded)
+    steps = plan_build(node, build, settings.trees[settings.tree_name], tree, toolbox.keys)
+    keys = settle_keys(node, steps, system)
+    with node.changing() as state:
+        state.last_build = [*toolbox.keys.values(), *keys]
+    if is_new and keys and set(keys).isdisjoint(node.state.built):
+        unpack_build(node, keys)
+    is_due = not set(keys) <= set(node.state.built)
+    toolbox.install(*(name for name in toolbox.keys if is_due or settings.runs_code and not TOOLS[name].only_builds))
+    toolbox.record()
+    if build.dockerfile and is_due:
+        lend_bases(node, build, tree)
+    run_steps(node, build, steps)
+    if build.dockerfile:
+        seal_image(node, keys[0], running.builds if running and is_due else [])
     add_outputs(node, steps, tree, True, may_share)
-    return keys
+    link_tools(node, tree, toolbox.keys)
+    return keys, list(toolbox.keys.values())
 
 
 def sweep_builds(node: Node) -> None:
     """Keeps what trees use, and the finished steps of the last build: its next attempt needs them."""
     with node.changing() as state:
-        used = {*state.last_build, *(key for tree in state.trees.values() for key in tree.builds)}
+        used = {*state.last_build, *(key for tree in state.trees.values() for key in tree.builds + tree.tools)}
         state.built = [key for key in state.built if key in used]
     builds = node.layout.builds
     for name in os.listdir(builds) if os.path.isdir(builds) else []:

@@ -8,7 +8,7 @@ import signal
 import subprocess
 import time
 from contextlib import suppress
-from typing import IO, Callable
+from typing import IO, Callable, Iterable
 
 from .base import BLOCK, Refusal, Tell, last_lines
 from .node import Node
@@ -30,8 +30,23 @@ def in_place_of(node: Node, service: str) -> tuple[Credentials, dict[str, str]]:
     return Credentials(), variables
 
 
+class Mask:
+    """Replaces texts in a stream, also where a read divides one."""
+
+    def __init__(self, texts: Iterable[str]) -> None:
+        self.texts, self.held = sorted((text.encode() for text in texts if text), key=len, reverse=True), b""
+
+    def apply(self, block: bytes) -> bytes:
+        block = self.held + block
+        for text in self.texts:
+            block = block.replace(text, b"***")
+        length = max((size for text in self.texts for size in range(len(text)) if block.endswith(text[:size])), default=0)
+        block, self.held = block[:len(block) - length], block[len(block) - length:]
+        return block
+
+
 def follow(pipe: IO[bytes], end: IO[str], timeout_s: float, tell: Tell | None,
-           must_end: Callable[[], bool] | None) -> tuple[bytes, bool]:
+           must_end: Callable[[], bool] | None, mask: Mask) -> tuple[bytes, bool]:
     """Copies a command's output to the log. Returns the last of it, and whether the pidfd `end` has told its end."""
     deadline, watched, output = time.monotonic() + timeout_s, [pipe, end], b""
     while (left := deadline - time.monotonic()) > 0 and not (must_end and must_end()):
@@ -39,6 +54,7 @@ def follow(pipe: IO[bytes], end: IO[str], timeout_s: float, tell: Tell | None,
         if pipe in ready:
             block = pipe.read(BLOCK)
             watched = watched if block else [end]
+            block = mask.apply(block)
             output = (output + block)[-4096:]
             if tell and (notes := re.findall(rb"(?m)^memories note: ([ -~]{1,200})", output)):
                 tell(notes[-1].decode())
@@ -51,20 +67,24 @@ def follow(pipe: IO[bytes], end: IO[str], timeout_s: float, tell: Tell | None,
 
 def run(node: Node, what: str, command: list[str], timeout_s: float, directory: str = "",
         environment: dict[str, str] | None = None, service: str = "", tell: Tell | None = None,
-        must_end: Callable[[], bool] | None = None) -> None:
-    """The output goes to the receiver's log. tell: gets the notes in it, such as those of install_haproxy.sh."""
+        must_end: Callable[[], bool] | None = None, ends_group: bool = False, stdin: IO[bytes] | None = None,
+        hidden: Iterable[str] = ()) -> None:
+    """The output goes to the receiver's log, without the texts in `hidden`.
+
+    tell: gets the notes in it, such as those of install_haproxy.sh. ends_group: also root's children end with it.
+    """
     account, variables = in_place_of(node, service)
     try:
         child = subprocess.Popen(command, cwd=directory or node.layout.data, env={**variables, **(environment or {})},
-                                 bufsize=0, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True,
-                                 **vars(account))
+                                 bufsize=0, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                 start_new_session=True, **vars(account))
     except OSError as error:
         raise Refusal(422, f"{what}: can't execute {command[0]}: {error.strerror}")
     assert child.stdout
     with child, open_process(child.pid) as end:
         node.processes.note(COMMAND, Process(child.pid, identity(child.pid)))
-        output, has_ended = follow(child.stdout, end, timeout_s, tell, must_end)
-        if service or not has_ended:  # Until the wait, no other group can have this number.
+        output, has_ended = follow(child.stdout, end, timeout_s, tell, must_end, Mask(hidden))
+        if service or ends_group or not has_ended:  # Until the wait, no other group can have this number.
             os.killpg(child.pid, signal.SIGKILL)
     if code := child.returncode:
         why = f"did not end within {timeout_s} s" if not has_ended else (

@@ -29,6 +29,7 @@ from .sandbox import BUILD_HOME
 from .saved_build import saved_name
 from .settings import Occasion, checked, parse_settings
 from .space import require_space, size_of, spare_bytes
+from .state import Tree
 from .store import PENDING_S, is_whole
 from .timetable import Timetable
 from .trees import forget_removed_trees, give_up_oldest, has_tree, is_of_former_system, trees_in_use, trees_of_releases
@@ -85,8 +86,9 @@ class Handler:
     def removable_bytes(self, coming: list[str]) -> int:
         node, kept = self.node, ["tree", *(self.node.layout.builds + key for key in self.node.state.last_build)]
         for name in {*trees_in_use(node), *node.state.settings.version, *coming, *node.store.pending}:
-            keys = node.state.trees[name].builds if name in node.state.trees else []
-            kept += [node.layout.trees + name, saved_name(keys), *(node.layout.builds + key for key in keys)]
+            tree = node.state.trees.get(name, Tree())
+            kept += [node.layout.trees + name, saved_name(tree.builds),
+                     *(node.layout.builds + key for key in tree.builds + tree.tools)]
             with suppress(Exception):  # It is no bundle, or its manifest is about to be refused.
                 kept += ["objects/" + entry.digest for entry in files_in(name)]
         return size_of(node.layout.shipping) - size_of(*kept)

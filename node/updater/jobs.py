@@ -85,9 +85,10 @@ def order_for(node: Node, request: Request) -> Order:
     service = (job or request).service or settings.release and settings.release.service or min(
         services, key=lambda each: (each.startswith("memories-"), not services[each].tree))
     require(service in services, f"{service} is not a service of the application, which has: {', '.join(services)}")
-    account, variables = in_place_of(node, service)
-    order = Order(name, (job or request).command, job.timeout_s if job else 0, bool(request.terminal), account,
-                  {**variables, **services[service].environment},
+    program = services[service]
+    account, variables = in_place_of(node, "" if program.entry else service)
+    order = Order(name, [*program.entry, *(job or request).command], job.timeout_s if job else 0,
+                  bool(request.terminal), account, {**variables, **program.variables},
                   settings.tree if settings.tree_name and not request.in_data else layout.data, settings.tree_name, "")
     if not layout.has_systemd:
         return order

@@ -36,6 +36,10 @@ class Node:
             save_state(changed)
             self.state = changed
 
+    def note_built(self, *keys: str) -> None:
+        with self.changing() as state:
+            state.built = [*state.built, *keys]
+
     def variables_for_root(self, program: Program) -> dict[str, str]:
         """Without those that lead to code which another account, or a build, has written; as in as_root.sh."""
         layout, built = self.layout, [self.layout.trees, self.layout.app] if self.state.settings.build else []

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from typing import IO, Callable
 
 from .base import load, members_of, parse, read, try_to_write
+from .container import VARIABLES
 from .settings import Service
 
 COMMAND = ""  # in place of a service's name: the command of an update that ran last
@@ -46,13 +47,15 @@ class Program(Service):
     stamp: str = ""  # changes with all that the program has to be restarted for
     tree: str = ""  # the name of the tree that it uses
     ports: list[int] = field(default_factory=list)  # of the service that overlaps: first the one that serves
+    entry: list[str] = field(default_factory=list)  # for an image: the words before the command, see container.py
 
     @property
     def variables(self) -> dict[str, str]:
-        return dict([UNBUFFERED, *self.environment.items()])
+        variables = dict([UNBUFFERED, *self.environment.items()])
+        return {VARIABLES: json.dumps(variables)} if self.entry else variables
 
     def command_in(self, directory: str) -> list[str]:
-        return ["/bin/sh", "-c", 'cd "$1" && shift && exec "$@"', "memories", directory, *self.command]
+        return ["/bin/sh", "-c", 'cd "$1" && shift && exec "$@"', "memories", directory, *self.entry, *self.command]
 
 
 @dataclass(frozen=True)

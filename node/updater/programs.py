@@ -5,10 +5,13 @@ import hashlib
 import json
 import os
 import re
+import sys
 from dataclasses import dataclass, replace
 
 from .base import digest_of, parse, require
-from .layout import DATABASE, GATEWAY
+from .container import IMAGE, Entry
+from .languages import LANGUAGES, TOOLS, tools_in
+from .layout import BUILDER, CACHE, DATABASE, GATEWAY
 from .manifest import entries
 from .node import Node
 from .processes import Program
@@ -24,18 +27,35 @@ class PlannedFile:
     service: str = ""
 
 
-def search_path(build: Build, top: str, variables: dict[str, str]) -> str:
-    """PATH, with the programs that a build has made in `top` first."""
-    places = {"python": [".venv/bin"], "node": ["node_modules/.bin"]}.get(build.language or "", [])
+def build_variables(build: Build, top: str, own: dict[str, str]) -> dict[str, str]:
+    """Adds what the tools need, and a PATH with these and the programs that a build has made in `top` first."""
+    places, tools = [*LANGUAGES[build.language].places] if build.language else [], tools_in(top)
     for output in (os.path.normpath(path) for path in build.outputs or []):
         places.append(output + ("/.bin" if os.path.basename(output) == "node_modules" else "/bin"))
     if build.command:
         places.append("bin")
-    return ":".join([*(f"{top}/{place}" for place in places), {"PATH": os.defpath, **os.environ, **variables}["PATH"]])
+    variables = dict.fromkeys(build.secrets or {}, "")  # Yarn fails if its settings name a variable that is not set.
+    for name, directory in tools.items():
+        variables.update({variable: value.replace("%p", top).replace("%t", directory)
+                          for variable, value in TOOLS[name].environment.items()})
+    path = [*(f"{top}/{place}" for place in places), *(directory + "/bin" for directory in tools.values())]
+    return {**variables, **own, "PATH": ":".join([*path, {"PATH": os.defpath, **os.environ, **own}["PATH"]])}
 
 
-def with_build_path(settings: Settings, variables: dict[str, str]) -> dict[str, str]:
-    return {**variables, "PATH": search_path(settings.build, settings.tree, variables)} if settings.build else variables
+def with_build(node: Node, settings: Settings, program: Program) -> Program:
+    """The program as it runs with what was built: in the image, or with the tools."""
+    if not settings.build or not settings.has_image:
+        return replace(program, environment=build_variables(settings.build, settings.tree, program.environment)
+                       if settings.build else program.environment)
+    layout, accounts = node.layout, node.accounts
+    account = accounts.of_service.get(program.name)
+    entry = Entry(f"{settings.tree}/{IMAGE}", layout.data, layout.log,
+                  [layout.configuration, layout.data, layout.log, *[layout.database_sockets] * (
+                      not layout.database_sockets.startswith(layout.data))], settings.keep or [],
+                  accounts.uid_of(program.name), account.pw_gid if account else os.getgid(),
+                  [*accounts.groups_of(account), BUILDER] if account else [])
+    return replace(program, entry=[sys.executable, "-I", "-S", layout.shipping + "/private/updater.py", "enter",
+                                   json.dumps(vars(entry))])
 
 
 def ports_in_turn(node: Node, overlap: Overlap) -> list[int]:
@@ -89,8 +109,8 @@ def stamped_programs(node: Node, settings: Settings) -> dict[str, Program]:
             stamp = digest_of([stamp, service.directory])
         if trees[name] and state.migrations:
             stamp = digest_of([stamp, state.migrations])
-        environment = with_build_path(settings, service.environment) if trees[name] else service.environment
-        programs[name] = parse(Program, vars(service), environment=environment, stamp=stamp, tree=trees[name])
+        program = parse(Program, vars(service), stamp=stamp, tree=trees[name])
+        programs[name] = with_build(node, settings, program) if trees[name] else program
     return programs
 
 
@@ -98,6 +118,8 @@ def programs_of(node: Node, settings: Settings) -> dict[str, Program]:
     programs = stamped_programs(node, settings)
     if database := programs.get(DATABASE):  # Nothing of the application concerns it.
         programs[DATABASE] = replace(database, stamp=DATABASE)
+    if cache := programs.get(CACHE):
+        programs[CACHE] = replace(cache, stamp=digest_of([cache.command, cache.environment]))
     if overlap := settings.overlap:
         web, ports = programs[overlap.service], ports_in_turn(node, overlap)
         programs[web.name] = replace(web, stamp=digest_of([web.stamp, overlap.ports]), ports=ports,

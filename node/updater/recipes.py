@@ -1,7 +1,6 @@
 """The steps of a `build`: what they run, and which shipped files they read."""
 from __future__ import annotations
 
-import codecs
 import json
 import os
 import re
@@ -10,12 +9,11 @@ from fnmatch import fnmatchcase
 from typing import Iterator
 
 from .base import Refusal, require
+from .languages import Installer, installer_for, search, shipped_text
 from .manifest import Entry
 from .settings import Build
 
 EVERYTHING = "."
-# An upgrade of the system may remove the modules of the Python that runs, so these are loaded now.
-UTF_8, UTF_16 = codecs.lookup("utf-8-sig"), codecs.lookup("utf-16")
 # These commands are part of the keys of builds: with another text, each node builds again.
 PIP = "python3 -m venv .venv && .venv/bin/python -m pip install --disable-pip-version-check --no-input"
 # Python has tomllib since 3.11; before, pip has it under another name.
@@ -27,10 +25,13 @@ NPM = ('{ said=$(npm "$@" 2>&1 >&3); } 3>&1; code=$?; '
        'printf "%%s\\n" "$said" | sed "/Clean install a project/,\\$d"; exit $code')
 NPM_LOCKS = "package-lock.json", "npm-shrinkwrap.json"
 NPM_INSTALL_SCRIPTS = "preinstall", "install", "postinstall", "prepublish", "preprepare", "prepare", "postprepare"
-PYTHON_LOCKS = (("uv.lock", "uv export --no-dev --no-hashes -o requirements.txt"),
-                ("poetry.lock", "poetry export -o requirements.txt (of poetry-plugin-export)"))
-NODE_LOCKS = (("pnpm-lock.yaml", "npm install --package-lock-only; or let build have the command "
-               "npx --yes pnpm@10 install --frozen-lockfile, and no language"),)
+# The project's own scripts need all its files, and so run in the next step.
+LATE_SCRIPTS = "install", "postinstall", "prepare"
+# sh -c WITHOUT_SCRIPTS sh COMMAND…
+WITHOUT_SCRIPTS = ('cp package.json .package.json && node -e \'const all = JSON.parse(fs.readFileSync(0, "utf8").trim());'
+                   f'for (const name of {json.dumps(LATE_SCRIPTS)}) delete all.scripts[name];'
+                   'console.log(JSON.stringify(all))\' <.package.json >package.json && "$@" && '
+                   'mv .package.json package.json')
 
 
 @dataclass
@@ -39,29 +40,20 @@ class Step:
     inputs: list[str]  # patterns of paths
     outputs: list[str] | None = None  # paths; None: all that it writes
     caveat: str = ""  # is told whether the step succeeds or fails
+    installs: bool = False  # it fetches dependencies, and so gets `secrets`
+    what: str = "the build"
+    name: list[str] | None = None  # stands for the command in the key
     # build.py adds these:
+    tools: dict[str, str] = field(default_factory=dict)  # their keys, by their names
+    public: dict[str, str] = field(default_factory=dict)  # variables
     entries: list[Entry] = field(default_factory=list)  # what the inputs name
     key: str = ""
-
-
-def unread_lock(recipes: tuple[tuple[str, str], ...], paths: set[str]) -> str:
-    return next((f"the build does not read {name}, and may choose other versions. To pin them, run: {recipe}"
-                 for name, recipe in recipes if name in paths), "")
 
 
 def is_among(path: str, patterns: list[str]) -> bool:
     """Whether a pattern names the path, or a directory that has it."""
     return any(pattern == EVERYTHING or f"{path}/".startswith(pattern + "/") or fnmatchcase(path + "/", pattern + "/*")
                for pattern in patterns)
-
-
-def shipped_text(tree: str, path: str) -> str:
-    """Empty if there is no such file. `pip freeze >FILE` writes UTF-16 in PowerShell."""
-    if not os.path.isfile(f"{tree}/{path}"):
-        return ""
-    with open(f"{tree}/{path}", "rb") as file:
-        content = file.read(1 << 23)
-    return (UTF_16 if content[:2] in (b"\xff\xfe", b"\xfe\xff") else UTF_8).decode(content, "replace")[0]
 
 
 def paths_in_requirements(text: str) -> Iterator[tuple[str, bool]]:
@@ -104,11 +96,11 @@ def python_steps(tree: str, paths: set[str]) -> list[Step]:
             listing = '&& .venv/bin/python -c "$1" >.venv/requirements.txt &&'
             script = [PIP.replace("&&", listing) + " -r .venv/requirements.txt", "sh", LIST_DEPENDENCIES]
             inputs = ["pyproject.toml"]
-    return [Step(["sh", "-c", *script], inputs, [".venv"],
-                 caveat="" if "requirements.txt" in paths else unread_lock(PYTHON_LOCKS, paths))]
+    return [Step(["sh", "-c", *script], inputs, [".venv"], installs=True)]
 
 
-def node_steps(tree: str, paths: set[str]) -> list[Step]:
+def node_steps(tree: str, paths: set[str], installer: Installer | None) -> list[Step]:
+    """installer: None for a build that does not follow the project."""
     require("package.json" in paths,
             "build: node needs package.json at the top of workload.directory; add one, or give build a command")
     text = shipped_text(tree, "package.json")
@@ -119,20 +111,45 @@ def node_steps(tree: str, paths: set[str]) -> list[Step]:
         raise Refusal(422, f"build: package.json is malformed: {error}")
     local = [os.path.normpath(path) for key, value in package.items() if re.search("ependencies$|^overrides$", key)
              for path in re.findall(r'"(?:file:|(?=\./))([^"]+)"', json.dumps(value, ensure_ascii=False))]
-    reads_more = (scripts & {*NPM_INSTALL_SCRIPTS} or "workspaces" in package or "binding.gyp" in paths
-                  or any(path + "/package.json" in paths for path in local))
-    inputs = [EVERYTHING] if reads_more else ["package.json", *NPM_LOCKS, "yarn.lock", ".npmrc", "prisma", *local]
-    install = ["ci" if paths & {*NPM_LOCKS} else "install", "--include=dev", "--no-audit", "--no-fund"]
-    steps = [Step(["sh", "-c", NPM, "sh", *install], inputs,
-                  caveat="" if paths & {*NPM_LOCKS} else unread_lock(NODE_LOCKS, paths))]
-    if "build" in scripts:
-        steps.append(Step(["npm", "run", "build"], [EVERYTHING]))
+    reads_more = ("workspaces" in package or "binding.gyp" in paths or search(tree, "pnpm-workspace.yaml", "^packages:")
+                  and installer or any(path + "/package.json" in paths for path in local))
+    hooks = scripts & {*NPM_INSTALL_SCRIPTS}
+    late = [name for name in LATE_SCRIPTS if name in hooks and installer and not reads_more and hooks <= {*LATE_SCRIPTS}]
+    inputs = ["package.json", *NPM_LOCKS, "yarn.lock", ".npmrc", "prisma", *local]
+    install = ["sh", "-c", NPM, "sh", "ci" if paths & {*NPM_LOCKS} else "install", "--include=dev", "--no-audit",
+               "--no-fund"]
+    if installer and installer.command:
+        install, inputs = ["sh", "-c", installer.command], inputs + (installer.inputs or [])
+    steps = [Step(["sh", "-c", WITHOUT_SCRIPTS, "sh", *install] if late else install,
+                  [EVERYTHING] if reads_more or hooks and not late else inputs, installs=True)]
+    if names := late + ["build"] * ("build" in scripts):
+        line = " && ".join(f"{installer.run_script} {name}" for name in names) if installer else ""
+        steps.append(Step(["sh", "-c", line] if line else ["npm", "run", "build"], [EVERYTHING]))
     return steps
+
+
+def language_steps(build: Build, language: str, tree: str, paths: set[str]) -> list[Step]:
+    installer = installer_for(language, tree)
+    if not build.follows_project:
+        steps = python_steps(tree, paths) if language == "python" else node_steps(tree, paths, None)
+        lock = next((name for name in installer.signs if "lock" in name), "") if installer else ""
+        if lock and not paths & {"requirements.txt" if language == "python" else "", *NPM_LOCKS}:
+            steps[0].caveat = (f"the build does not read {lock}, and may choose other versions. To pin them, write: "
+                               f"build: {{language: {language}, tools: project}}")
+        return steps
+    if language == "node":
+        return node_steps(tree, paths, installer or Installer({}))
+    require(installer, f"build: workload.directory has no project of {language} at its top; check the ignore file")
+    assert installer
+    if not installer.command:
+        return python_steps(tree, paths)
+    inputs = [EVERYTHING] if installer.inputs is None else installer.inputs
+    return [Step(["sh", "-c", installer.command], inputs, installer.outputs, installs=True)]
 
 
 def steps_of(build: Build, tree: str, paths: set[str]) -> list[Step]:
     """paths: those of the shipped files. `inputs` belong to the command, or else add to those of the language."""
-    steps = {"python": python_steps, "node": node_steps}[build.language](tree, paths) if build.language else []
+    steps = language_steps(build, build.language, tree, paths) if build.language else []
     inputs = [os.path.normpath(pattern) for pattern in build.inputs or []]
     for pattern in inputs:
         require(any(is_among(path, [pattern]) for path in paths),
@@ -140,4 +157,5 @@ def steps_of(build: Build, tree: str, paths: set[str]) -> list[Step]:
     if not build.command:
         return [replace(step, inputs=step.inputs + inputs) for step in steps]
     outputs = [os.path.normpath(path) for path in build.outputs or []]
-    return [*steps, Step(build.command, [EVERYTHING] if build.inputs is None else inputs, outputs or None)]
+    return [*steps, Step(build.command, [EVERYTHING] if build.inputs is None else inputs, outputs or None,
+                         installs=not steps)]

@@ -20,7 +20,7 @@ from .launchers import offer, restart
 from .layout import DATABASE, GATEWAY, Layout
 from .node import Node
 from .processes import Program
-from .programs import with_build_path
+from .programs import with_build
 from .settings import Occasion, Release, Settings
 from .trees import note_tree, tree_of
 
@@ -94,10 +94,11 @@ def execute_release(node: Node, settings: Settings, release: Release, helpers_si
     require(service in node.layout.users, f"the node has no service {service}")
     directory = settings.tree if settings.tree_name and os.path.isdir(settings.tree) else node.layout.data
     check_start(node, settings, release.command[0], "release", directory)
+    program = with_build(node, settings, Program(service, release.command, release.environment))
     while True:
         try:
-            return run(node, "the release command", release.command, release.timeout_s, directory,
-                       with_build_path(settings, release.environment), service)
+            return run(node, "the release command", program.entry + release.command, release.timeout_s, directory,
+                       program.variables, "" if program.entry else service, ends_group=True)
         except Refusal:
             if helpers_since is None or time.monotonic() > helpers_since + release.start_period_s:
                 raise
@@ -135,7 +136,8 @@ def run_release(node: Node, settings: Settings, wanted: dict[str, Program], occa
     are_exchanged = state.data_tell or occasion.restored_bundles is not None
     in_data = told if told is not None else [] if are_exchanged else state.released
     is_bare = tree_of(node, settings).is_bare and key not in state.treeless
-    if key in in_data and key in state.released and not is_bare:
+    comes_back = occasion.is_update and key != state.settings.release_key
+    if key in in_data and key in state.released and not is_bare and not comes_back:
         write_released(node, in_data)
         return []
     await_jobs(node, min(JOBS_WAIT_S, release.timeout_s), tell)

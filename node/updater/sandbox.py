@@ -1,26 +1,34 @@
 """Runs a command of a build, which runs strangers' code: without root, and without the node's secrets and data."""
+from __future__ import annotations
+
 import os
 import shlex
 import subprocess
+import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
 from .base import Refusal, read, remove
 from .commands import run, run_tool
-from .layout import Layout
+from .layout import BUILDER, Layout
 from .node import Node
 from .space import size_of, spare_bytes
 
-BUILDER = 65533  # Neither Debian nor systemd gives out this id, while `nobody` may be a service's.
 BUILD_HOME = "home"  # among the builds, with the caches of pip, npm and their like
 BUILD_HOME_MAX_BYTES = 1 << 30
+PODMAN_HOME_MAX_BYTES = 8 << 30
+SUBORDINATE_IDS = f"{BUILDER}:2000000000:65536\n"  # for the users of an image
+SECRET_BYTES_MIN = 8  # Shorter texts turn up by chance.
 SYSTEM_AUTHORITIES = "/etc/ssl/certs/ca-certificates.crt"
 # sh -c COVER BUILDS DIRECTORY… -- COMMAND…: empties the directories, but for BUILDS, which is the working directory.
 COVER = ('while [ "$1" != -- ]; do [ ! -d "$1" ] || mount -n -t tmpfs -o mode=755 none "$1" || exit; shift; done; '
          'shift; mkdir -p "$0" && mount -n --no-canonicalize --bind /proc/self/cwd "$0" && '
-         '{ [ ! -e passwd ] || mount -n --bind "$0/passwd" /etc/passwd; } && exec "$@"')
+         'for name in passwd subuid subgid; do [ ! -e $name ] || [ ! -e /etc/$name ] || '
+         'mount -n --bind "$0/$name" /etc/$name || exit; done && exec "$@"')
 # If memory runs out, the kernel ends the build, and not the version that serves.
-YIELD = '{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null; umask 22; cd "$0" && exec nice "$@"'
+# Secrets come by the standard input, since all users can read a command's arguments.
+YIELD = ('{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null; umask 22; eval "$(cat)"; '
+         'cd "$0" && exec nice "$@" </dev/null')
 
 
 @dataclass(frozen=True)
@@ -30,28 +38,31 @@ class Confinement:
     warning: str = ""
 
 
-def confinements(layout: Layout) -> list[Confinement]:
-    """The best one first."""
+def confinements(layout: Layout, is_podman: bool) -> list[Confinement]:
+    """The best one first. podman maps the ids of an image by newuidmap, which is set-uid."""
     above = Path(layout.builds).parents
     hidden = [layout.configuration, layout.data, layout.log, layout.database_sockets]
     hidden += [str(parent) for parent in above if (parent / "memories.key").exists()]  # on `local`
     cover = ["--mount", "--pid", "--kill-child", "--mount-proc", "sh", "-c", COVER, layout.builds]
     none = Confinement([], False, "the build runs as the deploying user, and can read the node's files: "
                        "it can't get namespaces here")
+    if os.getuid() and is_podman:
+        return [Confinement([], False)]
     if os.getuid():
         return [Confinement(["unshare", "--map-root-user", *cover, *hidden, "--",
                              "unshare", f"--map-user={os.getuid()}", f"--map-group={os.getgid()}"], False), none]
     hidden += [str(parent) for parent in above if not parent.stat().st_mode & 1]
-    drop = ["setpriv", f"--reuid={BUILDER}", f"--regid={BUILDER}", "--clear-groups", "--no-new-privs"]
+    drop = ["setpriv", f"--reuid={BUILDER}", f"--regid={BUILDER}", "--clear-groups"]
+    drop += ["--no-new-privs"] * (not is_podman)
     ways = [Confinement(["unshare", *cover, *hidden, "--", *drop], True),
             Confinement(drop, True,
                         "the build can read those files of the node that are open to all: it can't get namespaces")]
     return [*ways, none] if layout.is_local else ways
 
 
-def choose_confinement(node: Node) -> Confinement:
+def choose_confinement(node: Node, is_podman: bool) -> Confinement:
     builds, problems = node.layout.builds, ""
-    for way in confinements(node.layout):
+    for way in confinements(node.layout, is_podman):
         probe = subprocess.run(["env", *way.words, "test", "-x", builds], cwd=builds, stderr=subprocess.PIPE)
         if not probe.returncode:
             if way.warning:
@@ -75,7 +86,17 @@ def in_own_unit(layout: Layout, command: list[str]) -> list[str]:
     return ["env", "LINE=exec " + shlex.join(command), *scope, "sh", "-c", 'eval "`printenv LINE`"']
 
 
-def run_confined(node: Node, command: list[str], directory: str, environment: dict[str, str], timeout_s: int) -> None:
+def files_with(secrets: dict[str, str], directory: str) -> list[str]:
+    lines = [line for value in secrets.values() for line in value.splitlines()
+             if len(line) >= SECRET_BYTES_MIN and not line.startswith("-----")]
+    if not lines or not os.path.isdir(directory):
+        return []
+    return subprocess.run(["grep", "-rlFf", "-"], cwd=directory, input="\n".join(lines), capture_output=True, text=True,
+                          errors="replace").stdout.splitlines()
+
+
+def run_confined(node: Node, command: list[str], directory: str, environment: dict[str, str], timeout_s: int,
+                 what: str = "the build", secrets: dict[str, str] | None = None, is_podman: bool = False) -> None:
     """The directory is the command's while it runs. Afterwards all can read it, and only the receiver can write."""
     builds = node.layout.builds
     home, reserve = builds + BUILD_HOME, spare_bytes(0) // 2  # It may take half of what is free, however little.
@@ -83,20 +104,25 @@ def run_confined(node: Node, command: list[str], directory: str, environment: di
     if not os.getuid():  # Some tools fail for an id without a name.
         account = f"memories-build:x:{BUILDER}:{BUILDER}::{home}:/bin/sh\n"
         Path(builds, "passwd").write_text(account + read("/etc/passwd"))
-    way = choose_confinement(node)
+        for name in "subuid", "subgid":
+            Path(builds, name).write_text(SUBORDINATE_IDS * is_podman)
+    way = choose_confinement(node, is_podman)
     variables = {"HOME": home, "LANG": "C.UTF-8", "PATH": os.defpath, "NPM_CONFIG_UPDATE_NOTIFIER": "false"}
     variables["TMPDIR"] = "/tmp" if node.layout.is_local else home  # /tmp may be small; sockets need short paths.
     if os.path.exists(SYSTEM_AUTHORITIES):
         variables["NODE_EXTRA_CA_CERTS"] = SYSTEM_AUTHORITIES
-    assignments = [f"{name}={value}" for name, value in {**variables, **environment}.items()]
+    secrets = secrets or {}
+    assignments = [f"{name}={value}" for name, value in {**variables, **environment}.items() if name not in secrets]
     if way.is_builder:
         os.chown(home, BUILDER, BUILDER)
         run_tool(node, "chown", "-hR", f"{BUILDER}:{BUILDER}", directory)
     confined = [*way.words, "env", "-i", "/bin/sh", "-c", YIELD, directory, "env", *assignments, *command]
-    run(node, "the build", in_own_unit(node.layout, confined), timeout_s, builds,
-        must_end=lambda: spare_bytes(reserve) < 0)
+    with tempfile.TemporaryFile(dir="incoming", buffering=0) as exports:
+        os.pwrite(exports.fileno(), "".join(f"export {name}={shlex.quote(secrets[name])}\n" for name in secrets).encode(), 0)
+        run(node, what, in_own_unit(node.layout, confined), timeout_s, builds,
+            must_end=lambda: spare_bytes(reserve) < 0, stdin=exports, hidden=secrets.values())
     if way.is_builder:
         run_tool(node, "chown", "-hR", "0:0", directory)
     run_tool(node, "chmod", "-R", "a+rX,u+w,go-w,a-s", directory)
-    if size_of(home) > BUILD_HOME_MAX_BYTES:
+    if size_of(home) > (PODMAN_HOME_MAX_BYTES if is_podman else BUILD_HOME_MAX_BYTES):
         remove(home)

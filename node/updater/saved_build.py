@@ -71,8 +71,7 @@ def unpack_build(node: Node, keys: list[str]) -> None:
             remove(builds + key)
             os.rename(f"{directory}/{key}", builds + key)
         run_tool(node, "sync", "-f", builds)
-        with node.changing() as state:
-            state.built = keys
+        node.note_built(*keys)
     except (OSError, Refusal):
         node.warn("the backup's copy of the build can't be unpacked, so the build runs again")
         drop_saved_builds(node.layout.data)

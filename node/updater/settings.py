@@ -67,6 +67,16 @@ class Build:
     outputs: list[str] | None = None
     environment: dict[str, str] | None = None
     in_backups: bool = False
+    dockerfile: str | None = None
+    tools: dict[str, str | int] | None = None
+    mirrors: dict[str, str] | None = None
+    secrets: dict[str, str] | None = None
+    public: dict[str, str] | None = None  # the workload's variables that frameworks put into pages
+
+    @property
+    def follows_project(self) -> bool:
+        """Python and Node.js could be built before there were `tools`, and are the distribution's without."""
+        return self.tools is not None or self.language not in ("python", "node")
 
 
 @dataclass(frozen=True)
@@ -105,6 +115,9 @@ class Occasion:
     release: int | None = None
     oldest_release: int = 0
     restored_bundles: list[str] | None = None
+    is_update: bool = False  # and not a rollback, or a repair
+    may_lose_data: bool = False
+    tools: dict[str, str] = field(default_factory=dict)  # as in State
 
 
 @dataclass(frozen=True)
@@ -121,6 +134,8 @@ class Settings:
     release: Release | None
     build: Build | None
     overlap: Overlap | None
+    static: str = ""
+    keep: list[str] | None = None
     jobs_wait_s: int = 0
     has_acme: bool = False
     has_direct_gateway: bool = False
@@ -128,6 +143,16 @@ class Settings:
 
     def __bool__(self) -> bool:
         return bool(self.document)
+
+    @property
+    def has_image(self) -> bool:
+        return bool(self.build and self.build.dockerfile)
+
+    @property
+    def runs_code(self) -> bool:
+        """A static site alone needs nothing of what has built it."""
+        own = [name for name in self.services if not name.startswith("memories-")]
+        return bool(not self.static or own[1:] or self.jobs or self.release or self.commands)
 
     @property
     def bundles(self) -> list[str]:
@@ -159,6 +184,10 @@ def parse_settings(document: Document, layout: Layout) -> Settings:
     name = bundle = digest_in(document["directory"]) if document.get("directory") else ""
     if build:  # Another build of the same files gets another tree.
         name = digest_of([bundle, build.language, build.command, build.inputs, build.outputs, build.environment])
+    later = [build and build.dockerfile, build and build.tools, build and build.public, document.get("static"),
+             document.get("keep") or None]
+    if any(each is not None for each in later):
+        name = digest_of([name, later])
     if bundle:
         trees[name] = bundle
     expanded = expand_all(document, layout, layout.trees + name)

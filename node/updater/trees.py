@@ -4,10 +4,12 @@ from dataclasses import replace
 
 from .base import remove
 from .build import describe_system, has_other_python, plan_build, run_build, sweep_builds
+from .kept import link_kept, set_aside_shipped
 from .node import Node
 from .saved_build import drop_saved_builds
 from .settings import Occasion, Settings
 from .state import Tree
+from .static_site import prepare_site
 from .store import build_tree
 
 
@@ -54,7 +56,7 @@ def is_of_former_system(node: Node, settings: Settings, system: str) -> bool:
     if known.system or not (known.builds and settings.build):
         return known.system != system if known.system else has_other_python(settings.tree, system)
     bundle = settings.trees[settings.tree_name]
-    steps = plan_build(settings.build, bundle, settings.tree) if os.path.exists("manifests/" + bundle) else []
+    steps = plan_build(node, settings.build, bundle, settings.tree, {}) if os.path.exists("manifests/" + bundle) else []
     return known.builds != [step.key for step in steps] or has_other_python(settings.tree, system)
 
 
@@ -68,7 +70,7 @@ def put_tree_aside(node: Node, settings: Settings) -> None:
     forget_commands_in(node, settings.tree_name)
 
 
-def make_trees(node: Node, settings: Settings, system: str) -> None:
+def make_trees(node: Node, settings: Settings, system: str, occasion: Occasion) -> None:
     may_share = len(node.accounts.of_service) == len(node.layout.users)
     for name, bundle in settings.trees.items():
         is_application, known = name == settings.tree_name, tree_of(node, settings)
@@ -79,12 +81,17 @@ def make_trees(node: Node, settings: Settings, system: str) -> None:
             note_tree(node, settings, replace(known, is_bare=True))
         forget_commands_in(node, name)
         with build_tree(bundle, node.layout.trees + name, may_share) as path:
-            build = settings.build if is_application else None
-            keys = run_build(node, build, bundle, path, may_share, system) if build else []
+            if not is_application:
+                continue
+            set_aside_shipped(path, settings)
+            keys, tools = run_build(node, settings, path, may_share, system, occasion.tools) if settings.build else (
+                [], [])
+            if settings.static:
+                prepare_site(path, settings, node.state.settings)
+            link_kept(node, path, settings)
             if is_outdated:
                 put_tree_aside(node, settings)
-            if is_application:
-                note_tree(node, settings, replace(tree_of(node, settings), builds=keys, system=system))
+            note_tree(node, settings, replace(tree_of(node, settings), builds=keys, tools=tools, system=system))
     note_tree(node, settings, replace(tree_of(node, settings), system=system))
 
 
@@ -105,7 +112,7 @@ def note_release_number(node: Node, settings: Settings, occasion: Occasion) -> N
 def trees_of_releases(node: Node) -> set[str]:
     """Those that can't be made of their bundles alone, and these bundles."""
     return {kept for name, tree in node.state.trees.items() for kept in (name, tree.bundle)
-            if name in node.state.listed.values() and (tree.builds or tree.has_more)}
+            if name in node.state.listed.values() and (tree.builds or tree.tools or tree.has_more)}
 
 
 def give_up_oldest(node: Node, coming: list[str]) -> bool:

@@ -6,12 +6,14 @@ import pkgutil
 import subprocess
 import time
 from contextlib import suppress
+from dataclasses import replace
 
 from .base import Tell, remove, try_to_write
 from .commands import run, run_tool
 from .executables import check_programs, check_start
 from .files import put_files
 from .gateway import end_drain, hold, prepare_certificates, prepare_control
+from .kept import fill_kept, refuse_to_leave_behind, save_left_behind
 from .launchers import give_sockets, offer, restart, start_database
 from .layout import GATEWAY, Layout
 from .node import Node
@@ -22,7 +24,8 @@ from .release import run_release
 from .saved_build import drop_saved_builds, pack_build, save_build
 from .settings import Occasion, Settings
 from .timetable import check_jobs
-from .trees import builds_to_save, make_trees, note_release_number, system_for, tree_of
+from .tools import save_choices
+from .trees import builds_to_save, make_trees, note_release_number, note_tree, system_for, tree_of
 
 COMMAND_TIMEOUT_S = 3600
 
@@ -137,6 +140,7 @@ class Update:
         node, settings = self.node, self.settings
         self.begin("the switch")
         save_build(node, builds_to_save(node, settings))
+        save_choices(node)
         note_release_number(node, settings, self.occasion)
         with node.changing() as state:
             if settings.version != state.settings.version:
@@ -151,7 +155,10 @@ class Update:
         check_programs(node, settings, may_lack=bool(settings.commands))  # A command may make a program, as pip does.
         self.run_commands()
         check_programs(node, settings, may_lack=False)
+        fill_kept(node, settings, node.state.settings)
         started = self.migrate()
+        if not tree_of(node, settings).served_ns and settings.tree_name != node.state.settings.tree_name:
+            note_tree(node, settings, replace(tree_of(node, settings), served_ns=time.time_ns()))
         wanted = programs_of(node, settings)
         for name, program in wanted.items():
             check_start(node, settings, program.command[0], name, program.directory or node.layout.data)
@@ -186,7 +193,8 @@ class Update:
         self.versions.prepare(settings)
         if settings.build:
             self.begin("the build")
-        make_trees(node, settings, self.system)
+        refuse_to_leave_behind(node, settings, self.occasion)
+        make_trees(node, settings, self.system, self.occasion)
         pack_build(node, builds_to_save(node, settings))
         try:
             started, overlaps = self.prepare()
@@ -200,7 +208,9 @@ class Update:
             if node.state.settings:
                 drop_saved_builds(node.layout.data, builds_to_save(node, node.state.settings))
         restarted, left = self.switch(overlaps)
+        save_left_behind(node, former, settings)
         return {"done": True, "restarted": sorted({*started, *restarted}), "needs_restart": left,
+                **({"tools": node.state.tools} if node.state.tools else {}),
                 **({"overlapped": True} if overlaps else {}),
                 **({"warnings": list(node.warnings)} if node.warnings else {})}
 

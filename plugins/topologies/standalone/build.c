@@ -20,7 +20,7 @@ static const struct {
     const char *language, *package, *command;
 } packages[] = {
     { "python", "python3-venv", NULL }, { "node", "nodejs", "node" },
-    { "node", "npm", "npm" },           { DOCKERFILE, "podman", "podman" },
+    { "node", "npm", "npm" },           { DOCKERFILE, "podman", "podman" }, { DOCKERFILE, "uidmap", "newuidmap" },
 };
 
 /* Frameworks put variables with such names into their pages. */
