@@ -1,0 +1,141 @@
+#!/bin/sh
+# lock_files.sh [KIND…] - each package manager installs what its lock file pins; each compiler builds
+# shellcheck disable=SC2016 # variables are for the node
+. "${srcdir:-.}/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/application.sh"
+needs_conda_forge
+timeout 60 npm view ms version >/dev/null 2>&1 || skip "npm's registry can't be reached"
+export HOME="$test_dir/home" MAMBA_ROOT_PREFIX="$test_dir/mamba"
+mkdir "$HOME"
+verb="deploy"
+
+# tool PACKAGE COMMAND… - runs it in the project, as its developer would
+tool() {
+    [ -d "tools/$1" ] || micromamba create --no-rc -qy -c conda-forge -p "$test_dir/tools/$1" "$1" >/dev/null
+    bin=$test_dir/tools/$1/bin
+    shift
+    (cd app && PATH=$bin:$PATH "$@")
+}
+# gives BUILD COMMAND OUTPUT
+gives() {
+    configure "build: $1" "services: {worker: sleep 600}"
+    # shellcheck disable=SC2086 # one word or two
+    expect 0 memories $verb a.yaml
+    verb="update a"
+    equal "$(memories run a -- sh -c "$2")" "$3"
+}
+# is_frozen PART - the changed manifest no longer fits its lock file
+is_frozen() {
+    expect 1 memories update a a.yaml
+    contains "$err" "$1"
+}
+
+# of_node NAME PART COMMAND… - the range allows later versions of ms than the lock file has
+of_node() {
+    echo '{"name": "a", "dependencies": {"ms": "2.0.0"}, "scripts": {"start": "node -p \"require(\\\"ms/package.json\\\").version\""}}' \
+        >app/package.json
+    start=$1 part=$2
+    shift 2
+    "$@"
+    sed -i 's/"ms": "2.0.0"/"ms": "^2.0.0"/; s/specifier: 2.0.0/specifier: ^2.0.0/; s/^ms@2.0.0:/ms@^2.0.0:/
+        s/^"ms@npm:2.0.0":/"ms@npm:^2.0.0":/; s/ms: "npm:2.0.0"/ms: "npm:^2.0.0"/' app/package.json app/*lock*
+    rm -rf app/.pnp.* app/.yarn
+    gives "{language: node, tools: project}" "$start" 2.0.0
+    sed -i 's/\^2.0.0/2.1.3/' app/package.json
+    is_frozen "$part"
+}
+npx() { env -C app npx --yes "$@"; }
+kind_pnpm() { of_node "npm -s start" frozen-lockfile npx pnpm@10 install; }
+kind_yarn() { of_node "yarn -s start" "lockfile needs to be updated" npx yarn@1 install; }
+kind_berry() { of_node "yarn start" "lockfile would have been modified" npx -p @yarnpkg/cli-dist@4.9.2 yarn install; }
+kind_bun() { of_node "npm -s start" "lockfile is frozen" tool bun bun install; }
+
+wheel() {
+    mkdir -p index/greet
+    python3 - "$1" <<'END'
+import sys, zipfile
+version = sys.argv[1]
+with zipfile.ZipFile(f"index/greet/greet-{version}-py3-none-any.whl", "w") as wheel:
+    wheel.writestr("greet.py", f"import sys; print({version}, *sys.version_info[:2])")
+    for name, text in dict(METADATA=f"Metadata-Version: 2.1\nName: greet\nVersion: {version}\n",
+                           RECORD=f"greet.py,,\ngreet-{version}.dist-info/METADATA,,\ngreet-{version}.dist-info/WHEEL,,\n",
+                           WHEEL="Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n").items():
+        wheel.writestr(f"greet-{version}.dist-info/{name}", text)
+END
+}
+stop_index() { kill "$index"; }
+serve_index() {
+    rm -rf index/greet
+    wheel 1
+    [ -z "${index:-}" ] || return 0
+    python3 -u -m http.server --bind 127.0.0.1 --directory index 0 >index.log 2>&1 &
+    index=$!
+    at_exit stop_index
+    wait_until 30 grep -q 'port [0-9]' index.log
+    index_url=http://127.0.0.1:$(sed -n 's/.*port \([0-9]*\).*/\1/p' index.log)/
+}
+# of_python TABLE PART TOOL - the index gets a later version after the lock file is written
+of_python() {
+    serve_index
+    printf '%s\n' '[project]' 'name = "a"' 'version = "1"' 'requires-python = ">=3.11"' 'dependencies = ["greet"]' \
+        "$1" 'name = "pypi2"' "url = \"$index_url\"" >app/pyproject.toml
+    tool "$3" "$3" lock
+    wheel 2
+    echo 3.12 >app/.python-version
+    gives "{language: python, tools: project}" "python -m greet" "1 3 12"
+    sed -i 's/"greet"/"greet>1"/' app/pyproject.toml
+    is_frozen "$2"
+}
+kind_uv() { of_python '[[tool.uv.index]]' "needs to be updated" uv; }
+kind_poetry() { of_python '[[tool.poetry.source]]' "changed significantly" poetry; }
+kind_pdm() { PDM_IGNORE_STORED_INDEX=1 of_python '[[tool.pdm.source]]' "ockfile" pdm; }
+
+kind_bundler() {
+    mkdir -p gem/lib app/vendor/cache
+    echo 'print "greet ", RUBY_VERSION[0, 3]' >gem/lib/greet.rb
+    mkdir gem/ext
+    echo 'require "mkmf"; create_makefile("native")' >gem/ext/extconf.rb
+    echo 'void Init_native(void) {}' >gem/ext/native.c
+    echo 'Gem::Specification.new("greet", "1") { |s| s.summary = s.author = "x"; s.files = Dir["*/*"]; s.extensions = ["ext/extconf.rb"] }' \
+        >gem/greet.gemspec
+    tool ruby gem build -q -C ../gem greet.gemspec -o "$test_dir/app/vendor/cache/greet-1.gem"
+    printf '%s\n' 'source "https://rubygems.invalid"' 'ruby "~> 3.3.0"' 'gem "greet"' >app/Gemfile
+    printf '%s\n' GEM '  remote: https://rubygems.invalid/' '  specs:' '    greet (1)' '' PLATFORMS '  ruby' '' DEPENDENCIES '  greet' \
+        >app/Gemfile.lock
+    gives ruby 'bundle exec ruby -rnative -rgreet -e ""; ruby -rgreet -e ""' "greet 3.3greet 3.3"
+    echo 'gem "other"' >>app/Gemfile
+    is_frozen "frozen"
+}
+kind_go() {
+    printf 'module example.org/shop\ngo 1.24\n' >app/go.mod
+    echo 'package main; import ("fmt"; "runtime"); func main() { fmt.Print(runtime.Version()[:6]) }' >app/main.go
+    gives go shop go1.24
+}
+kind_cargo() {
+    mkdir app/src
+    printf '[package]\nname = "shop"\nversion = "1.0.0"\n' >app/Cargo.toml
+    echo 'fn main() { print!("rust") }' >app/src/main.rs
+    gives rust shop rust
+}
+kind_gradle() {
+    mkdir -p app/src/main/java
+    echo 'rootProject.name = "shop"' >app/settings.gradle
+    echo 'plugins { id "java" }; java { toolchain { languageVersion = JavaLanguageVersion.of(17) } }' >app/build.gradle
+    echo 'class Main { public static void main(String[] a) { System.out.print(Runtime.version().feature()); } }' \
+        >app/src/main/java/Main.java
+    gives java "java -cp build/libs/shop.jar Main" 17
+}
+kind_deno() {
+    echo '{"imports": {"ms": "npm:ms@2.0.0"}}' >app/deno.json
+    echo 'import ms from "ms"; console.log(String(ms("2s")))' >app/main.ts
+    gives deno "deno run --cached-only main.ts" 2000
+}
+
+[ $# != 0 ] || set -- pnpm yarn berry bun uv poetry pdm bundler go cargo gradle deno
+for kind; do
+    echo "$kind"
+    rm -r app
+    mkdir app
+    "kind_$kind"
+done
+expect 0 memories delete a
