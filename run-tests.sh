@@ -19,7 +19,7 @@ lint_packages='clang-format shellcheck shfmt flake8 mypy'
 quick_packages='g++ python3 curl docker.io etcd-client iptables uidmap openssl jq python3-yaml e2fsprogs'
 ci_packages='clang abigail-tools doxygen libjansson-dev xz-utils systemd-container debootstrap golang-go wrk postgresql redis-server gdal-bin
     python3-owslib python3-gdal python3-numpy rclone python3-pip python3-wheel zsh fish pebble python3-django python3-gunicorn
-    python3-psycopg2 python3-venv patroni python3-etcd'
+    python3-psycopg2 python3-venv patroni python3-etcd nginx podman'
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
     debhelper cloud-guest-utils fdisk xfsprogs'
 
@@ -110,9 +110,11 @@ begin_side_work() {
     all) beside clients "$root/scripts/install-clients.sh" --all "$build/clients" && fetching=$! ;;
     esac
     [ $tier != quick ] && [ "$(id -u)" -eq 0 ] || return 0
+    # shellcheck disable=SC2046 # a list of words
     beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart \
         --package sudo --package nftables --package postgresql --package patroni --package python3-etcd \
-        --package python3-venv --package python3-django --package python3-gunicorn --package python3-whitenoise
+        --package python3-venv --package python3-django --package python3-gunicorn --package python3-whitenoise \
+        $([ $tier != all ] || printf -- '--package %s ' podman uidmap nginx redis-server)
     rooting=$!
 }
 

@@ -42,5 +42,7 @@ install_packages() {
     # shellcheck disable=SC2086 # a list of words on purpose
     run $sudo env DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends $missing || installed=$?
     [ -z "$no_cluster" ] || $sudo rm -f "$no_cluster"
+    # Nor is nginx to take this machine's port 80.
+    case " $missing" in *" nginx "*) [ ! -d /run/systemd/system ] || $sudo systemctl disable --now nginx || : ;; esac
     return $installed
 }

@@ -33,13 +33,16 @@ bool proof_is_due(json_object *wish, json_object *done)
            clock_has_passed(json_get_int(done, "proven_of_ms", 0), nearest_ms, prove_every_ms);
 }
 
-static void note_proven(struct visit *visit, const char *path)
+static void note_proven(struct visit *visit, const struct replica *replica)
 {
     json_object *done = backups_done(visit);
     json_set_int(done, "proven_ms", clock_ms());
     json_set_int(done, "proven_number", json_get_int(done, "last_number", 0));
     json_set_int(done, "proven_of_ms", json_get_int(done, "last_ms", 0));
-    act_succeed(visit, "tested %s: it was restored on this machine, and worked", path);
+    act_succeed(visit, "tested %s: %s", replica->path,
+                replica->has_only_data ? "its data were restored on this machine, without the application, whose "
+                                         "runtime is in no backup"
+                                       : "it was restored on this machine, and worked");
     report_forget(visit);
 }
 
@@ -67,7 +70,7 @@ static void prove(struct visit *visit)
         return;
     visit_expect(visit, MAX(json_get_int(wish, "prove_every_s", 0) * SECOND_MS, HOUR_MS));
     if (restore(visit, &replica)) {
-        note_proven(visit, replica.path);
+        note_proven(visit, &replica);
     } else if (*visit->is_ending) {
         act_postpone(visit, *visit->why_ending);
     } else {

@@ -74,7 +74,29 @@ static bool drop_unknown_keys(memories_context *context, memories_config *config
     return true;
 }
 
-static bool adapt(const struct replica *replica, memories_context *context, memories_config *config,
+/* A runtime comes from the internet, which an isolated copy does not reach, and is in no backup. */
+static bool needs_runtime(json_object *workload)
+{
+    static const char *const languages[] = { "deno", "java", "ruby", NULL };
+    json_object *build = json_get_object(workload, "build");
+    const char *language = build ? json_get_string(build, "language") : json_get_string(workload, "build");
+    return (json_get(build, "tools") || (language && text_is_listed(language, languages))) &&
+           (!json_get(workload, "static") || json_get(workload, "services"));
+}
+
+/* Its files are still restored, and its database is loaded. */
+static bool drop_application(memories_config *config, memories_error **error)
+{
+    static const char *const keys[] = { "update.overlap",  "workload.backup",   "workload.build", "workload.command",
+                                        "workload.commands", "workload.health", "workload.jobs",  "workload.ports",
+                                        "workload.release", "workload.static" };
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
+        if (!set_key(config, keys[i], "null", error))
+            return false;
+    return set_key(config, "workload.services", "{idle: sleep infinity}", error);
+}
+
+static bool adapt(struct replica *replica, memories_context *context, memories_config *config,
                   memories_error **error)
 {
     AUTO_JSON json_object *original = document_take(memories_config_json(config));
@@ -84,11 +106,13 @@ static bool adapt(const struct replica *replica, memories_context *context, memo
     for (size_t i = 0; i < ARRAY_COUNT(left_out); i++)
         if (!set_key(config, left_out[i], "null", error))
             return false;
-    if (json_get(json_get(json_get(original, "config"), "workload"), "jobs") &&
-        !set_key(config, "workload.jobs_paused", "true", error))
+    json_object *workload = json_get(json_get(original, "config"), "workload");
+    if (json_get(workload, "jobs") && !set_key(config, "workload.jobs_paused", "true", error))
         return false;
     const char *isolation = replica->isolation ? replica->isolation : replica_isolation(original);
-    return !isolation || set_key(config, "isolation", isolation, error);
+    replica->has_only_data = !text_equals(isolation, "process") && needs_runtime(workload);
+    return (!replica->has_only_data || drop_application(config, error)) &&
+           (!isolation || set_key(config, "isolation", isolation, error));
 }
 
 /* The copy has no sites, but its programs may answer only to the name of one. */
@@ -99,7 +123,7 @@ static bool keep_health_host(memories_config *config, const memories_backup_file
     return !host || set_key(config, "workload.health.host", json_object_to_json_string(host), error);
 }
 
-static memories_config *load_config(const struct replica *replica, memories_context *context, memories_error **error)
+static memories_config *load_config(struct replica *replica, memories_context *context, memories_error **error)
 {
     memories_backup_file *file =
         memories_backup_file_open(replica->opener ? replica->opener : context, replica->path, error);

@@ -20,6 +20,7 @@ struct replica {
 
     char *why;    /* after a failure: its reason, without secrets; NULL: no memory */
     char *output; /* and what its programs have written; or NULL */
+    bool has_only_data; /* the copy runs none of the application */
 };
 
 /* Returns whether it works. Whatever was created stays, also after a failure. */

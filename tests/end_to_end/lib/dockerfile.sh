@@ -17,9 +17,11 @@ ENTRYPOINT ["python3"]
 CMD ["server.py"]
 END
 cat >app/server.py <<'END'
-import http.server, os, signal, socket, threading
+import fcntl, http.server, os, signal, socket, threading
 open("/dev/stdout", "a").close()
 open("tmp/pid", "x").close()
+try: fcntl.flock(lock := open("/volume/lock", "w"), fcntl.LOCK_EX | fcntl.LOCK_NB)
+except BlockingIOError: open("/volume/beside", "w").write(open("version").read())
 class Handler(http.server.BaseHTTPRequestHandler):
     def answer(self):
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
@@ -54,9 +56,8 @@ equal "$(inside 'cat uploads/noted')" 1
 echo "a new version starts beside the old one, which ends in good order"
 echo 2 >app/version
 expect 0 memories update a a.yaml
-contains "$err" "beside the old one"
 equal "$(get /)" "2 hello file"
-equal "$(inside 'cat uploads/released /volume/stopped' | xargs)" "1 2 1"
+equal "$(inside 'cat uploads/released /volume/beside /volume/stopped' | xargs)" "1 2 2 1"
 
 echo "a broken build changes nothing; a rollback and a backup's copy build nothing"
 echo 'RUN exit 7' >>app/Dockerfile

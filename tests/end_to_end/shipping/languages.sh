@@ -63,7 +63,7 @@ touch app/uv.lock
 printf '[project]\nname = "a"\nversion = "1"\ndependencies = ["greet==2"]\n' >app/pyproject.toml
 configure '{language: python, inputs: wheels, environment: {PIP_NO_INDEX: "1", PIP_FIND_LINKS: "%p/wheels"}}' greet
 expect 0 memories update a a.yaml
-contains "$err" "run: uv export"
+contains "$err" "does not read uv.lock"
 says "greet 2"
 expect 0 memories rollback a 1
 says "greet 1"

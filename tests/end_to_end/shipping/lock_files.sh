@@ -32,7 +32,7 @@ is_frozen() {
 
 # of_node NAME PART COMMAND… - the range allows later versions of ms than the lock file has
 of_node() {
-    echo '{"name": "a", "dependencies": {"ms": "2.0.0"}, "scripts": {"start": "node -p \"require(\\\"ms/package.json\\\").version\""}}' \
+    printf '%s\n' '{"name": "a", "dependencies": {"ms": "2.0.0"}, "scripts": {"start": "node -p \"require(\\\"ms/package.json\\\").version\""}}' \
         >app/package.json
     start=$1 part=$2
     shift 2
