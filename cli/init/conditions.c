@@ -15,8 +15,9 @@
 #define PATHS_MAX 20000
 #define PATHS_OF_FOLDER_MAX 2000
 #define FILES_OF_PATTERN_MAX 500
+#define FILES_OF_PATTERN_LATE_MAX 5 /* after ALL_SOURCES_BYTES_MAX */
 #define SOURCE_BYTES_MAX (128u << 10)
-#define ALL_SOURCES_BYTES_MAX (32u << 20)
+#define ALL_SOURCES_BYTES_MAX (64u << 20)
 #define LINE_BYTES_MAX 1000
 #define MATCHES_MAX 64
 #define GROUPS_MAX 64
@@ -125,14 +126,17 @@ static void search_text(struct search *search, const char *text, const char *fil
     }
 }
 
-/* "a.b" is the member b of a. The text of an object is its keys, one on each line. */
+/* "a.b" is the member b of a. The text of an object is its keys, and that of an array its elements, one on each line.
+ */
 static void search_member(struct search *search, json_object *value, const char *path, const char *file)
 {
     AUTO_FREE char *keys = strdup(path);
     for (char *rest = keys, *key; (key = strsep(&rest, ".")) && *key;)
         value =
             strcmp(key, "*") || !json_first_entry(value) ? json_get(value, key) : lh_entry_v(json_first_entry(value));
-    AUTO_JSON json_object *names = json_object_is_type(value, json_type_object) ? json_keys(value) : NULL;
+    AUTO_JSON json_object *names = json_object_is_type(value, json_type_object) ? json_keys(value)
+                                   : json_count(value)                          ? json_ref(value)
+                                                                                : NULL;
     AUTO_FREE char *lines = names ? json_join(names, NULL, "\n", SIZE_MAX) : NULL;
     search->project->no_memory |= !keys || (names && !lines);
     search_text(search, names ? lines : json_object_get_string(value), file);
@@ -167,14 +171,15 @@ static void search_files(struct search *search, const char *pattern, const char 
             search_file(search, pattern, member, FILE_BYTES_MAX);
         return;
     }
-    int flags = FNM_EXTMATCH | (strstr(pattern, "**") ? 0 : FNM_PATHNAME), left = FILES_OF_PATTERN_MAX;
-    for (size_t i = 0; i < json_count(project->paths) && left && json_count(search->matches) < search->most; i++) {
+    int flags = FNM_EXTMATCH | (strstr(pattern, "**") ? 0 : FNM_PATHNAME), files = 0;
+    for (size_t i = 0; i < json_count(project->paths) && json_count(search->matches) < search->most; i++) {
         const char *path = json_string_at(project->paths, i);
         if (fnmatch(pattern, path, flags))
             continue;
-        left--;
-        project->source_bytes +=
-            search_file(search, path, member, project->source_bytes < ALL_SOURCES_BYTES_MAX ? SOURCE_BYTES_MAX : 0);
+        if (++files >
+            (project->source_bytes < ALL_SOURCES_BYTES_MAX ? FILES_OF_PATTERN_MAX : FILES_OF_PATTERN_LATE_MAX))
+            return;
+        project->source_bytes += search_file(search, path, member, SOURCE_BYTES_MAX);
     }
 }
 

@@ -73,7 +73,9 @@ void guess_variables(struct project *project);
 void project_list(struct project *project);
 /* For each match, or only the first, the variables that it gives: [{name: text}]. */
 json_object *condition_find(struct project *project, const char *condition, bool wants_all);
-/* The condition may be negated, and have variables in it. A match sets variables. */
+/* The conditions of these two may have variables in them. */
+json_object *rules_find_all(struct project *project, const char *condition);
+/* The condition may be negated. A match sets variables. */
 bool rules_hold(struct project *project, const char *condition);
 
 #endif

@@ -1,4 +1,4 @@
-/* rules.c - applies rules.json, which has what init knows of languages and frameworks. README.md has its format. */
+/* rules.c - applies rules.json, which has what init knows of languages and frameworks. See README.md. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,6 +20,11 @@ static const char *expand(struct project *project, const char *text)
                               expand(project, at + length + 2));
     }
     return text;
+}
+
+json_object *rules_find_all(struct project *project, const char *condition)
+{
+    return condition_find(project, expand(project, condition), true);
 }
 
 bool rules_hold(struct project *project, const char *condition)
@@ -82,7 +87,7 @@ static void apply_effect(struct project *project, const char *effect, json_objec
 static bool apply_rule(struct project *project, json_object *rule)
 {
     const char *each = json_get_string(rule, "each"), *only = json_get_string(rule, "if");
-    json_object *matches = each ? condition_find(project, expand(project, each), true) : NULL;
+    json_object *matches = each ? rules_find_all(project, each) : NULL;
     json_object *conditions = json_get(rule, "if");
     bool has_held = false;
     for (size_t i = 0; i < (each ? json_count(matches) : 1); i++) {

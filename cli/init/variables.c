@@ -16,15 +16,17 @@ static bool sounds_secret(const char *name)
 /* What `database` offers for a name like DB_HOST, or NULL. */
 static const char *find_database_value(const char *name)
 {
-    static const char *const prefixes[] = { "DB_", "DATABASE_", "POSTGRES_", NULL };
+    static const char *const prefixes[] = { "DB_", "DATABASE_", "POSTGRES_", "PG", NULL };
     for (const char *const *prefix = prefixes; *prefix; prefix++) {
         const char *part = text_after(name, *prefix);
         if (!part)
             continue;
-        if (text_is_listed(part, (const char *const[]){ "HOST", "HOSTNAME", NULL }))
+        if (text_is_listed(part, (const char *const[]){ "HOST", "HOSTNAME", "SERVER", NULL }))
             return "%d/.database/live";
         if (text_is_listed(part, (const char *const[]){ "NAME", "DATABASE", "DB", "USER", "USERNAME", NULL }))
             return "app";
+        if (!strcmp(part, "PORT"))
+            return "5432"; /* a part of the socket's name */
     }
     return NULL;
 }
@@ -32,7 +34,8 @@ static const char *find_database_value(const char *name)
 /* A random value in a URL or a switch would only break the application. */
 static void add_variable(struct project *project, const char *file, const char *name)
 {
-    if (!strcmp(name, "PORT") || json_get(json_get(project->workload, "environment"), name) ||
+    if (text_is_listed(name, (const char *const[]){ "PORT", "PATH", "HOME", NULL }) ||
+        json_get(json_get(project->workload, "environment"), name) ||
         (!strcmp(name, "DATABASE_URL") && json_get(project->workload, "database")))
         return;
     const char *value = json_get(project->workload, "database") ? find_database_value(name) : NULL;
@@ -44,7 +47,7 @@ static void add_variable(struct project *project, const char *file, const char *
         if (strcmp(name, "REDIS_URL"))
             project_say(project, file, "%s is not set; have the application read REDIS_URL, which `cache` gives", name);
     } else if (value) {
-        project_set_variable(project, name, value, UNUSED_VALUE);
+        project_set_variable(project, name, value, *value == '%' ? UNUSED_VALUE : value);
         project_say(project, file, "%s is that of the node's database", name);
     } else if (sounds_secret(name) && json_get(project->workload, "static")) {
         project_say(project, file, "%s is not set: a static site has no program that could keep a secret", name);
@@ -54,6 +57,15 @@ static void add_variable(struct project *project, const char *file, const char *
     } else {
         project_say(project, file, "%s is not set; if it is needed, add it to `environment`", name);
     }
+}
+
+static void add_once(struct project *project, const char *file, const char *name, json_object *seen)
+{
+    if (!name || !isupper((unsigned char)*name) || name[strspn(name, UPPER_CASE "0123456789_")] ||
+        strlen(name) > NAME_BYTES_MAX || json_get(seen, name))
+        return;
+    project->no_memory |= json_set_bool(seen, name, true) != 0;
+    add_variable(project, file, name);
 }
 
 /* A value in quotes, or a pasted key, may have further lines, which can look like assignments. */
@@ -78,12 +90,7 @@ static void read_names(struct project *project, const char *file, json_object *s
         if (!value)
             continue;
         at = value + strspn(value, " \t");
-        const char *name = project_format(project, "%.*s", (int)length, word);
-        if (!isupper((unsigned char)*name) || name[strspn(name, UPPER_CASE "0123456789_")] || length > NAME_BYTES_MAX ||
-            json_get(seen, name))
-            continue;
-        project->no_memory |= json_set_bool(seen, name, true) != 0;
-        add_variable(project, file, name);
+        add_once(project, file, project_format(project, "%.*s", (int)length, word), seen);
     }
 }
 
@@ -94,4 +101,8 @@ void guess_variables(struct project *project)
     json_object *seen = project_keep(project, json_object_new_object());
     for (const char *const *file = files; *file; file++)
         read_names(project, *file, seen);
+    json_object *demanded = rules_find_all(project, "{demanded}");
+    for (size_t i = 0; i < json_count(demanded); i++)
+        add_once(project, json_get_string(json_at(demanded, i), "file"), json_get_string(json_at(demanded, i), "name"),
+                 seen);
 }

@@ -1,0 +1,56 @@
+#!/bin/sh
+# init_rules.sh - what init makes of each project in init_cases.txt, and of directories that are large or odd
+# shellcheck disable=SC2016 # for the node, or for no shell
+. "${srcdir:-.}/tests/env.sh"
+cases=$(cd "$srcdir" && pwd)/tests/end_to_end/commands/init_cases.txt
+
+project() {
+    echo "$1"
+    mkdir -p "$test_dir/projects/$1"
+    cd "$test_dir/projects/$1"
+}
+
+writes() {
+    expect 0 memories init
+    result="$out
+$(tr -d '"' <memories.yaml)
+$(sed 's/^/ignore /' .memoriesignore)"
+    expect 0 memories --quiet validate memories.yaml
+}
+
+while read -r word text; do
+    case $word in
+    '' | '#') ;;
+    '==') project "$text" ;;
+    writes) writes ;;
+    refuses)
+        expect 3 memories init
+        [ ! -e memories.yaml ]
+        result=$err
+        ;;
+    +) contains "$result" "$text" ;;
+    -) case $result in *"$text"*) fail "\"$text\" is in: $result" ;; esac ;;
+    *)
+        case $word in */*) mkdir -p "${word%/*}" ;; esac
+        printf '%b\n' "$text" >>"$word"
+        ;;
+    esac
+done <"$cases"
+
+project large
+echo '{"scripts": {"start": "node server.js"}, "dependencies": {"ms": "2"}}' >package.json
+head -c 3000000 /dev/zero >package-lock.json
+head -c 120000 /dev/zero | tr '\0' '(' >bundle.js
+mkfifo fifo.js
+echo fifo.js >.gitignore
+ln -s . loop
+mkdir -p node_modules/other
+echo 'server.listen(3000)' >node_modules/other/index.js
+writes
+contains "$result" "app: npm start"
+
+project odd-names
+echo 'app = Flask(__name__)' | tee '$(reboot).py' '%d.py' >./-x.py
+echo flask >requirements.txt
+expect 3 memories init
+contains "$err" "tells what to start"
