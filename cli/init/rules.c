@@ -67,6 +67,10 @@ static void apply_effect(struct project *project, const char *effect, json_objec
         merge(project, project->workload, value);
     } else if (!strcmp(effect, "step")) {
         project_add_step(project, text, NULL);
+    } else if (!strcmp(effect, "extend")) {
+        json_object *services = json_get(project->workload, "services");
+        const char *longer = project_format(project, "%s%s", json_get_string(services, "web") ?: "", text);
+        project->no_memory |= json_set_string(services, "web", longer) != 0;
     } else if (!strcmp(effect, "say") && strstr(text, ": ")) {
         const char *end = strstr(text, ": ");
         project_say(project, project_format(project, "%.*s", (int)(end - text), text), "%s", end + strlen(": "));
