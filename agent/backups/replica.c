@@ -87,17 +87,16 @@ static bool needs_runtime(json_object *workload)
 /* Its files are still restored, and its database is loaded. */
 static bool drop_application(memories_config *config, memories_error **error)
 {
-    static const char *const keys[] = { "update.overlap",  "workload.backup",   "workload.build", "workload.command",
+    static const char *const keys[] = { "update.overlap",    "workload.backup", "workload.build", "workload.command",
                                         "workload.commands", "workload.health", "workload.jobs",  "workload.ports",
-                                        "workload.release", "workload.static" };
+                                        "workload.release",  "workload.static" };
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
         if (!set_key(config, keys[i], "null", error))
             return false;
     return set_key(config, "workload.services", "{idle: sleep infinity}", error);
 }
 
-static bool adapt(struct replica *replica, memories_context *context, memories_config *config,
-                  memories_error **error)
+static bool adapt(struct replica *replica, memories_context *context, memories_config *config, memories_error **error)
 {
     AUTO_JSON json_object *original = document_take(memories_config_json(config));
     if (!original || memories_config_set_provider(config, PROVIDER, error) ||

@@ -18,8 +18,8 @@ struct replica {
     const char *isolation;    /* NULL: the one that replica_isolation chooses */
     memories_context *opener; /* has the team's keys, and the same memories.key; NULL: the one that deploys it */
 
-    char *why;    /* after a failure: its reason, without secrets; NULL: no memory */
-    char *output; /* and what its programs have written; or NULL */
+    char *why;          /* after a failure: its reason, without secrets; NULL: no memory */
+    char *output;       /* and what its programs have written; or NULL */
     bool has_only_data; /* the copy runs none of the application */
 };
 

@@ -1,10 +1,11 @@
 #!/bin/bash
-# image.sh BASES OPTION... - builds the working directory with podman, as a step of a build (node/updater/image.py)
+# image.sh BASES SECRETS OPTION... - builds the working directory with podman, as a step of a build (node/updater/image.py)
 #
 # It leaves the image's files in .image/root, and what starts it in .image/config.json. BASES has archives of images.
+# SECRETS names variables.
 set -eo pipefail
-bases=$1
-shift
+bases=$1 secrets=$2
+shift 2
 export XDG_RUNTIME_DIR BUILDAH_ISOLATION=chroot
 XDG_RUNTIME_DIR=$(mktemp -d /tmp/memories-podman.XXXXXX)
 podman() { command podman --log-level=error --cgroup-manager=cgroupfs --events-backend=none "$@"; }
@@ -25,6 +26,11 @@ if ! podman info >/dev/null 2>&1; then
     export XDG_DATA_HOME=$HOME/vfs
 fi
 
+# Given a variable, podman would mount a file of /dev/shm, whose flags it may not change.
+for name in $secrets; do
+    printf %s "${!name}" >"$XDG_RUNTIME_DIR/secret-$name"
+    set -- "$@" "--secret=id=$name,src=$XDG_RUNTIME_DIR/secret-$name"
+done
 for archive in "$bases"/*; do
     [ ! -e "$archive" ] || podman load --quiet --input "$archive"
 done

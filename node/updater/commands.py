@@ -40,9 +40,10 @@ class Mask:
         block = self.held + block
         for text in self.texts:
             block = block.replace(text, b"***")
-        length = max((size for text in self.texts for size in range(len(text)) if block.endswith(text[:size])), default=0)
-        block, self.held = block[:len(block) - length], block[len(block) - length:]
-        return block
+        begun = [size for text in self.texts for size in range(len(text)) if block.endswith(text[:size])]
+        end = len(block) - max(begun, default=0)
+        self.held = block[end:]
+        return block[:end]
 
 
 def follow(pipe: IO[bytes], end: IO[str], timeout_s: float, tell: Tell | None,

@@ -67,7 +67,7 @@ def change_root(entry: Entry) -> None:
         if uid:
             Path("/proc/self", name).write_text(text)
     mount("none", "/", "", MS_REC | MS_SLAVE)
-    texts = {path: Path(path).read_bytes() for path in ("/etc/resolv.conf", "/etc/hosts") if os.path.exists(path)}
+    copies = {path: Path(path).read_bytes() for path in ("/etc/resolv.conf", "/etc/hosts") if os.path.exists(path)}
     lower = os.open(entry.image + "/root", os.O_PATH | os.O_NOFOLLOW)
     shared = {path: os.open(path, os.O_PATH | os.O_NOFOLLOW * (path not in (entry.data, entry.log)))
               for path in ("/proc", "/sys", "/dev", *entry.shared) if os.path.isdir(path)}
@@ -83,9 +83,9 @@ def change_root(entry: Entry) -> None:
     for path in "/etc", "/tmp", *shared:
         os.makedirs(path, exist_ok=True)
     os.chmod("/tmp", 0o1777)
-    for path, text in texts.items():
+    for path, content in copies.items():
         Path(path).unlink(missing_ok=True)
-        Path(path).write_bytes(text)
+        Path(path).write_bytes(content)
     for path, descriptor in shared.items():
         os.fchdir(descriptor)
         mount(".", path, "", MS_BIND | MS_REC)
@@ -144,7 +144,8 @@ def link_kept(entry: Entry, typed: list[str]) -> None:
 
 def enter(text: str, *words: str) -> NoReturn:
     entry, command = parse(Entry, json.loads(text)), list(words)
-    given = {**json.loads(os.environ[VARIABLES]), **{name: os.environ[name] for name in {"PORT", "TERM"} & {*os.environ}}}
+    given = json.loads(os.environ[VARIABLES])
+    given.update({name: os.environ[name] for name in ("PORT", "TERM") if name in os.environ})  # of master and runner
     try:
         with open(os.open(entry.image + "/config.json", os.O_NOFOLLOW), "rb") as file:
             config = json.loads(file.read(1 << 20))

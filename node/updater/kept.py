@@ -12,6 +12,7 @@ from .files import has_content
 from .manifest import entries
 from .node import Node
 from .settings import Occasion, Settings
+from .state import Tree
 from .steps import leads_through_link
 
 FIRST_CONTENT = ".memories-kept"  # in a tree: what was shipped at the kept paths
@@ -71,8 +72,8 @@ def fill_kept(node: Node, settings: Settings, former: Settings) -> None:
 
 def find_written(node: Node, former: Settings, settings: Settings) -> list[str]:
     """The files that programs have written to the tree of `former`, and that `settings` would not keep."""
-    known = node.state.trees.get(former.tree_name)
-    if not known or former.tree_name == settings.tree_name or not os.path.exists("manifests/" + known.bundle):
+    known = node.state.trees.get(former.tree_name, Tree())
+    if not known.bundle or former.tree_name == settings.tree_name or not os.path.exists("manifests/" + known.bundle):
         return []
     shipped, kept, found = {entry.path: entry.digest for entry in entries(known.bundle)}, paths_of(settings), []
 
@@ -96,7 +97,8 @@ def find_written(node: Node, former: Settings, settings: Settings) -> list[str]:
 
 def describe(paths: list[str]) -> str:
     more = f" and {len(paths) - NAMED_MAX} more" * (len(paths) > NAMED_MAX)
-    return f"the application has written {', '.join(ascii(path)[1:-1] for path in paths[:NAMED_MAX])}{more} beside its code"
+    names = ", ".join(repr(path)[1:-1] for path in paths[:NAMED_MAX])
+    return f"the application has written {names}{more} beside its code"
 
 
 def refuse_to_leave_behind(node: Node, settings: Settings, occasion: Occasion) -> None:

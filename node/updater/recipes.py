@@ -28,10 +28,10 @@ NPM_INSTALL_SCRIPTS = "preinstall", "install", "postinstall", "prepublish", "pre
 # The project's own scripts need all its files, and so run in the next step.
 LATE_SCRIPTS = "install", "postinstall", "prepare"
 # sh -c WITHOUT_SCRIPTS sh COMMAND…
-WITHOUT_SCRIPTS = ('cp package.json .package.json && node -e \'const all = JSON.parse(fs.readFileSync(0, "utf8").trim());'
-                   f'for (const name of {json.dumps(LATE_SCRIPTS)}) delete all.scripts[name];'
-                   'console.log(JSON.stringify(all))\' <.package.json >package.json && "$@" && '
-                   'mv .package.json package.json')
+WITHOUT_SCRIPTS = f"""cp package.json .package.json && node -e '
+const all = JSON.parse(require("fs").readFileSync(0, "utf8").trim());
+for (const name of {json.dumps(LATE_SCRIPTS)}) delete all.scripts[name];
+console.log(JSON.stringify(all))' <.package.json >package.json && "$@" && mv .package.json package.json"""
 
 
 @dataclass
@@ -111,10 +111,11 @@ def node_steps(tree: str, paths: set[str], installer: Installer | None) -> list[
         raise Refusal(422, f"build: package.json is malformed: {error}")
     local = [os.path.normpath(path) for key, value in package.items() if re.search("ependencies$|^overrides$", key)
              for path in re.findall(r'"(?:file:|(?=\./))([^"]+)"', json.dumps(value, ensure_ascii=False))]
-    reads_more = ("workspaces" in package or "binding.gyp" in paths or search(tree, "pnpm-workspace.yaml", "^packages:")
-                  and installer or any(path + "/package.json" in paths for path in local))
+    has_workspaces = "workspaces" in package or installer and search(tree, "pnpm-workspace.yaml", "^packages:")
+    reads_more = has_workspaces or "binding.gyp" in paths or any(path + "/package.json" in paths for path in local)
     hooks = scripts & {*NPM_INSTALL_SCRIPTS}
-    late = [name for name in LATE_SCRIPTS if name in hooks and installer and not reads_more and hooks <= {*LATE_SCRIPTS}]
+    can_wait = installer and not reads_more and hooks <= {*LATE_SCRIPTS}
+    late = [name for name in LATE_SCRIPTS if name in hooks and can_wait]
     inputs = ["package.json", *NPM_LOCKS, "yarn.lock", ".npmrc", "prisma", *local]
     install = ["sh", "-c", NPM, "sh", "ci" if paths & {*NPM_LOCKS} else "install", "--include=dev", "--no-audit",
                "--no-fund"]

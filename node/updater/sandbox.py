@@ -117,8 +117,9 @@ def run_confined(node: Node, command: list[str], directory: str, environment: di
         os.chown(home, BUILDER, BUILDER)
         run_tool(node, "chown", "-hR", f"{BUILDER}:{BUILDER}", directory)
     confined = [*way.words, "env", "-i", "/bin/sh", "-c", YIELD, directory, "env", *assignments, *command]
-    with tempfile.TemporaryFile(dir="incoming", buffering=0) as exports:
-        os.pwrite(exports.fileno(), "".join(f"export {name}={shlex.quote(secrets[name])}\n" for name in secrets).encode(), 0)
+    with tempfile.TemporaryFile(dir="incoming") as exports:
+        exports.writelines(f"export {name}={shlex.quote(value)}\n".encode() for name, value in secrets.items())
+        exports.seek(0)
         run(node, what, in_own_unit(node.layout, confined), timeout_s, builds,
             must_end=lambda: spare_bytes(reserve) < 0, stdin=exports, hidden=secrets.values())
     if way.is_builder:

@@ -116,8 +116,8 @@ def run_step(node: Node, build: Build, step: Step, earlier: list[Step]) -> None:
             remove(layout.builds + BUILD_HOME)
         if leaks := files_with(secrets, directory):
             remove(directory)
-    require(not leaks, f"the build has a value of build.secrets in {', '.join(leaks[:3])}, where backups would have it; "
-            "let the files name its variable instead")
+    require(not leaks, f"the build has a value of build.secrets in {', '.join(leaks[:3])}, where backups would have "
+            "it; let the files name its variable instead")
     for path in step.outputs or []:
         require(os.path.lexists(f"{directory}/{path}"), f"the build has not made its output {path}")
     if earlier:

@@ -19,8 +19,8 @@
 static const struct {
     const char *language, *package, *command;
 } packages[] = {
-    { "python", "python3-venv", NULL }, { "node", "nodejs", "node" },
-    { "node", "npm", "npm" },           { DOCKERFILE, "podman", "podman" }, { DOCKERFILE, "uidmap", "newuidmap" },
+    { "python", "python3-venv", NULL }, { "node", "nodejs", "node" },          { "node", "npm", "npm" },
+    { DOCKERFILE, "podman", "podman" }, { DOCKERFILE, "uidmap", "newuidmap" },
 };
 
 /* Frameworks put variables with such names into their pages. */
@@ -106,7 +106,8 @@ static void add_public_variables(struct spec *spec, json_object *workload, json_
             if (!text_begins_with(name, public_prefixes[i]) || json_get(json_get(build, "environment"), name))
                 continue;
             if (has_secret(value))
-                spec_warn(spec, "%s is a secret, so the build does not get it; if pages need it, write its value", name);
+                spec_warn(spec, "%s is a secret, so the build does not get it; if pages need it, write its value",
+                          name);
             else
                 spec->failed |= json_set(json_ensure_object(build, "public"), name, json_ref(value));
         }
@@ -118,7 +119,8 @@ static int32_t add_build(struct spec *spec, json_object *workload, json_object *
     static const char *const taken[] = { "environment", "secrets", "mirrors", NULL };
     json_object *asked = json_get_object(workload, "build"), *tools = json_get(asked, "tools");
     const char *dockerfile = build_dockerfile(workload);
-    const char *language = dockerfile ? DOCKERFILE : json_get_string(asked ? asked : workload, asked ? "language" : "build");
+    const char *language =
+        dockerfile ? DOCKERFILE : json_get_string(asked ? asked : workload, asked ? "language" : "build");
     int32_t code = check_build(spec, workload, asked, language);
     if (code)
         return code;
@@ -130,7 +132,8 @@ static int32_t add_build(struct spec *spec, json_object *workload, json_object *
                     json_set_bool(build, "in_backups", json_get_bool(asked, "in_backups", true)) ||
                     json_take_members(build, asked, taken);
     if (language)
-        spec->failed |= json_set_string(build, dockerfile ? DOCKERFILE : "language", dockerfile ? dockerfile : language);
+        spec->failed |=
+            json_set_string(build, dockerfile ? DOCKERFILE : "language", dockerfile ? dockerfile : language);
     if (tools)
         spec->failed |= json_set_all(json_set_new_object(build, "tools"), json_get_object(asked, "tools"));
     if (json_get(asked, "command"))

@@ -13,8 +13,8 @@
 #define PASSWORD "memories-cache-password"
 /* Redis reads its settings from a pipe, so that the password is in no file and no argument. It may take a quarter of
  * the memory, and then drops only keys that would expire: the others may be a queue's. */
-#define START                                                                                           \
-    "mkdir -p .redis && cd .redis && exec redis-server - <<END\n"                                       \
+#define START                                                                                            \
+    "mkdir -p .redis && cd .redis && exec redis-server - <<END\n"                                        \
     "bind 127.0.0.1\nport $PORT\nrequirepass $REDISCLI_AUTH\nsave 60 1\nmaxmemory-policy volatile-lru\n" \
     "maxmemory $(($(getconf _PHYS_PAGES) / 4 * $(getconf PAGE_SIZE)))\nEND\n"
 

@@ -7,9 +7,10 @@
 #define KEY "config.workload.static"
 #define TEMPLATE "%c/memories-static.conf"
 /* nginx reads no variables, and two versions run at once. As root it would run its workers as nobody. */
-#define START                                                                              \
-    "mkdir -p \"$WORK\" && sed \"s/@PORT@/$PORT/\" \"$TEMPLATE\" >\"$WORK/$PORT.conf\" && " \
-    "PATH=$PATH:/usr/sbin exec nginx -e stderr -p \"$WORK\" -c $PORT.conf -g \"$([ $(id -u) != 0 ] || echo 'user root;')\""
+#define START                                                                                                      \
+    "mkdir -p \"$WORK\" && sed \"s/@PORT@/$PORT/\" \"$TEMPLATE\" >\"$WORK/$PORT.conf\" && "                        \
+    "PATH=$PATH:/usr/sbin exec nginx -e stderr -p \"$WORK\" -c $PORT.conf -g \"$([ $(id -u) != 0 ] || echo 'user " \
+    "root;')\""
 
 extern const char static_site_conf[]; /* static_site.conf */
 

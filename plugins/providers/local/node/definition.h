@@ -41,7 +41,7 @@ struct node_definition {
     const char *name;
     const char *token;
     int64_t generation;
-    bool namespaces;    /* a machine has them, too */
+    bool namespaces;          /* a machine has them, too */
     const char *machine_root; /* the node is a machine with this root file system */
     const char *holder;
     const char *network_namespace;
@@ -53,7 +53,7 @@ struct node_definition {
     uint32_t vcpus;
     const char *cgroup;
     char **private_directories; /* ended by NULL */
-    char ***commands; /* command_count of them, each ended by NULL */
+    char ***commands;           /* command_count of them, each ended by NULL */
     size_t command_count;
     json_object *command_list; /* the same, as node.json has them; NULL: none */
     json_object *files;        /* as node.json has them; NULL: none */
