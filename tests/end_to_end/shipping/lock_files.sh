@@ -98,7 +98,7 @@ kind_bundler() {
     echo 'void Init_native(void) {}' >gem/ext/native.c
     echo 'Gem::Specification.new("greet", "1") { |s| s.summary = s.author = "x"; s.files = Dir["*/*"]; s.extensions = ["ext/extconf.rb"] }' \
         >gem/greet.gemspec
-    tool ruby gem build -q -C ../gem greet.gemspec -o "$test_dir/app/vendor/cache/greet-1.gem"
+    tool ruby env -C ../gem gem build -q greet.gemspec -o ../app/vendor/cache/greet-1.gem
     printf '%s\n' 'source "https://rubygems.invalid"' 'ruby "~> 3.3.0"' 'gem "greet"' >app/Gemfile
     printf '%s\n' GEM '  remote: https://rubygems.invalid/' '  specs:' '    greet (1)' '' PLATFORMS '  ruby' '' DEPENDENCIES '  greet' \
         >app/Gemfile.lock
