@@ -77,7 +77,7 @@ static bool drop_unknown_keys(memories_context *context, memories_config *config
 /* A runtime comes from the internet, which an isolated copy does not reach, and is in no backup. */
 static bool needs_runtime(json_object *workload)
 {
-    static const char *const languages[] = { "deno", "java", "ruby", NULL };
+    static const char *const languages[] = { "deno", "dotnet", "elixir", "gleam", "java", "ruby", NULL };
     json_object *build = json_get_object(workload, "build");
     const char *language = build ? json_get_string(build, "language") : json_get_string(workload, "build");
     return (json_get(build, "tools") || (language && text_is_listed(language, languages))) &&

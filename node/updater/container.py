@@ -12,6 +12,7 @@ import re
 import shutil
 import signal
 import stat
+import subprocess
 import sys
 import warnings  # noqa: F401 (execvpe imports it, and no module may be looked for within the image)
 from contextlib import suppress
@@ -25,6 +26,8 @@ IMAGE = ".image"  # the output of image.sh
 OWN_COMMAND = "CMD"
 KEPT = ".kept"  # below the data directory
 VARIABLES = "MEMORIES_VARIABLES"  # as JSON, so that root's Python gets none of them
+TEMPORARY = "/tmp", "/run", "/var/run", "/var/tmp"  # as a VOLUME, these mean only that they are written to
+COPY_OUTPUT = "trap '' HUP INT QUIT TERM USR1 USR2; exec 3<&0; cat <&3 &"  # It ends after the program's last words.
 CLONE_NEWNS, CLONE_NEWUSER = 0x20000, 0x10000000
 MS_NOSUID, MS_NODEV, MS_BIND, MS_REC, MS_SLAVE = 2, 4, 0x1000, 0x4000, 0x80000
 PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_SET_KEEPCAPS, PR_SET_NO_NEW_PRIVS, PR_CAP_AMBIENT = 1, 2, 8, 38, 47
@@ -45,8 +48,8 @@ class Entry:
     groups: list[int]
 
 
-def is_kept_file(path: str, typed: list[str]) -> bool:
-    return bool(re.search(r"[^/]\.\w+$", path)) and path + "/" not in typed
+def is_kept_file(typed: str) -> bool:
+    return bool(re.search(r"[^/]\.\w+$", typed))
 
 
 def call(name: str, *arguments: Any) -> None:
@@ -56,6 +59,18 @@ def call(name: str, *arguments: Any) -> None:
 
 def mount(source: str, target: str, kind: str, flags: int, options: str = "") -> None:
     call("mount", os.fsencode(source), os.fsencode(target), kind.encode(), flags, options.encode())
+
+
+def give_output(entry: Entry) -> None:
+    """Programs in images open /dev/stdout by its name, so it has to be a pipe of theirs, and not root's log."""
+    if os.readlink("/proc/self/fd/1").startswith(entry.log + "/"):
+        source, sink = os.pipe()
+        subprocess.call(["/bin/sh", "-c", COPY_OUTPUT], stdin=source, env={"PATH": os.defpath})
+        for output in 1, 2:
+            os.dup2(sink, output)
+    for output in 1, 2:
+        if stat.S_ISFIFO(os.fstat(output).st_mode) and not os.getuid():
+            os.fchown(output, entry.uid, -1)
 
 
 def change_root(entry: Entry) -> None:
@@ -82,6 +97,7 @@ def change_root(entry: Entry) -> None:
     os.chdir("/")
     for path in "/etc", "/tmp", *shared:
         os.makedirs(path, exist_ok=True)
+    os.chown("/etc", entry.uid, entry.gid)
     os.chmod("/tmp", 0o1777)
     for path, content in copies.items():
         Path(path).unlink(missing_ok=True)
@@ -93,13 +109,9 @@ def change_root(entry: Entry) -> None:
 
 
 def become_account(entry: Entry, has_low_port: bool) -> None:
-    """Programs in images open /dev/stdout by its name, so a pipe has to be theirs."""
     parent_signal, mask = ctypes.c_int(), 1 << CAP_NET_BIND_SERVICE if has_low_port and not os.getuid() else 0
     call("prctl", PR_GET_PDEATHSIG, ctypes.byref(parent_signal))
     if entry.uid != os.getuid():
-        for output in 1, 2:
-            if stat.S_ISFIFO(os.fstat(output).st_mode):
-                os.fchown(output, entry.uid, -1)
         call("prctl", PR_SET_KEEPCAPS, 1, 0, 0, 0)
         os.setgroups(entry.groups)
         os.setgid(entry.gid)
@@ -122,24 +134,31 @@ def name_account(entry: Entry, user: str) -> str:
     return own[5]
 
 
-def link_kept(entry: Entry, typed: list[str]) -> None:
-    """As with a volume, a place begins with what the image has there."""
-    paths = {os.path.abspath(path): os.path.normpath(path) for path in typed}
-    for path in (path for path in paths if not any(path.startswith(other + "/") for other in paths)):
-        place = Path(entry.data, KEPT, paths[path].lstrip("/"))
-        place.parent.mkdir(parents=True, exist_ok=True)
-        if os.path.isdir(path) and not os.path.islink(path):
-            with suppress(FileExistsError):
-                shutil.copytree(path, place, symlinks=True, copy_function=shutil.copy)
-            shutil.rmtree(path)
-        elif os.path.lexists(path):
-            if os.path.isfile(path) and not place.exists():
-                shutil.copy(path, place)
-            os.unlink(path)
-        elif not is_kept_file(paths[path], typed):
-            place.mkdir(exist_ok=True)
-        os.makedirs(os.path.dirname(path), exist_ok=True)
-        os.symlink(place, path)
+def link_kept(entry: Entry, typed: str) -> None:
+    """As with a volume, a place begins with what the image has there. The path may lie within another kept one."""
+    path, place = os.path.abspath(typed), Path(entry.data, KEPT, os.path.normpath(typed).lstrip("/"))
+    real, kept = Path(path).resolve(), Path(entry.data, KEPT).resolve()
+    mounts = [Path(each).resolve() for each in ("/proc", "/sys", "/dev", *entry.shared)]
+    if path in TEMPORARY or real.is_relative_to(kept) and (os.path.islink(path) or not place.exists()
+                                                           or real == place.resolve()):
+        return
+    if not real.is_relative_to(kept) and any(real.is_relative_to(each) or each.is_relative_to(real) for each in mounts):
+        return print(f"memories: {path} is not kept, since the node's own directories are there", file=sys.stderr)
+    place.parent.mkdir(parents=True, exist_ok=True)
+    with suppress(FileExistsError):
+        if os.path.isdir(path):
+            shutil.copytree(path, place, symlinks=True, copy_function=shutil.copy)
+        elif os.path.isfile(path) and not place.exists():
+            shutil.copy(path, place)
+        elif not is_kept_file(typed):
+            place.mkdir()
+    if real.is_relative_to(kept) and real.exists():
+        os.rename(path, path + ".former")
+    elif os.path.isdir(path) and not os.path.islink(path):
+        shutil.rmtree(path)
+    Path(path).unlink(missing_ok=True)
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    os.symlink(place, path)
 
 
 def enter(text: str, *words: str) -> NoReturn:
@@ -154,12 +173,15 @@ def enter(text: str, *words: str) -> NoReturn:
             command = (config.get("Entrypoint") or []) + (config.get("Cmd") or [])
         if not command:
             sys.exit("memories: the image has neither ENTRYPOINT nor CMD; add one, or give the service a command")
+        give_output(entry)
         change_root(entry)
         become_account(entry, given.get("PORT", "").isdigit() and int(given["PORT"]) < 1024)
         home = name_account(entry, (config.get("User") or "root").partition(":")[0])
         os.makedirs(config.get("WorkingDir") or "/", exist_ok=True)
         os.chdir(config.get("WorkingDir") or "/")
-        link_kept(entry, [*entry.keep, *(path.rstrip("/") + "/" for path in config.get("Volumes") or {})])
+        volumes = [path.rstrip("/") + "/" for path in config.get("Volumes") or {}]
+        for path in sorted([*entry.keep, *volumes], key=os.path.abspath):
+            link_kept(entry, path)
         os.chdir(directory)
     except OSError as error:
         sys.exit(f"memories: can't enter the image: {error}. That needs root, or else user namespaces and Linux 5.11")

@@ -28,7 +28,7 @@ def image_step(node: Node, build: Build, tree: str) -> Step:
     script = (pkgutil.get_data(__package__, "image.sh") or b"").decode()
     options = [f"--build-arg={name}" for name in {**(build.public or {}), **(build.environment or {})}]
     words = ["bash", "-c", script, "image.sh", node.layout.builds + BASES, " ".join(build.secrets or {}),
-             f"--file={build.dockerfile}", *options]
+             build.dockerfile or "", *options]
     return Step([word.replace("%", "%%") for word in words], [EVERYTHING], [IMAGE], installs=True,
                 name=["image", build.dockerfile or ""])
 

@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import os
 import re
+import time
 from contextlib import suppress
 
 from .base import Refusal, remove, require
@@ -19,15 +20,17 @@ FIRST_CONTENT = ".memories-kept"  # in a tree: what was shipped at the kept path
 LEFT_BEHIND = ".left-behind"  # below the data directory
 TRANSIENT = re.compile(r"__pycache__|node_modules|\.?cache|tmp|\.memories-.*|.*\.(pyc|pid|sock|lock|log)")
 NAMED_MAX = 5
-# sh -c FILL file|directory PLACE LEFT SOURCE…; SQLite has the latest changes in a file beside its own.
-FILL = """place=$1 left=$2; shift
-if [ "$0" = file ]; then mkdir -p "${place%/*}"; [ ! -e "$place" ] || exit 0; else mkdir -p "$place"; fi || exit
-for source; do for end in "" -wal; do
-    [ -L "$source$end" ] || [ ! -e "$source$end" ] ||
-        tar -C "${source%/*}" -cf - -- "${source##*/}$end" |
+# sh -c FILL file|directory PLACE SOURCE…: adds what is missing. SQLite's -wal goes only with its own database.
+FILL = """place=$1; shift
+if [ "$0" = file ]; then mkdir -p "${place%/*}"; else mkdir -p "$place"; fi || exit
+for source; do
+    [ -e "$source" ] && [ ! -L "$source" ] && [ ! -f "$place" ] || continue
+    name=${source##*/} wal= skipped=
+    [ ! -f "$source-wal" ] || wal=$name-wal
+    [ "$0" = file ] || [ -z "$(ls -A "$place")" ] || skipped=--exclude=*-wal
+    tar -C "${source%/*}" --exclude='*.~*~' --exclude='*-shm' ${skipped:+"$skipped"} -cf - -- "$name" ${wal:+"$wal"} |
         tar -C "${place%/*}" -xf - --skip-old-files --no-same-owner --no-same-permissions || exit
-done; [ "$0" != file ] || [ ! -e "$place" ] || break; done; rm -rf "$left" "$left-wal"
-"""
+done"""
 
 
 def paths_of(settings: Settings) -> list[str]:
@@ -58,29 +61,53 @@ def run_for_application(node: Node, what: str, *command: str, directory: str = "
     run(node, what, list(command), TOOL_TIMEOUT_S, directory, service=next(iter(node.layout.users)))
 
 
-def fill_kept(node: Node, settings: Settings, former: Settings) -> None:
-    """Gives each place the files that it lacks: those written before the path was kept, and then the shipped ones."""
-    for path in paths_of(settings):
-        sources = [f"{node.layout.data}/{LEFT_BEHIND}/{path}", f"{settings.tree}/{FIRST_CONTENT}/{path}"]
-        if former.tree_name and path not in paths_of(former) and not leads_through_link(former.tree, path):
-            sources.insert(1, f"{former.tree}/{path}")
-        is_file = is_kept_file(path, settings.keep or []) and not any(map(os.path.isdir, sources))
-        is_file |= any(os.path.isfile(source) for source in sources)
-        run_for_application(node, f"keep: the preparation of {path}", "sh", "-c", FILL,
-                            "file" if is_file else "directory", f"{node.layout.data}/{KEPT}/{path}", *sources)
+def place_of(node: Node, path: str) -> str:
+    return f"{node.layout.data}/{KEPT}/{path}"
+
+
+def fill(node: Node, settings: Settings, path: str, *sources: str) -> None:
+    is_file = path + "/" not in (settings.keep or []) and is_kept_file(path) and not any(map(os.path.isdir, sources))
+    kind = "file" if is_file or any(map(os.path.isfile, [place_of(node, path), *sources])) else "directory"
+    run_for_application(node, f"keep: the preparation of {path}", "sh", "-c", FILL, kind, place_of(node, path), *sources)
+
+
+def prepare_kept(node: Node, settings: Settings) -> None:
+    """A new place gets the files that were written before the path was kept. Until the switch it is only a copy, which
+    the next attempt makes again. Every place gets the shipped files that it lacks."""
+    former, paths = node.state.settings, paths_of(settings)
+    for path in set(node.state.adopting) - set(paths_of(former)):
+        run_for_application(node, "keep", "rm", "-rf", place_of(node, path), place_of(node, path) + "-wal")
+    with node.changing() as state:
+        state.adopting = {path: time.time_ns() for path in paths
+                          if path not in paths_of(former) and not os.path.lexists(place_of(node, path))}
+    written = find_written(node, former, settings) if node.state.adopting else []
+    for path in paths:
+        running = [f"{former.tree}/{path}"] if any(kept_as(each, [path]) for each in written) else []
+        left = f"{node.layout.data}/{LEFT_BEHIND}/{path}"
+        if running and path in node.state.adopting and os.path.isfile(left):
+            node.warn(f"{path} is kept as the running version has it; an earlier one is in %d/{LEFT_BEHIND}")
+        fill(node, settings, path, *([*running, left] if path in node.state.adopting else []),
+             f"{settings.tree}/{FIRST_CONTENT}/{path}")
+
+
+def kept_as(file: str, paths: list[str]) -> str:
+    """The one of the paths that has the file; or empty."""
+    return next((path for path in paths if file.startswith(path + "/") or re.sub("-(wal|shm)$", "", file) == path), "")
 
 
 def find_written(node: Node, former: Settings, settings: Settings) -> list[str]:
-    """The files that programs have written to the tree of `former`, and that `settings` would not keep."""
+    """The files that programs have written to the tree of `former`, unless `settings` has the same tree."""
     known = node.state.trees.get(former.tree_name, Tree())
     if not known.bundle or former.tree_name == settings.tree_name or not os.path.exists("manifests/" + known.bundle):
         return []
+    if not known.served_ns and (known.has_more or any(former.tree in " ".join(each) for each in former.commands)):
+        return []  # An earlier release has made the tree, and nothing tells what its commands have added.
     shipped, kept, found = {entry.path: entry.digest for entry in entries(known.bundle)}, paths_of(settings), []
 
     def counts(path: str) -> bool:
         is_built = any(os.path.lexists(f"{node.layout.builds}{key}/{path}") for key in known.builds)
-        return path not in kept and not TRANSIENT.fullmatch(os.path.basename(path)) and (
-            path in shipped or not is_built)
+        is_transient = TRANSIENT.fullmatch(os.path.basename(path)) or is_built and path not in shipped
+        return not is_transient or bool(kept_as(path, kept))
 
     for parent, directories, names in os.walk(former.tree):
         place = (parent + "/")[len(former.tree) + 1:]
@@ -89,7 +116,6 @@ def find_written(node: Node, former: Settings, settings: Settings) -> list[str]:
             with suppress(OSError):
                 whole = f"{former.tree}/{path}"
                 if (os.lstat(whole).st_mtime_ns > known.served_ns and not os.path.islink(whole) and counts(path)
-                        and re.sub("-(wal|shm)$", "", path) not in kept
                         and not has_content(whole, shipped.get(path, ""))):
                     found.append(path)
     return sorted(found)
@@ -104,23 +130,34 @@ def describe(paths: list[str]) -> str:
 def refuse_to_leave_behind(node: Node, settings: Settings, occasion: Occasion) -> None:
     """Only for a workload with `keep`: updates of others have always gone on."""
     if settings.keep is not None and occasion.is_update and not occasion.may_lose_data:
-        written = find_written(node, node.state.settings, settings)
+        written = [file for file in find_written(node, node.state.settings, settings)
+                   if not kept_as(file, paths_of(settings))]
         require(not written, describe(written) + ", which the new version would not have; add the paths to "
                 "workload.keep, or update with --allow-data-loss")
+
+
+def is_left_behind(node: Node, file: str, former: Settings, paths: list[str]) -> bool:
+    """In a path that is now kept: if the place has another file of this name, as when it has changed since its copy."""
+    if not (path := kept_as(file, paths)):
+        return True
+    has_changed = os.lstat(f"{former.tree}/{file}").st_mtime_ns > node.state.adopting.get(path, 0)
+    return has_changed and os.path.lexists(place_of(node, re.sub("-(wal|shm)$", "", file)))
 
 
 def save_left_behind(node: Node, former: Settings, settings: Settings) -> None:
     """After the switch, so nothing may fail the update."""
     try:
-        if set(paths_of(settings)) - set(paths_of(former)):
-            fill_kept(node, settings, former)
-        written = find_written(node, former, settings)
-        for start in range(0, len(written), 500):
+        paths, written = paths_of(settings), find_written(node, former, settings)
+        left = [file for file in written if is_left_behind(node, file, former, paths)]
+        for path in {kept_as(file, paths) for file in written} - {""}:
+            fill(node, settings, path, f"{former.tree}/{path}")
+        for start in range(0, len(left), 500):
             run_for_application(node, "the copying of written files", "sh", "-c",
-                                'mkdir -p "$0" && exec cp -P --parents -t "$0" -- "$@"',
-                                f"{node.layout.data}/{LEFT_BEHIND}", *written[start:start + 500], directory=former.tree)
-    except Refusal as failure:
-        return node.warn(f"{failure.message}: {failure.output}; they are still in {former.tree}")
-    if written:
-        node.warn(f"{describe(written)}, which the new version does not have. Copies are in %d/{LEFT_BEHIND}; to get "
-                  "them back and keep them, add the paths to workload.keep")
+                                'mkdir -p "$0" && exec cp -P --parents --backup=numbered -t "$0" -- "$@"',
+                                f"{node.layout.data}/{LEFT_BEHIND}", *left[start:start + 500], directory=former.tree)
+    except (OSError, Refusal) as failure:
+        return node.warn(f"files that the application has written beside its code are still in {former.tree}: "
+                         + (f"{failure.message}: {failure.output}" if isinstance(failure, Refusal) else str(failure)))
+    if left:
+        node.warn(f"{describe(left)}, which the new version does not have. Copies are in %d/{LEFT_BEHIND}; a path that "
+                  "is added to workload.keep gets them back")

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import codecs
+import fnmatch
 import json
 import os
 import pkgutil
@@ -27,6 +28,8 @@ class Tool:
     aliases: dict[str, str] = field(default_factory=dict)
     environment: dict[str, str] = field(default_factory=dict)
     probe: list[str] = field(default_factory=list)
+    afterwards: str = ""
+    place: str = "bin"
     only_builds: bool = False
 
 
@@ -64,8 +67,10 @@ def shipped_text(tree: str, path: str) -> str:
 
 
 def search(tree: str, path: str, expression: str) -> re.Match[str] | None:
-    text = shipped_text(tree, path).replace("\r", "")
-    return re.search(expression, text, re.MULTILINE) if os.path.isfile(f"{tree}/{path}") else None
+    """path: may be a pattern for the files at the top."""
+    paths = fnmatch.filter(sorted(os.listdir(tree)), path) if "*" in path else [path]
+    texts = (shipped_text(tree, each).replace("\r", "") for each in paths if os.path.isfile(f"{tree}/{each}"))
+    return next(filter(None, (re.search(expression, text, re.MULTILINE) for text in texts)), None)
 
 
 def has_signs(tree: str, signs: Signs) -> bool:

@@ -38,7 +38,7 @@ def build_variables(build: Build, top: str, own: dict[str, str]) -> dict[str, st
     for name, directory in tools.items():
         variables.update({variable: value.replace("%p", top).replace("%t", directory)
                           for variable, value in TOOLS[name].environment.items()})
-    path = [*(f"{top}/{place}" for place in places), *(directory + "/bin" for directory in tools.values())]
+    path = [*(f"{top}/{place}" for place in places), *(f"{tools[name]}/{TOOLS[name].place}" for name in tools)]
     return {**variables, **own, "PATH": ":".join([*path, {"PATH": os.defpath, **os.environ, **own}["PATH"]])}
 
 

@@ -23,7 +23,7 @@ class Tree:
     bundle: str = ""  # what it was made of
     builds: list[str] = field(default_factory=list)  # the keys of its build's steps
     tools: list[str] = field(default_factory=list)  # the keys of their tools
-    served_ns: int = 0  # when its programs were first started
+    served_ns: int = 0  # when it last took the place of another
     is_bare: bool = False  # it lacks what the release command may write to it
     has_more: bool = False  # that command has added files
     is_rewritten: bool = False  # it has also changed or removed some
@@ -46,6 +46,7 @@ class State:
     built: list[str] = field(default_factory=list)  # the keys of the build steps whose results are whole
     last_build: list[str] = field(default_factory=list)  # the keys of all steps of the build that began last
     tools: dict[str, str] = field(default_factory=dict)  # the version that was chosen for "TOOL RANGE"
+    adopting: dict[str, int] = field(default_factory=dict)  # when the places of newly kept paths were filled, in ns
     slot: int = 0  # which of the two ports of a service that overlaps serves
 
 

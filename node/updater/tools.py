@@ -112,7 +112,8 @@ class Toolbox:
 
     def step(self, name: str, verb: str, version: str = "") -> Step:
         tool, channel = TOOLS[name], (self.build.mirrors or {}).get("conda_forge", "conda-forge")
-        return Step(["sh", "-c", SOURCES[tool.source][verb], channel.replace("%", "%%"), version, *tool.packages], [],
+        line = SOURCES[tool.source][verb] + ("\n" + tool.afterwards if version else "")
+        return Step(["sh", "-c", line, channel.replace("%", "%%"), version, *tool.packages], [],
                     what=f"the installation of {name} {version}" if version else f"the search for versions of {name}")
 
     def prepared(self, name: str, step: Step) -> Step:

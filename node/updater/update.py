@@ -13,7 +13,7 @@ from .commands import run, run_tool
 from .executables import check_programs, check_start
 from .files import put_files
 from .gateway import end_drain, hold, prepare_certificates, prepare_control
-from .kept import fill_kept, refuse_to_leave_behind, save_left_behind
+from .kept import prepare_kept, refuse_to_leave_behind, save_left_behind
 from .launchers import give_sockets, offer, restart, start_database
 from .layout import GATEWAY, Layout
 from .node import Node
@@ -155,9 +155,9 @@ class Update:
         check_programs(node, settings, may_lack=bool(settings.commands))  # A command may make a program, as pip does.
         self.run_commands()
         check_programs(node, settings, may_lack=False)
-        fill_kept(node, settings, node.state.settings)
+        prepare_kept(node, settings)
         started = self.migrate()
-        if not tree_of(node, settings).served_ns and settings.tree_name != node.state.settings.tree_name:
+        if settings.tree_name != node.state.settings.tree_name:
             note_tree(node, settings, replace(tree_of(node, settings), served_ns=time.time_ns()))
         wanted = programs_of(node, settings)
         for name, program in wanted.items():
@@ -209,6 +209,8 @@ class Update:
                 drop_saved_builds(node.layout.data, builds_to_save(node, node.state.settings))
         restarted, left = self.switch(overlaps)
         save_left_behind(node, former, settings)
+        with node.changing() as state:
+            state.adopting = {}
         return {"done": True, "restarted": sorted({*started, *restarted}), "needs_restart": left,
                 **({"tools": node.state.tools} if node.state.tools else {}),
                 **({"overlapped": True} if overlaps else {}),

@@ -14,13 +14,18 @@
 
 #define DOCKERFILE "dockerfile"
 
-/* What a kind of build needs of the distribution. A package without a command may be lacking on a host that has its
- * programs. */
+/* What a kind of build needs of the distribution. python3-venv has no command: a host may have python3 without it. */
 static const struct {
     const char *language, *package, *command;
+    bool is_runtime; /* `tools` brings another */
 } packages[] = {
-    { "python", "python3-venv", NULL }, { "node", "nodejs", "node" },          { "node", "npm", "npm" },
-    { DOCKERFILE, "podman", "podman" }, { DOCKERFILE, "uidmap", "newuidmap" },
+    { "python", "python3-venv", NULL, true },
+    { "node", "nodejs", "node", true },
+    { "node", "npm", "npm", true },
+    { "ruby", "build-essential", "make", false },
+    { "rust", "build-essential", "cc", false },
+    { DOCKERFILE, "podman", "podman", false },
+    { DOCKERFILE, "uidmap", "newuidmap", false },
 };
 
 /* Frameworks put variables with such names into their pages. */
@@ -99,9 +104,12 @@ static int32_t check_build(struct spec *spec, json_object *workload, json_object
     return code ? code : command_check(spec, command, KEY ".command");
 }
 
+/* A file without `tools` may have a PUBLIC_URL for other ends, which must not change its build. */
 static void add_public_variables(struct spec *spec, json_object *workload, json_object *build)
 {
     json_each_member(json_get(workload, "environment"), name, value) {
+        if (text_begins_with(name, "PUBLIC_") && !json_get(build, "tools") && !json_get(build, DOCKERFILE))
+            continue;
         for (size_t i = 0; i < ARRAY_COUNT(public_prefixes); i++) {
             if (!text_begins_with(name, public_prefixes[i]) || json_get(json_get(build, "environment"), name))
                 continue;
@@ -124,8 +132,8 @@ static int32_t add_build(struct spec *spec, json_object *workload, json_object *
     int32_t code = check_build(spec, workload, asked, language);
     if (code)
         return code;
-    for (size_t i = 0; !tools && i < ARRAY_COUNT(packages); i++)
-        if (text_equals(language, packages[i].language))
+    for (size_t i = 0; i < ARRAY_COUNT(packages); i++)
+        if (text_equals(language, packages[i].language) && !(tools && packages[i].is_runtime))
             spec->failed |= packages_require(bootstrap, packages[i].package, packages[i].command);
     json_object *build = json_set_new_object(json_get(bootstrap, "shipment"), "build");
     spec->failed |= json_set_int(build, "timeout_s", json_get_int(asked, "timeout_s", TIMEOUT_S)) ||

@@ -6,11 +6,12 @@
 
 #define KEY "config.workload.static"
 #define TEMPLATE "%c/memories-static.conf"
-/* nginx reads no variables, and two versions run at once. As root it would run its workers as nobody. */
+/* nginx reads no variables, and two versions run at once. As root it would run its workers as nobody. It has -e since
+ * version 1.19.5. */
 #define START                                                                                                      \
-    "mkdir -p \"$WORK\" && sed \"s/@PORT@/$PORT/\" \"$TEMPLATE\" >\"$WORK/$PORT.conf\" && "                        \
-    "PATH=$PATH:/usr/sbin exec nginx -e stderr -p \"$WORK\" -c $PORT.conf -g \"$([ $(id -u) != 0 ] || echo 'user " \
-    "root;')\""
+    "PATH=$PATH:/usr/sbin; mkdir -p \"$WORK\"; sed s/@PORT@/$PORT/ \"$TEMPLATE\" >\"$WORK/$PORT.conf\"; "          \
+    "[ $(id -u) != 0 ] || set -- -g 'user root;'; ! nginx -h 2>&1 | grep -q '^ *-e ' || set -- \"$@\" -e stderr; " \
+    "exec nginx -p \"$WORK\" -c $PORT.conf \"$@\""
 
 extern const char static_site_conf[]; /* static_site.conf */
 

@@ -9,9 +9,9 @@ RUN useradd --uid 1234 --home-dir /home/shop shop && mkdir -p /shop/uploads /sho
 ARG VITE_TITLE
 RUN --mount=type=secret,id=TOKEN test "$(wc -c </run/secrets/TOKEN)" = 14 && echo $VITE_TITLE >/shop/title
 WORKDIR /shop
-COPY server.py version ./
+COPY --link server.py version ./
 ENV GREETING=hello OVERRIDDEN=image
-VOLUME /volume
+VOLUME /volume /shop/uploads /var/lib /tmp
 USER shop
 ENTRYPOINT ["python3"]
 CMD ["server.py"]
@@ -39,8 +39,9 @@ echo 1 >app/version
 printf hush-4711-hush >token
 inside() { memories run a -- sh -c "$1"; }
 configure "build: {dockerfile: Dockerfile, secrets: {TOKEN: 'secret:token'}}" "database: postgresql" "keep: [uploads]" \
-    "environment: {OVERRIDDEN: file, VITE_TITLE: Shop}" "release: cat version >>uploads/released" \
-    'jobs: {note: {at: "0 3 29 2 *", command: cat version >uploads/noted}}' "$@"
+    "environment: {OVERRIDDEN: file, VITE_TITLE: Shop, DATA: '%d'}" "release: cat version >>uploads/released" \
+    'jobs: {note: {at: "0 3 29 2 *", command: cat version >uploads/noted}}' "$@" \
+    "services: {web: CMD, worker: 'echo at work >/dev/stderr && exec sleep 600'}"
 expect 0 memories deploy a.yaml --secret token=token
 equal "$(get /)" "1 hello file"
 
@@ -49,6 +50,8 @@ equal "$(inside 'echo $(pwd) $(id -un) $HOME $(cat title) $TOKEN')" "/shop shop 
 different "$(inside 'id -u')" 0 "the account is not root"
 inside 'grep CapEff /proc/self/status' | finds 0000000000000000
 inside 'test -S "$PGHOST/.s.PGSQL.5432" && test -w "$PGHOST/.s.PGSQL.5432"'
+memories logs a --service worker | finds "at work"
+inside 'test -s "$DATA/.kept/uploads/released"'
 inside 'echo changed >version'
 memories run a --job note
 equal "$(inside 'cat uploads/noted')" 1

@@ -74,11 +74,11 @@ serve_index() {
     wait_until 30 grep -q 'port [0-9]' index.log
     index_url=http://127.0.0.1:$(sed -n 's/.*port \([0-9]*\).*/\1/p' index.log)/
 }
-# of_python TABLE PART TOOL - the index gets a later version after the lock file is written
+# of_python TABLE PART TOOL [NAME OF THE INDEX] - the index gets a later version after the lock file is written
 of_python() {
     serve_index
     printf '%s\n' '[project]' 'name = "a"' 'version = "1"' 'requires-python = ">=3.11"' 'dependencies = ["greet"]' \
-        "$1" 'name = "pypi2"' "url = \"$index_url\"" >app/pyproject.toml
+        "$1" "name = \"${4:-own}\"" "url = \"$index_url\"" >app/pyproject.toml
     tool "$3" "$3" lock
     wheel 2
     echo 3.12 >app/.python-version
@@ -88,7 +88,7 @@ of_python() {
 }
 kind_uv() { of_python '[[tool.uv.index]]' "needs to be updated" uv; }
 kind_poetry() { of_python '[[tool.poetry.source]]' "changed significantly" poetry; }
-kind_pdm() { PDM_IGNORE_STORED_INDEX=1 of_python '[[tool.pdm.source]]' "ockfile" pdm; }
+kind_pdm() { of_python '[[tool.pdm.source]]' "ockfile" pdm pypi; }
 
 kind_bundler() {
     mkdir -p gem/lib app/vendor/cache
@@ -130,8 +130,26 @@ kind_deno() {
     echo 'import ms from "ms"; console.log(String(ms("2s")))' >app/main.ts
     gives deno "deno run --cached-only main.ts" 2000
 }
+kind_dotnet() {
+    echo '<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net8.0</TargetFramework>
+        </PropertyGroup></Project>' >app/shop.csproj
+    echo 'System.Console.Write(System.Environment.Version.Major);' >app/Program.cs
+    gives dotnet "dotnet out/shop.dll" 8
+}
+kind_mix() {
+    mkdir app/lib
+    echo 'defmodule A.MixProject do use Mix.Project; def project, do: [app: :a, version: "1.0.0", elixir: "~> 1.18"] end' >app/mix.exs
+    echo 'defmodule A do def say, do: IO.write("elixir") end' >app/lib/a.ex
+    gives elixir "_build/release/bin/a eval A.say" elixir
+}
+kind_gleam() {
+    mkdir app/src
+    printf 'name = "shop"\nversion = "1.0.0"\n' >app/gleam.toml
+    printf '%s\n' '@external(erlang, "io", "put_chars") fn say(text: String) -> Nil' 'pub fn main() { say("gleam") }' >app/src/shop.gleam
+    gives gleam "sh build/erlang-shipment/entrypoint.sh run" gleam
+}
 
-[ $# != 0 ] || set -- pnpm yarn berry bun uv poetry pdm bundler go cargo gradle deno
+[ $# != 0 ] || set -- pnpm yarn berry bun uv poetry pdm bundler go cargo gradle deno dotnet mix gleam
 for kind; do
     echo "$kind"
     rm -r app

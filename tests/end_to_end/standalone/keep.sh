@@ -21,11 +21,15 @@ expect 0 memories update a a.yaml
 contains "$err" "has written public/uploads/a b beside its code"
 inside 'echo second >public/uploads/c; echo rows >db.sqlite3; echo latest >db.sqlite3-wal'
 
+echo "an attempt that fails leaves no stale copy"
+expect 1 memories update a a.yaml --set 'workload.keep=[db.sqlite3]' --set 'workload.release=exit 1'
+inside 'echo later rows >db.sqlite3'
+
 echo "the key brings them back, with those of the running version and the shipped ones"
 configure "$worker" "$release" "keep: [public/uploads, db.sqlite3, later.db, .next/cache]" "cache: redis"
 expect 0 memories update a a.yaml
 echo "$err" | lacks "beside its code"
-equal "$(inside 'cat public/uploads/* db.sqlite3 ~/.kept/db.sqlite3-wal' | xargs)" "first second shipped rows latest"
+equal "$(inside 'cat public/uploads/* db.sqlite3 ~/.kept/db.sqlite3-wal' | xargs)" "first second shipped later rows latest"
 inside 'echo new >later.db; touch .next/cache/x; rm "public/uploads/a b"'
 
 echo "the cache has a password, which no argument shows"
