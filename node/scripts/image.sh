@@ -1,15 +1,14 @@
 #!/bin/bash
-# image.sh BASES SECRETS DOCKERFILE OPTION... - builds the working directory with podman, as a step of a build (node/updater/image.py)
+# image.sh BASES DOCKERFILE OPTION... - builds the working directory with podman, as a step of a build (node/updater/image.py)
 #
 # It leaves the image's files in .image/root, and what starts it in .image/config.json. BASES has archives of images.
-# SECRETS names variables.
 set -eo pipefail
-bases=$1 secrets=$2 dockerfile=$3
-shift 3
+bases=$1 dockerfile=$2
+shift 2
 [ "$(id -u)" != 0 ] || { echo "root builds no Dockerfile where it can't become another user"; exit 1; }
 export XDG_RUNTIME_DIR BUILDAH_ISOLATION=chroot
 # podman remembers this path, and needs a short one.
-XDG_RUNTIME_DIR=/tmp/memories-podman-$(cksum <<<"$HOME" | cut -d ' ' -f 1)
+XDG_RUNTIME_DIR=/dev/shm/memories-$(cksum <<<"$HOME" | cut -d ' ' -f 1)
 rm -rf "$XDG_RUNTIME_DIR"
 mkdir -m 700 "$XDG_RUNTIME_DIR"
 driver=overlay
@@ -33,11 +32,6 @@ mkdir -p "$settings/registries.conf.d"
 echo 'unqualified-search-registries = ["docker.io"]' >"$settings/registries.conf.d/hub.conf"
 podman info >/dev/null 2>&1 || driver=vfs
 
-# Given a variable, podman would mount a file of /dev/shm, whose flags it may not change.
-for name in $secrets; do
-    printf %s "${!name}" >"$XDG_RUNTIME_DIR/secret-$name"
-    set -- "$@" "--secret=id=$name,src=$XDG_RUNTIME_DIR/secret-$name"
-done
 for archive in "$bases"/*; do
     [ ! -e "$archive" ] || podman load --quiet --input "$archive"
 done

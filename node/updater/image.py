@@ -27,8 +27,8 @@ def image_step(node: Node, build: Build, tree: str) -> Step:
             f"build: there is no {build.dockerfile} in workload.directory; check the path and the ignore file")
     script = (pkgutil.get_data(__package__, "image.sh") or b"").decode()
     options = [f"--build-arg={name}" for name in {**(build.public or {}), **(build.environment or {})}]
-    words = ["bash", "-c", script, "image.sh", node.layout.builds + BASES, " ".join(build.secrets or {}),
-             build.dockerfile or "", *options]
+    options += [f"--secret=id={name},env={name}" for name in build.secrets or {}]
+    words = ["bash", "-c", script, "image.sh", node.layout.builds + BASES, build.dockerfile or "", *options]
     return Step([word.replace("%", "%%") for word in words], [EVERYTHING], [IMAGE], installs=True,
                 name=["image", build.dockerfile or ""])
 

@@ -68,7 +68,7 @@ def place_of(node: Node, path: str) -> str:
 def fill(node: Node, settings: Settings, path: str, *sources: str) -> None:
     is_file = path + "/" not in (settings.keep or []) and is_kept_file(path) and not any(map(os.path.isdir, sources))
     kind = "file" if is_file or any(map(os.path.isfile, [place_of(node, path), *sources])) else "directory"
-    run_for_application(node, f"keep: the preparation of {path}", "sh", "-c", FILL, kind, place_of(node, path), *sources)
+    run_for_application(node, f"keep: the filling of {path}", "sh", "-c", FILL, kind, place_of(node, path), *sources)
 
 
 def prepare_kept(node: Node, settings: Settings) -> None:

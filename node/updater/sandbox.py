@@ -26,7 +26,7 @@ COVER = ('while [ "$1" != -- ]; do [ ! -d "$1" ] || mount -n -t tmpfs -o mode=75
          'for name in passwd subuid subgid; do [ ! -e $name ] || [ ! -e /etc/$name ] || '
          'mount -n --bind "$0/$name" /etc/$name || exit; done && exec "$@"')
 # podman 4.3 can't mount a secret from a file system with other flags.
-PLAIN_MOUNT = 'mount -n -o remount,bind,dev,suid,relatime "$0"; exec "$@"'
+PLAIN_MOUNTS = 'mount -n -o remount,bind,dev,suid,relatime "$0"; mount -n -t tmpfs none /dev/shm; exec "$@"'
 # If memory runs out, the kernel ends the build, and not the version that serves.
 # Secrets come by the standard input, since all users can read a command's arguments.
 YIELD = ('{ echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null; umask 22; eval "$(cat)"; '
@@ -56,7 +56,7 @@ def confinements(layout: Layout, is_podman: bool) -> list[Confinement]:
     hidden += [str(parent) for parent in above if not parent.stat().st_mode & 1]
     drop = ["setpriv", f"--reuid={BUILDER}", f"--regid={BUILDER}", "--clear-groups"]
     drop += ["--no-new-privs"] * (not is_podman)
-    plain = ["sh", "-c", PLAIN_MOUNT, layout.builds] * is_podman
+    plain = ["sh", "-c", PLAIN_MOUNTS, layout.builds] * is_podman
     ways = [Confinement(["unshare", *cover, *hidden, "--", *plain, *drop], True),
             Confinement(drop, True,
                         "the build can read those files of the node that are open to all: it can't get namespaces")]
