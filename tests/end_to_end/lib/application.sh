@@ -32,6 +32,8 @@ needs_conda_forge() {
 # base_image FILE - an archive of a small Debian, by debootstrap; the machines' root file system is one already
 base_image() {
     machine_root
-    tar -C "$MEMORIES_MACHINE_ROOT/" -cf "$1" --exclude='./usr/share/[dlmz]*' --exclude=./usr/lib/systemd --exclude=./usr/lib/udev \
-        --exclude=./usr/lib/python3/dist-packages ./bin ./etc ./lib ./lib64 ./sbin ./usr
+    # shellcheck disable=SC2046 # a list of words
+    tar -C "$MEMORIES_MACHINE_ROOT/" -cf "$1" --exclude=./usr/share --exclude=systemd --exclude=udev --exclude=gconv \
+        --exclude='perl*' --exclude=dist-packages --exclude=__pycache__ --exclude='libapt*' --exclude=openssh \
+        ./bin ./etc $(cd "$MEMORIES_MACHINE_ROOT" && echo ./lib*) ./sbin ./usr
 }

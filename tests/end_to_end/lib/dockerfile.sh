@@ -66,7 +66,7 @@ echo "a broken build changes nothing; a rollback and a backup's copy build nothi
 echo 'RUN exit 7' >>app/Dockerfile
 expect 1 memories update a a.yaml
 contains "$err" "exit status 7"
-expect 0 memories rollback a
+expect 0 memories rollback a 1
 equal "$(get /)" "1 hello file"
 expect 0 memories backup a a.backup
 expect 0 memories delete a --yes
