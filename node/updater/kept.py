@@ -71,12 +71,18 @@ def fill(node: Node, settings: Settings, path: str, *sources: str) -> None:
     run_for_application(node, f"keep: the filling of {path}", "sh", "-c", FILL, kind, place_of(node, path), *sources)
 
 
-def prepare_kept(node: Node, settings: Settings) -> None:
-    """A new place gets the files that were written before the path was kept. Until the switch it is only a copy, which
-    the next attempt makes again. Every place gets the shipped files that it lacks."""
-    former, paths = node.state.settings, paths_of(settings)
-    for path in set(node.state.adopting) - set(paths_of(former)):
+def end_adoption(node: Node) -> None:
+    """The places that an update has filled without coming to its switch are only copies, and would grow stale."""
+    for path in set(node.state.adopting) - set(paths_of(node.state.settings)):
         run_for_application(node, "keep", "rm", "-rf", place_of(node, path), place_of(node, path) + "-wal")
+    with node.changing() as state:
+        state.adopting = {}
+
+
+def prepare_kept(node: Node, settings: Settings) -> None:
+    """A new place gets the files that were written before the path was kept; each one, the shipped files it lacks."""
+    former, paths = node.state.settings, paths_of(settings)
+    end_adoption(node)
     with node.changing() as state:
         state.adopting = {path: time.time_ns() for path in paths
                           if path not in paths_of(former) and not os.path.lexists(place_of(node, path))}

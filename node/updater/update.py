@@ -13,7 +13,7 @@ from .commands import run, run_tool
 from .executables import check_programs, check_start
 from .files import put_files
 from .gateway import end_drain, hold, prepare_certificates, prepare_control
-from .kept import prepare_kept, refuse_to_leave_behind, save_left_behind
+from .kept import end_adoption, prepare_kept, refuse_to_leave_behind, save_left_behind
 from .launchers import give_sockets, offer, restart, start_database
 from .layout import GATEWAY, Layout
 from .node import Node
@@ -200,6 +200,8 @@ class Update:
             started, overlaps = self.prepare()
         except Exception:
             self.versions.withdraw()
+            with suppress(Exception):
+                end_adoption(node)
             if former and not former.is_unreadable:
                 with suppress(Exception):
                     put_files(node, files_of(node, former))
@@ -209,8 +211,7 @@ class Update:
                 drop_saved_builds(node.layout.data, builds_to_save(node, node.state.settings))
         restarted, left = self.switch(overlaps)
         save_left_behind(node, former, settings)
-        with node.changing() as state:
-            state.adopting = {}
+        end_adoption(node)
         return {"done": True, "restarted": sorted({*started, *restarted}), "needs_restart": left,
                 **({"tools": node.state.tools} if node.state.tools else {}),
                 **({"overlapped": True} if overlaps else {}),

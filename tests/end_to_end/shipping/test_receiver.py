@@ -331,7 +331,10 @@ class Versions(Case):
         self.assertEqual(node.offer(settings(first))[1]["bundles"], [first.digest])
         self.assertEqual(node.send(first), [sha256(LARGE)])
         for bundle in first, third:
-            self.assertEqual(node.settle(settings(bundle), bundle), done("web"))
+            status, answer = node.settle(settings(bundle), bundle)
+            if bundle is first:
+                self.assertIn("has written lib/large, lib/small beside its code", answer.pop("warnings")[0])
+            self.assertEqual((status, answer), done("web"))
             self.assertEqual([(app / "lib" / name).read_bytes() for name in ("large", "small")], [LARGE, b"small"])
         wait_until(lambda: set(os.listdir(node.private / "objects")) == {*first.objects, *third.objects})
         for place in node.trees, node.private / "manifests":
