@@ -11,7 +11,6 @@
 
 #define KEY "config.workload.build"
 #define TIMEOUT_S 1800
-
 #define DOCKERFILE "dockerfile"
 
 /* What a kind of build needs of the distribution. python3-venv has no command: a host may have python3 without it. */

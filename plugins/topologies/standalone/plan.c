@@ -240,8 +240,8 @@ static void add_workload(struct wish *wish, json_object *bootstrap)
         add_service(wish, services, wish->workload, "workload");
     for (size_t i = 0; i < json_count(asked); i++)
         add_service(wish, services, json_at(asked, i), json_get_string(json_at(asked, i), "name"));
-    cache_add_service(wish->spec, wish->workload, services);
     database_add_service(wish->spec, wish->workload, services);
+    cache_add_service(wish->spec, wish->workload, services);
     if (wish->ships)
         shipment_add(wish->spec, wish->workload, bootstrap);
 }

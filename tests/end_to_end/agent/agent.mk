@@ -27,7 +27,7 @@ EXTRA_DIST += %D%/sequences/clients.py %D%/sequences/life.py %D%/sequences/machi
 	%D%/sequences/plan.py %D%/sequences/search.py %D%/sequences/subjects.py %D%/sequences/watch.py
 
 # Backups
-sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh %D%/lost_files.sh
+sanitized_tests += %D%/backups.sh %D%/backup_copies.sh %D%/backup_proofs.sh %D%/backup_runtime.sh %D%/lost_files.sh
 plain_tests += %D%/backup_cloud.sh %D%/stalled_disk.sh
 
 # Notices

@@ -11,7 +11,11 @@ refused() {
     expect 3 memories plan a.yaml
     contains "$err" "$2"
 }
-refused ruby python
+refused cobol python
+refused '{dockerfile: ../Dockerfile}' "expected a path below"
+refused '{dockerfile: Dockerfile, command: make}' "a Dockerfile takes the place of"
+refused '{language: node, tools: {perl: "5"}}' perl
+refused '{language: python, tools: {python: 3.10}}' python
 refused '{}' "expected language or command"
 refused '{language: node, output: x}' "there is no command that makes it"
 refused '{command: make, output: ./}' "expected a path below"
