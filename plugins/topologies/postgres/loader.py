@@ -15,6 +15,8 @@ from typing import NamedTuple, Optional
 CHUNK_BYTES = 1 << 18
 HEADING = re.compile(rb"-- (?:\w+ for )?Name: .*; Schema: (.*); Owner: (.*?)(?:; Tablespace: .*)?\n")
 SETTING = re.compile(rb"SET (\w+) = .*;\n")
+# PostgreSQL takes a parameter with a dot for the superuser's until the session has loaded its extension.
+ROUTINE_SETTING = re.compile(rb'    SET "(\w+\.[\w.]+)" TO ')
 # pg_dump doubles the quotes within a text, and never escapes them by a backslash.
 OPENING = re.compile(rb"""['"]|\$[A-Z_]*\$|--""")
 # These entries evaluate no code of their owner, and many of them need the superuser.
@@ -40,6 +42,8 @@ SELECT format('GRANT %s TO memories_restore', privilege) FROM (
     UNION SELECT format('REFERENCES ON %s', oid::regclass) FROM pg_class WHERE :'need' = 'FK CONSTRAINT'
         AND relkind IN ('r', 'p') AND NOT has_table_privilege(:'rolname', oid, 'REFERENCES')
         AND relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'
+    UNION SELECT format('SET ON PARAMETER %I', name) FROM regexp_split_to_table(:'parameters', ' ') name
+        WHERE name <> '' AND current_setting('server_version_num')::int >= 150000
 ) AS lacking (privilege) \gexec
 \connect - :"rolname"
 """
@@ -64,6 +68,7 @@ class Login(NamedTuple):
     owner: bytes
     schema: bytes
     need: bytes  # the type of the entries, if they need further privileges
+    parameters: bytes = b""  # those that a function or procedure sets
 
 
 class Session:
@@ -139,10 +144,22 @@ def copy_rows(dump: gzip.GzipFile) -> None:
     raise EOFError("it ends within a table's rows")
 
 
+def read_routine(dump: gzip.GzipFile, first: bytes, session: Session) -> bytes:
+    """Up to the end of its first statement, and so with all its settings."""
+    lines = [first]
+    while lines[-1] and not lines[-1].endswith(b";\n"):
+        lines.append(read_line(dump))
+    names = [setting[1] for setting in map(ROUTINE_SETTING.match, lines) if setting]
+    session.switch(session.login and session.login._replace(parameters=b" ".join(names)))
+    return b"".join(lines)
+
+
 def convert(dump: gzip.GzipFile) -> None:
     session = Session()
     while line := read_line(dump):
         session.prepare_for(line)
+        if line.startswith((b"CREATE FUNCTION ", b"CREATE PROCEDURE ")):
+            line = read_routine(dump, line, session)
         if line != b"CREATE ROLE postgres;\n":
             write(line)
         if line.startswith(b"COPY "):

@@ -42,6 +42,12 @@ CREATE FUNCTION own(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $body$ BEGI
     RETURN n;
 END $body$;
 CREATE FUNCTION atomic() RETURNS int BEGIN ATOMIC SELECT 1; SELECT 2; END;
+CREATE EXTENSION pg_trgm;
+SELECT similarity('loads', 'its library');
+CREATE FUNCTION search(word text DEFAULT '
+    SET "auto_explain.log_analyze" TO on') RETURNS bool LANGUAGE sql
+    SET pg_trgm.similarity_threshold = 0.2 SET work_mem = '8MB' SET pg_trgm.word_similarity_threshold = 0.3 AS 'SELECT true';
+CREATE PROCEDURE tuned() SET pg_trgm.similarity_threshold = 0.1 BEGIN ATOMIC SELECT 1; SELECT 2; END;
 CREATE DOMAIN checked int CHECK (own(VALUE) > 0);
 CREATE TABLE shared.notes (n checked REFERENCES shared.units, copy int GENERATED ALWAYS AS (own(1)) STORED, "two
 lines" citext, list checked[] DEFAULT '{1}');
@@ -76,6 +82,7 @@ without_keys() { sed -E '/^\\(un)?restrict /d'; }
 gzip -d <dump | without_keys >before
 pg_dumpall | without_keys | diff before -
 equal "$(sql app -c 'TABLE kept' -c "SELECT extowner::regrole FROM pg_extension WHERE extname = 'citext'" | xargs)" "1 app"
+equal "$(sql -c 'SELECT count(*) FROM pg_parameter_acl')" 0
 
 sed '/^COPY public/q' before | gzip >short
 expect 1 python3 "$loader" short
