@@ -35,5 +35,5 @@ base_image() {
     # shellcheck disable=SC2046 # a list of words
     tar -C "$MEMORIES_MACHINE_ROOT/" -cf "$1" --exclude=./usr/share --exclude=systemd --exclude=udev --exclude=gconv \
         --exclude='perl*' --exclude=dist-packages --exclude=__pycache__ --exclude='libapt*' --exclude=openssh \
-        ./bin ./etc $(cd "$MEMORIES_MACHINE_ROOT" && echo ./lib*) ./sbin ./usr
+        ./bin ./etc $(env -C "$MEMORIES_MACHINE_ROOT" find . -maxdepth 1 -name "lib*") ./sbin ./usr
 }

@@ -2,4 +2,5 @@
 # ranges.sh - the updater's readers of versions and of projects' files, and its mask for secrets
 . "${srcdir:-.}/tests/env.sh"
 cd "$test_dir"
-srcdir=$srcdir PYTHONPATH=$srcdir/node python3 -B "$srcdir/tests/end_to_end/shipping/test_ranges.py"
+export srcdir
+PYTHONPATH=$srcdir/node python3 -B "$srcdir/tests/end_to_end/shipping/test_ranges.py"
