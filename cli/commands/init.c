@@ -17,6 +17,8 @@
 #define IGNORE_FILE ".memoriesignore"
 /* Leaves room for the name of an environment. */
 #define NAME_BYTES_MAX 40
+/* An ignore file may have twice as much. */
+#define NESTED_BYTES_MAX (32u << 10)
 
 /* ---- Guessing ---- */
 
@@ -35,6 +37,26 @@ static const char *guess_name(struct project *project)
     return length ? project_format(project, "%.*s", length - (name[length - 1] == '-'), name) : "app";
 }
 
+/* The lines of each .gitignore below the top, as the top would have them. */
+static const char *nested_ignore_lines(struct project *project)
+{
+    const char *all = "";
+    json_object *files = rules_find_all(project, "**/.gitignore");
+    for (size_t i = 0; i < json_count(files); i++) {
+        const char *file = json_get_string(json_at(files, i), "file"), *text = project_read(project, file);
+        for (const char *line; strlen(all) < NESTED_BYTES_MAX && (line = project_next_line(project, &text));) {
+            const char *pattern = line + (*line == '!'), *slash = strchr(pattern, '/');
+            if (*pattern && *line != '#')
+                all = project_format(project, "%s%s/%s%s%s\n", all, *line == '!' ? "!" : "",
+                                     json_get_string(json_at(files, i), "folder"), slash && slash[1] ? "" : "**/",
+                                     pattern + (*pattern == '/'));
+        }
+        if (strlen(all) >= NESTED_BYTES_MAX)
+            project_say(project, file, "not all of it is in " IGNORE_FILE ", which would be too long");
+    }
+    return all;
+}
+
 /* These two return the configuration, which the project owns, or NULL. */
 
 static json_object *of_workload(struct project *project)
@@ -44,9 +66,9 @@ static json_object *of_workload(struct project *project)
     project_set(project, NULL, "directory", ".");
     guess_variables(project);
     const char *ignored = project_format(
-        project, "# What is not shipped to the node, in the notation of .gitignore\n%s\n/" CONFIGURATION "\n%s",
+        project, "# What is not shipped to the node, in the notation of .gitignore\n%s\n%s/" CONFIGURATION "\n%s",
         rules_hold(project, "$copies_gitignore") ? project_read(project, ".gitignore") : "",
-        json_get_string(project->variables, "ignored") ?: "");
+        nested_ignore_lines(project), json_get_string(project->variables, "ignored") ?: "");
     if (!project_add_file(project, IGNORE_FILE, ignored))
         project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
     json_object *file = project_keep(project, json_object_new_object());

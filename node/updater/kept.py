@@ -98,7 +98,7 @@ def prepare_kept(node: Node, settings: Settings) -> None:
 
 def kept_as(file: str, paths: list[str]) -> str:
     """The one of the paths that has the file; or empty."""
-    return next((path for path in paths if file.startswith(path + "/") or re.sub("-(wal|shm)$", "", file) == path), "")
+    return next((path for path in paths if file.startswith(path + "/") or file.removesuffix("-wal") == path), "")
 
 
 def find_written(node: Node, former: Settings, settings: Settings) -> list[str]:
@@ -113,7 +113,7 @@ def find_written(node: Node, former: Settings, settings: Settings) -> list[str]:
     def counts(path: str) -> bool:
         is_built = any(os.path.lexists(f"{node.layout.builds}{key}/{path}") for key in known.builds)
         is_transient = TRANSIENT.fullmatch(os.path.basename(path)) or is_built and path not in shipped
-        return not is_transient or bool(kept_as(path, kept))
+        return not path.endswith("-shm") and (not is_transient or bool(kept_as(path, kept)))
 
     for parent, directories, names in os.walk(former.tree):
         place = (parent + "/")[len(former.tree) + 1:]
@@ -146,8 +146,19 @@ def is_left_behind(node: Node, file: str, former: Settings, paths: list[str]) ->
     """In a path that is now kept: if the place has another file of this name, as when it has changed since its copy."""
     if not (path := kept_as(file, paths)):
         return True
-    has_changed = os.lstat(f"{former.tree}/{file}").st_mtime_ns > node.state.adopting.get(path, 0)
-    return has_changed and os.path.lexists(place_of(node, re.sub("-(wal|shm)$", "", file)))
+    with suppress(FileNotFoundError):
+        has_changed = os.lstat(f"{former.tree}/{file}").st_mtime_ns > node.state.adopting.get(path, 0)
+        return has_changed and os.path.lexists(place_of(node, file.removesuffix("-wal")))
+    return False
+
+
+def refuse_stale_copies(node: Node, settings: Settings, occasion: Occasion) -> None:
+    """Just before the switch. A database that is written to while it is copied would lose rows."""
+    former, paths = node.state.settings, list(node.state.adopting)
+    written = find_written(node, former, settings) if paths and not occasion.may_lose_data else []
+    changed = [file for file in written if kept_as(file, paths) and is_left_behind(node, file, former, paths)]
+    require(not changed, describe(changed) + " since the copy for workload.keep was made; update again while nothing "
+            "writes there, or with --allow-data-loss")
 
 
 def save_left_behind(node: Node, former: Settings, settings: Settings) -> None:
@@ -165,5 +176,6 @@ def save_left_behind(node: Node, former: Settings, settings: Settings) -> None:
         return node.warn(f"files that the application has written beside its code are still in {former.tree}: "
                          + (f"{failure.message}: {failure.output}" if isinstance(failure, Refusal) else str(failure)))
     if left:
-        node.warn(f"{describe(left)}, which the new version does not have. Copies are in %d/{LEFT_BEHIND}; a path that "
-                  "is added to workload.keep gets them back")
+        are_kept = all(kept_as(file, paths) for file in left)
+        advice = "" if are_kept else "; a path that is added to workload.keep gets them back"
+        node.warn(f"{describe(left)}, which the new version does not have. Copies are in %d/{LEFT_BEHIND}{advice}")

@@ -13,7 +13,7 @@ from .commands import run, run_tool
 from .executables import check_programs, check_start
 from .files import put_files
 from .gateway import end_drain, hold, prepare_certificates, prepare_control
-from .kept import end_adoption, prepare_kept, refuse_to_leave_behind, save_left_behind
+from .kept import end_adoption, prepare_kept, refuse_stale_copies, refuse_to_leave_behind, save_left_behind
 from .launchers import give_sockets, offer, restart, start_database
 from .layout import GATEWAY, Layout
 from .node import Node
@@ -163,6 +163,7 @@ class Update:
         for name, program in wanted.items():
             check_start(node, settings, program.command[0], name, program.directory or node.layout.data)
         overlaps = self.try_new_version(wanted)
+        refuse_stale_copies(node, settings, self.occasion)
         self.store_settings()
         return started, overlaps
 

@@ -36,6 +36,8 @@ echo nightly >app/.nvmrc
 expect 1 memories update a a.yaml --secret token=token
 contains "$err" "'nightly' in .nvmrc is not a version of node"
 rm app/.nvmrc
+expect 1 memories update a a.yaml --secret token=token --set workload.build.mirrors.conda_forge=file:///nonexistent
+contains "$err" "can't read the channel file:///nonexistent"
 
 echo "the project's version; only the installation gets the secret, and only the script the public variable"
 expect 0 memories update a a.yaml --secret token=token
