@@ -22,7 +22,8 @@ contains "$err" "has written public/uploads/a b beside its code"
 inside 'echo second >public/uploads/c; echo rows >db.sqlite3; echo latest >db.sqlite3-wal'
 
 echo "an attempt that fails leaves no stale copy"
-expect 1 memories update a a.yaml --set 'workload.keep=[db.sqlite3]' --set 'workload.release=echo latest >"%c/app/db.sqlite3-wal"'
+expect 1 memories update a a.yaml --set 'workload.keep=[db.sqlite3, public]' \
+    --set 'workload.release=echo latest >"%c/app/db.sqlite3-wal"'
 contains "$err" "has written db.sqlite3-wal beside its code since the copy"
 inside 'echo later rows >db.sqlite3'
 
