@@ -85,7 +85,7 @@ def prepare_kept(node: Node, settings: Settings) -> None:
     end_adoption(node)
     with node.changing() as state:
         state.adopting = {path: time.time_ns() for path in paths
-                          if path not in paths_of(former) and not os.path.lexists(place_of(node, path))}
+                          if not kept_as(path + "/", paths_of(former)) and not os.path.lexists(place_of(node, path))}
     written = find_written(node, former, settings) if node.state.adopting else []
     for path in paths:
         running = [f"{former.tree}/{path}"] if any(kept_as(each, [path]) for each in written) else []
