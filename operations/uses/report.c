@@ -126,11 +126,31 @@ int uses_report(struct session *session, json_object *status, memories_error **e
 
 /* ---- While the used one is changed ---- */
 
-static void warn_of_user(struct session *session, const char *id)
+static json_object *ids_used_by(json_object *record)
 {
-    AUTO_JSON json_object *user = find_record(session->context, id, NULL);
-    json_object *ids = json_get(uses_get(record_spec(user), "used"), "ids");
-    const char *name = record_name(user) ? record_name(user) : id;
+    return json_get(uses_get(record_spec(record), "used"), "ids");
+}
+
+/* Users on this machine need no rule, so the spec does not know them. */
+json_object *uses_find_users(struct session *used)
+{
+    struct store *store = context_store(used->context, NULL);
+    AUTO_JSON json_object *records = store ? store_deployment_list(store, true, NULL) : NULL;
+    AUTO_JSON json_object *ids = json_name_set(records, "id"), *users = json_object_new_array();
+    if (!ids || json_set_all(ids, uses_get(record_spec(used->record), "users")))
+        return NULL;
+    json_each_member(ids, id, unused) {
+        AUTO_JSON json_object *user = find_record(used->context, id, NULL);
+        if (json_has_string(ids_used_by(user), used->id) && json_add(users, json_ref(user)))
+            return NULL;
+    }
+    return STEAL(users);
+}
+
+static void warn_of_user(struct session *session, json_object *user)
+{
+    json_object *ids = ids_used_by(user);
+    const char *name = record_name(user) ? record_name(user) : record_id(user);
     bool runs = record_has_goal(session->record, "running");
     for (size_t i = 0; i < json_count(ids); i++) {
         if (!text_equals(json_string_at(ids, i), session->id))
@@ -144,19 +164,13 @@ static void warn_of_user(struct session *session, const char *id)
     }
 }
 
-/* Users on this machine need no rule, so the spec does not know them. */
 int uses_warn_of_users(struct session *session, memories_error **error)
 {
     (void)error;
-    json_object *spec = record_spec(session->record), *admitted = uses_get(spec, "users");
-    if (!json_get(spec, "client_ports") || session->reason == FOR_DEPLOY)
+    if (!json_get(record_spec(session->record), "client_ports") || session->reason == FOR_DEPLOY)
         return 0;
-    json_each_member(admitted, id, blocks)
-        warn_of_user(session, id);
-    struct store *store = context_store(session->context, NULL);
-    AUTO_JSON json_object *records = store ? store_deployment_list(store, true, NULL) : NULL;
-    for (size_t i = 0; i < json_count(records); i++)
-        if (!json_get(admitted, record_id(json_at(records, i))))
-            warn_of_user(session, record_id(json_at(records, i)));
+    AUTO_JSON json_object *users = uses_find_users(session);
+    for (size_t i = 0; i < json_count(users); i++)
+        warn_of_user(session, json_at(users, i));
     return 0;
 }

@@ -13,6 +13,8 @@ int uses_enter(struct session *session, memories_error **error);
 int uses_leave(struct session *session, memories_error **error);
 /* A step too: names the users that a change, a stop or the deletion cuts off. */
 int uses_warn_of_users(struct session *session, memories_error **error);
+/* The records of the deployments that use this one, as far as this machine has them. NULL without memory. */
+json_object *uses_find_users(struct session *used);
 /* Whether the firewall in the other's record lacks one of the nodes' addresses. */
 bool uses_is_shut_out(struct session *session, json_object *other);
 /* Adds "uses" to a status, and warnings of those that the programs may not reach any more. */

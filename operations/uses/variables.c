@@ -80,6 +80,22 @@ static int add_variables(json_object *all, json_object *variables, const char *n
     return 0;
 }
 
+/* All users of a database have the same role, so a second environment or a copy would migrate the first one's data. */
+static int warn_of_sharing(const struct blueprint *blueprint, struct session *other, const char *name)
+{
+    if (!json_get(record_spec(other->record), "client_ports") ||
+        json_has_string(json_get(json_get(blueprint->request, "used"), "ids"), other->id))
+        return 0;
+    AUTO_JSON json_object *users = uses_find_users(other);
+    json_object *user = json_at(users, 0);
+    if (!user)
+        return !users;
+    AUTO_FREE char *text = text_format("%s uses %s already, and both will work on the same data, also by `release`; "
+                                       "if they must not, give each a deployment of its own to use",
+                                       record_name(user) ? record_name(user) : record_id(user), name);
+    return notes_warn(blueprint->notes, WHERE, text);
+}
+
 static int read_one(const struct reading *reading, const char *name, memories_error **error)
 {
     AUTO_SESSION struct session *other = open_used(reading->blueprint->others, name, error);
@@ -101,7 +117,8 @@ static int read_one(const struct reading *reading, const char *name, memories_er
     json_object *file = json_add_new_object(json_ensure_array(reading->used, "files"));
     int failed = json_set_string(file, "path", path) || json_set_string(file, "content", authority) ||
                  json_add_string(json_ensure_array(reading->used, "names"), name) ||
-                 json_add_string(json_ensure_array(reading->used, "ids"), other->id);
+                 json_add_string(json_ensure_array(reading->used, "ids"), other->id) ||
+                 warn_of_sharing(reading->blueprint, other, name);
     return failed ? error_no_memory(error) : 0;
 }
 

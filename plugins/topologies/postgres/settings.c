@@ -152,6 +152,9 @@ static int32_t plan_parameters(struct spec *spec, json_object *parameters, json_
         spec->failed |= json_set_int(own, "tcp_keepalives_idle", KEEP_ALIVE_S);
     if (!parameters)
         return MEMORIES_OK;
+    if (json_says(parameters, "wal_level", "logical"))
+        spec_warn(spec, "logical replication slots are lost at each failover and switchover, and so at each update "
+                        "that restarts the nodes; their readers then miss changes");
     json_object_object_foreach(parameters, name, value) {
         int32_t code = check_parameter(spec->call, parameters, name);
         if (code)

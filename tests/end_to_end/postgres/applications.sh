@@ -25,7 +25,16 @@ memories run shop -- pg_dump --no-owner --no-acl >shop.sql </dev/null
 eval "$(memories env db)"
 expect 0 psql --quiet --single-transaction --set ON_ERROR_STOP=1 --file shop.sql
 expect 0 memories update shop --set workload.database=null --set 'uses=[db]'
+echo "$err" | lacks "the same data"
 equal "$(sql_of shop 'TABLE orders')" '1|tea'
+
+echo "a second user is warned that it shares the data, and a reader of changes that its slot does not last"
+echo '{name: staging, topology: standalone, config: {uses: [db], workload: {command: [sleep, "9"]}}}' >staging.yaml
+expect 0 memories plan staging.yaml
+contains "$err" "shop uses db already, and both will work on the same data"
+memories plan shop --set workload.environment.A=b 2>&1 | lacks "the same data"
+expect 0 memories plan db --set postgres.parameters.wal_level=logical
+contains "$err" "logical replication slots are lost"
 
 expect 0 memories action db switchover
 equal "$(sql_of shop "INSERT INTO orders (item) VALUES ('milk') RETURNING id")" 2
