@@ -157,11 +157,14 @@ int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootst
 {
     static const char *const keys[] = { "static", "keep", "build" };
     json_object *shipment = json_get(bootstrap, "shipment");
-    for (size_t i = 0; i < ARRAY_COUNT(keys); i++)
-        if (json_get(workload, keys[i]) && !json_get(workload, "directory"))
+    bool has_directory = json_get(workload, "directory");
+    for (size_t i = 0; !has_directory && i < ARRAY_COUNT(keys); i++)
+        if (json_get(workload, keys[i]))
             return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.workload.%s", keys[i]),
                                "add workload.directory, as in directory: .", "there is no directory to %s",
                                i ? keys[i] : "serve");
+    if (!has_directory)
+        return MEMORIES_OK;
     spec->failed |= json_take_members(shipment, workload, (const char *const[]){ "static", "keep", NULL });
     int32_t code = check_path(spec, json_get_string(workload, "static"), 0, "config.workload.static");
     for (size_t i = 0; !code && i < json_count(json_get(workload, "keep")); i++) {
