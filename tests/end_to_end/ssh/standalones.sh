@@ -55,7 +55,7 @@ echo "a login changes, when the former one works no longer"
 on_host 1 "mv /etc/sudoers.d/admin /tmp"
 sed -i s/admin@// shop.yaml
 expect 0 memories update shop shop.yaml
-equal "$(memories exec shop -- paste -sd, released)" shop,two
+equal "$(memories exec shop -- paste -sd, released)" shop,two,two # after the rollback, this is an update back to earlier files
 on_host 1 "mv /tmp/admin /etc/sudoers.d"
 
 echo "a stopped neighbour keeps its ports"
