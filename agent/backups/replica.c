@@ -80,8 +80,9 @@ static bool needs_runtime(json_object *workload)
     static const char *const languages[] = { "deno", "dotnet", "elixir", "gleam", "java", "ruby", NULL };
     json_object *build = json_get_object(workload, "build");
     const char *language = build ? json_get_string(build, "language") : json_get_string(workload, "build");
-    return (json_get(build, "tools") || (language && text_is_listed(language, languages))) &&
-           (!json_get(workload, "static") || json_get(workload, "services"));
+    bool runs_code = !json_get(workload, "static") || json_get(workload, "services") || json_get(workload, "jobs") ||
+                     json_get(workload, "release");
+    return runs_code && (json_get(build, "tools") || (language && text_is_listed(language, languages)));
 }
 
 /* Its files are still restored, and its database is loaded. */

@@ -150,9 +150,9 @@ class Settings:
 
     @property
     def runs_code(self) -> bool:
-        """A static site alone needs nothing of what has built it."""
+        """A static site alone needs nothing of what has built it. `commands` get no tools."""
         own = [name for name in self.services if not name.startswith("memories-")]
-        return bool(not self.static or own[1:] or self.jobs or self.release or self.commands)
+        return bool(not self.static or own[1:] or self.jobs or self.release)
 
     @property
     def bundles(self) -> list[str]:

@@ -17,3 +17,13 @@ wait_until 120 events_have a "its data were restored on this machine, without th
 agent_stop
 equal "$(get /page)" shipped
 expect 0 memories delete a
+
+echo "a static site comes from its backup without the tools that have built it"
+[ -x /usr/sbin/nginx ] || skip "nginx is not installed"
+configure "build: {tools: {uv: latest}, command: 'uv --version >index.html'}" "static: ."
+expect 0 memories deploy a.yaml
+expect 0 memories backup a a.backup
+expect 0 memories delete a
+expect 0 memories deploy --from a.backup --set workload.build.mirrors.conda_forge=file:///nonexistent
+contains "$(get /)" "uv "
+expect 0 memories delete a
