@@ -17,7 +17,7 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
                                WORDS_NONE, 0 },
     [OPTION_KEEP_ON_FAILURE] = { "keep-on-failure", NULL, "if it fails, keep what was created, to look at it",
                                  WORDS_NONE, 'k' },
-    [OPTION_ALLOW_DATA_LOSS] = { "allow-data-loss", NULL, "also replace nodes that hold data; their data are lost",
+    [OPTION_ALLOW_DATA_LOSS] = { "allow-data-loss", NULL, "go on although data are lost, as of nodes that are replaced",
                                  WORDS_NONE, 0 },
     [OPTION_FORGET] = { "forget", NULL, "give up what can't be deleted, and name what may be left of it", WORDS_NONE,
                         0 },
@@ -80,6 +80,10 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
                                  WORDS_FILE, 0 },
     [OPTION_CA] = { "ca", NULL, "give it a new certificate authority too: nothing signed before is accepted any more",
                     WORDS_NONE, 0 },
+    [OPTION_PASSWORDS] = { "passwords", NULL, "give a database new passwords instead, and update its users", WORDS_NONE,
+                           0 },
+    [OPTION_CUT_OFF] = { "cut-off", NULL, "with --passwords: go on without users that can't be updated", WORDS_NONE,
+                         0 },
     [OPTION_STATE_PASSPHRASE_FILE] = { "passphrase-file", "FILE",
                                        "read the passphrase from this file; for rekey, the new one", WORDS_FILE, 0 },
     [OPTION_EXEC_NODE] = { "node", "NAME", "on this node (default: the first one that runs)", WORDS_NODE, 0 },
@@ -134,7 +138,7 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-const struct option_set added_options[] = { { OPTION(FROM_CACHE) },
+const struct option_set added_options[] = { { OPTION(FROM_CACHE), OPTION(PASSWORDS), OPTION(CUT_OFF) },
                                             { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY),
                                               OPTION(CONSOLE), OPTION(ENV) },
                                             { OPTION(REVEAL_VALUES) },

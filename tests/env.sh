@@ -153,7 +153,7 @@ delete_deployments() {
     [ -e "$MEMORIES_STATE_DIR/memories.db" ] || return 0
     listed=$(memories list --json) || { fail "can't list what is left in $MEMORIES_STATE_DIR"; keeps_test_dir=yes; }
     for id in $(printf '%s' "$listed" | grep -o '"id":"[^"]*"' | cut -d '"' -f 4); do
-        memories --quiet delete "$id" >/dev/null && continue
+        memories --quiet delete "$id" --allow-data-loss >/dev/null && continue
         echo "left behind: $id in $MEMORIES_STATE_DIR" >&2
         test_status=1 keeps_test_dir=yes
     done

@@ -289,11 +289,14 @@ int run_rotate(struct program *program)
 {
     memories_error *error = NULL;
     struct memories_rotate_options options = MEMORIES_ROTATE_OPTIONS_INIT;
-    options.flags = program_has(program, OPTION_CA) ? MEMORIES_ROTATE_AUTHORITY : 0;
+    bool has_passwords = program_has(program, OPTION_PASSWORDS);
+    options.flags = (program_has(program, OPTION_CA) ? MEMORIES_ROTATE_AUTHORITY : 0) |
+                    (has_passwords ? MEMORIES_ROTATE_PASSWORDS : 0) |
+                    (program_has(program, OPTION_CUT_OFF) ? MEMORIES_ROTATE_CUT_OFF : 0);
     work_begin(program);
     memories_deployment *deployment =
         memories_rotate(program->context, program->settings.arguments[0], &options, work_flags(program), &error);
-    return work_finish(program, deployment, "Rotated the keys of", error);
+    return work_finish(program, deployment, has_passwords ? "Rotated the passwords of" : "Rotated the keys of", error);
 }
 
 int run_stop(struct program *program)

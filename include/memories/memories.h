@@ -465,11 +465,16 @@ MEMORIES_API char *memories_plan_heal(memories_context *context, const char *id,
  * old one's key is lost, as after memories_recover, all nodes get new certificates at the same time, and the cluster
  * pauses. */
 #define MEMORIES_ROTATE_AUTHORITY 1u
+/* In place of keys and certificates: gives a database new passwords, and updates the deployments that use it. It fails
+ * with MEMORIES_CONFLICT at one that can't be updated, and the next such call goes on from there. Since 1.4. */
+#define MEMORIES_ROTATE_PASSWORDS 2u
+/* With that: goes on without such a user, which can't connect until it is updated. Since 1.4. */
+#define MEMORIES_ROTATE_CUT_OFF 4u
 
 /* Start from MEMORIES_ROTATE_OPTIONS_INIT. Since 1.2. */
 struct memories_rotate_options {
     uint32_t size;  /* sizeof(struct memories_rotate_options) */
-    uint32_t flags; /* MEMORIES_ROTATE_AUTHORITY, or 0 */
+    uint32_t flags; /* MEMORIES_ROTATE_…, or 0 */
 };
 /* The defaults. */
 #define MEMORIES_ROTATE_OPTIONS_INIT              \

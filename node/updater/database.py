@@ -1,4 +1,4 @@
-"""What node/postgresql.py can't do under its own account: getting its files back, and making its clients wait."""
+"""What node/postgresql can't do under its own account: getting its files back, and making its clients wait."""
 import os
 import socket
 import stat
@@ -10,6 +10,12 @@ from typing import Callable
 from .base import last_lines, try_to_write
 from .layout import DATABASE, Layout
 from .node import Node
+from .processes import Program
+
+
+def relay_port(program: Program) -> int:
+    """If the service only leads to a cluster of `uses`; else 0."""
+    return int(program.environment["PGPORT"]) if "relay" in program.command else 0
 
 
 def give_database(node: Node) -> None:
@@ -44,21 +50,24 @@ def keep_postgresql(layout: Layout) -> None:
         try_to_write(path, b'APT::NeverAutoRemove:: "^postgresql-";\n')
 
 
-def database_answers(layout: Layout) -> bool:
+def database_answers(node: Node) -> bool:
     """Sends the StartupMessage of PostgreSQL's protocol 3.0. One that starts or stops answers with the code 57P03."""
+    if (program := node.processes.programs.get(DATABASE)) and relay_port(program):
+        with socket.socket() as connection:  # the programs start also while the cluster is away
+            return not connection.connect_ex(("127.0.0.1", relay_port(program)))
     parameters = b"user\0app\0\0"
     with suppress(OSError), socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(5)
-        connection.connect(layout.database_sockets + "/.s.PGSQL.5432")
+        connection.connect(node.layout.database_sockets + "/.s.PGSQL.5432")
         connection.sendall(struct.pack("!IHH", 8 + len(parameters), 3, 0) + parameters)
         answer = connection.recv(4096)
         return bool(answer) and b"\0C57P03\0" not in answer
     return False
 
 
-def await_database(layout: Layout, goes_on: Callable[[], bool]) -> bool:
+def await_database(node: Node, goes_on: Callable[[], bool]) -> bool:
     """Returns False when `goes_on` does."""
-    while DATABASE in layout.users and not database_answers(layout):
+    while DATABASE in node.layout.users and not database_answers(node):
         if not goes_on():
             return False
         time.sleep(0.1)

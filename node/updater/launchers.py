@@ -51,7 +51,7 @@ def serve_launcher(node: Node, name: str, listener: socket.socket) -> None:
             if name == DATABASE:
                 give_database(node)
             elif program.stops_before == DATABASE:
-                await_database(node.layout, lambda: table.running[name].is_alive())
+                await_database(node, lambda: table.running[name].is_alive())
             connection.settimeout(10)
             connection.sendall(marshal.dumps(launch_of(node.layout, program)))
 
@@ -120,7 +120,8 @@ def start_database(node: Node, wanted: dict[str, Program]) -> None:
     """Waits until the database answers, however long it takes to load a backup; but not if it keeps ending."""
     if DATABASE not in wanted:
         return
-    node.processes.offer({**node.processes.programs, DATABASE: wanted[DATABASE]})
+    if outdated := offer(node, {**node.processes.programs, DATABASE: wanted[DATABASE]}).get(DATABASE):
+        restart(node, {DATABASE: outdated})
     seen, alive_at = set(), time.monotonic()
 
     def goes_on() -> bool:
@@ -130,5 +131,5 @@ def start_database(node: Node, wanted: dict[str, Program]) -> None:
             alive_at = time.monotonic() if process.is_alive() else alive_at
         return len(seen) < 4 and time.monotonic() < alive_at + 40
 
-    if not await_database(node.layout, goes_on):
+    if not await_database(node, goes_on):
         raise Refusal(422, "the database does not start", database_output(node.layout))

@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 
 from .base import digest_of, parse, require
 from .container import IMAGE, Entry
+from .database import relay_port
 from .languages import LANGUAGES, TOOLS, tools_in
 from .layout import BUILDER, CACHE, DATABASE, GATEWAY
 from .manifest import entries
@@ -117,7 +118,9 @@ def stamped_programs(node: Node, settings: Settings) -> dict[str, Program]:
 def programs_of(node: Node, settings: Settings) -> dict[str, Program]:
     programs = stamped_programs(node, settings)
     if database := programs.get(DATABASE):  # Nothing of the application concerns it.
-        programs[DATABASE] = replace(database, stamp=DATABASE)
+        asked = json.loads(database.environment.get("MEMORIES_POSTGRES", "{}"))
+        is_plain = set(asked) <= {"memory_divisor"} and not relay_port(database)
+        programs[DATABASE] = replace(database, stamp=DATABASE if is_plain else digest_of([database.command, asked]))
     if cache := programs.get(CACHE):
         programs[CACHE] = replace(cache, stamp=digest_of([cache.command, cache.environment]))
     if overlap := settings.overlap:

@@ -105,7 +105,7 @@ class Timetable:
         """After a boot the services get their start period first: a job that is caught up may need the database."""
         node = self.node
         ready_at = time.monotonic() + node.state.settings.jobs_wait_s
-        await_database(node.layout, lambda: bool(self.rows) and time.monotonic() < ready_at + DATABASE_WAIT_S)
+        await_database(node, lambda: bool(self.rows) and time.monotonic() < ready_at + DATABASE_WAIT_S)
         while True:
             self.has_news.clear()
             now = time.time()

@@ -15,7 +15,7 @@ from .files import put_files
 from .gateway import end_drain, hold, prepare_certificates, prepare_control
 from .kept import end_adoption, prepare_kept, refuse_stale_copies, refuse_to_leave_behind, save_left_behind
 from .launchers import give_sockets, offer, restart, start_database
-from .layout import GATEWAY, Layout
+from .layout import DATABASE, GATEWAY, Layout
 from .node import Node
 from .overlap import Versions, needs_hold
 from .processes import Program
@@ -206,6 +206,8 @@ class Update:
             if former and not former.is_unreadable:
                 with suppress(Exception):
                     put_files(node, files_of(node, former))
+                    if node.processes.programs.get(DATABASE) != programs_of(node, former).get(DATABASE):
+                        start_database(node, programs_of(node, former))
             raise
         finally:
             if node.state.settings:

@@ -36,6 +36,7 @@ struct blueprint {
     json_object *replaced, *given_up;
     /* Where the deployments of config.uses are to be read now, and what reads them (uses_read_again); or NULL. */
     memories_context *others;
+    const char *name; /* with it: this deployment's, or NULL; borrowed */
     int (*read_used)(struct blueprint *blueprint, const struct plugin *provider, memories_error **error);
     /* Borrowed, for used.h. The caller sets the spec on record, if `earlier` may be a former one. */
     json_object *present;

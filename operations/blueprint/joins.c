@@ -28,11 +28,15 @@ static int add_one(json_object *joined, json_object *record, const char *name)
 
 json_object *joins_complete(const struct plugin *topology, const struct plugin *provider, json_object *config)
 {
-    json_object *used = uses_names(topology, config);
+    json_object *used = uses_entries(topology, config);
     if (!json_count(used) || !json_get_bool(provider->description, "joins", false))
         return config ? json_ref(config) : json_object_new_object();
     AUTO_JSON json_object *copy = json_copy(config);
-    return json_add_missing(json_ensure_array(json_ensure_object(copy, "network"), "join"), used) ? NULL : STEAL(copy);
+    json_object *names = json_set_new_array(copy, "uses"); /* a provider gets only these */
+    for (size_t i = 0; i < json_count(used); i++)
+        if (json_add_string(names, uses_entry_name(json_at(used, i))))
+            return NULL;
+    return json_add_missing(json_ensure_array(json_ensure_object(copy, "network"), "join"), names) ? NULL : STEAL(copy);
 }
 
 int joins_add(json_object *request, memories_context *context, json_object *config, memories_error **error)

@@ -7,9 +7,14 @@
 #include "core/base/secret.h"
 #include "operations/record/find.h"
 
-json_object *uses_names(const struct plugin *topology, json_object *config)
+json_object *uses_entries(const struct plugin *topology, json_object *config)
 {
     return topology && json_get(topology->description, "used_files") ? json_get_array(config, "uses") : NULL;
+}
+
+const char *uses_entry_name(json_object *entry)
+{
+    return json_object_get_string(json_get(entry, "name") ? json_get(entry, "name") : entry);
 }
 
 json_object *uses_get(json_object *spec, const char *member)
@@ -32,31 +37,46 @@ static int note(json_object *spec, const char *member, json_object *value)
     return value && json_set(json_ensure_object(spec, USES), member, json_ref(value));
 }
 
-/* One that was deleted while this deployment was busy has left its addresses behind. If this one is shared, a user may
- * be on record on another machine only. */
-static bool is_gone(const struct blueprint *blueprint, const char *user)
+bool uses_is_gone(memories_context *context, const char *user)
 {
-    if (!blueprint->others)
-        return false;
     AUTO_ERROR memories_error *problem = NULL;
-    AUTO_JSON json_object *record = find_record(blueprint->others, user, &problem);
-    struct store *store = record ? NULL : find_store_of_deleted(blueprint->others, user, NULL);
+    AUTO_JSON json_object *record = find_record(context, user, &problem);
+    struct store *store = record ? NULL : find_store_of_deleted(context, user, NULL);
     AUTO_JSON json_object *trail = store ? store_audit_list(store, user, STORE_ALL, NULL) : NULL;
     return memories_error_code(problem) == MEMORIES_NOT_FOUND && json_count(trail);
+}
+
+/* One that was deleted while this deployment was busy has left its entry behind. */
+static int note_users(const struct blueprint *blueprint, json_object *present, const char *member)
+{
+    AUTO_JSON json_object *users = json_object_new_object();
+    json_each_member(uses_get(present, member), id, entry) {
+        if (!(blueprint->others && uses_is_gone(blueprint->others, id)) && json_set(users, id, json_ref(entry)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return note(blueprint->spec, member, uses_get(present, member) ? users : NULL);
+}
+
+int uses_add_tokens(json_object *spec)
+{
+    json_each_member(uses_get(spec, "passwords"), member, generation) {
+        AUTO_FREE char *name = text_format("passwords-%d", json_object_get_int(generation));
+        json_object *tokens = json_ensure_array(spec, "tokens");
+        if (!name || (!json_has_string(tokens, name) && json_add_string(tokens, name)))
+            return MEMORIES_NO_MEMORY;
+    }
+    return 0;
 }
 
 int uses_note(struct blueprint *blueprint)
 {
     json_object *present = blueprint->present ? blueprint->present : blueprint->earlier;
     json_object *used = json_get(blueprint->request, "used");
-    AUTO_JSON json_object *ever = json_object_new_array(), *users = json_object_new_object();
-    json_each_member(uses_get(present, "users"), id, blocks) {
-        if (!is_gone(blueprint, id) && json_set(users, id, json_ref(blocks)))
-            return MEMORIES_NO_MEMORY;
-    }
+    AUTO_JSON json_object *ever = json_object_new_array();
     return json_add_missing(ever, uses_get(present, "ever")) || json_add_missing(ever, json_get(used, "ids")) ||
            note(blueprint->spec, "used", used) || note(blueprint->spec, "ever", json_count(ever) ? ever : NULL) ||
-           note(blueprint->spec, "users", uses_get(present, "users") ? users : NULL);
+           note_users(blueprint, present, "users") || note_users(blueprint, present, "accounts") ||
+           note(blueprint->spec, "passwords", uses_get(present, "passwords")) || uses_add_tokens(blueprint->spec);
 }
 
 json_object *uses_with_rule(json_object *spec)

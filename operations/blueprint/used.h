@@ -4,9 +4,12 @@
  * Both sides keep what they know of each other in their specs, so that no design but an update's needs the other side.
  * The member USES has:
  *
- *     "used"    {"names", "ids", "environment", "files"}: those that it uses, and what its programs get of them
- *     "ever"    the ids of all that it has used, whose firewalls may still let it in
- *     "users"   {id: [CIDR]} of those that use it
+ *     "used"       {"names", "ids", "environment", "files"}: those that it uses, and what its programs get of them. It
+ *                  may have a "route", config.uses as "asked", and by their ids their "accounts" for it and "passwords"
+ *     "ever"       the ids of all that it has used, which may still let it in
+ *     "users"      {id: [CIDR]} of those that use it
+ *     "accounts"   {id: account} of the same, if its topology has accounts
+ *     "passwords"  {"generation", "stand_ins"}, see operations/change/passwords.h
  */
 #ifndef OPERATIONS_BLUEPRINT_USED_H
 #define OPERATIONS_BLUEPRINT_USED_H
@@ -20,7 +23,11 @@
 #define USES_SECRETS_OF USES_SECRET "%zu."
 
 /* config.uses, if the topology gives the key this meaning. Borrowed. */
-json_object *uses_names(const struct plugin *topology, json_object *config);
+json_object *uses_entries(const struct plugin *topology, json_object *config);
+/* The deployment that one of these names. */
+const char *uses_entry_name(json_object *entry);
+/* Whether a user is known to have been deleted. If the used one is shared, a user may be on another machine only. */
+bool uses_is_gone(memories_context *context, const char *user);
 /* A member of USES. Borrowed. */
 json_object *uses_get(json_object *spec, const char *member);
 /* Whether a key of a record's secrets names one that is the user's to give. */
@@ -30,6 +37,8 @@ bool uses_is_own_secret(const char *name);
 int uses_recall(json_object *request, json_object *spec);
 /* Adds USES to the spec that the topology has just planned. 0 or non-zero. */
 int uses_note(struct blueprint *blueprint);
+/* Adds the tokens of its "passwords" to those of a spec. 0 or non-zero. */
+int uses_add_tokens(json_object *spec);
 /* The spec with a firewall rule for its users. New reference; NULL without memory. */
 json_object *uses_with_rule(json_object *spec);
 

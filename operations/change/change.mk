@@ -6,6 +6,7 @@ operations_sources += \
 	%D%/member_list.c %D%/member_list.h \
 	%D%/membership.c %D%/membership.h \
 	%D%/named_addresses.c %D%/named_addresses.h \
+	%D%/passwords.c %D%/passwords.h \
 	%D%/redesign.c %D%/redesign.h \
 	%D%/releases.c %D%/releases.h \
 	%D%/rollback.c %D%/rollback.h \

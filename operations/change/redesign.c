@@ -109,8 +109,8 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     blueprint->reason = reasons[update->reason].word;
     /* A configuration that an earlier version has kept without its spec is designed like a new one. */
     blueprint->is_new_config = reasons[update->reason].has_new_config && !update->former_spec;
-    if (blueprint->is_new_config)
-        uses_read_again(blueprint, session->context);
+    if (blueprint->is_new_config || is_asked_config(update)) /* an old release has old passwords */
+        uses_read_again(blueprint, session->context, session->name);
     blueprint->present = record_spec(session->record);
     blueprint->present_config = reasons[update->reason].has_new_config ? record_config(session->record) : NULL;
     blueprint->revokes = redesign->revokes;

@@ -192,7 +192,9 @@ json_object *secrets_client_files(const struct secrets *secrets)
 
 static struct secret *load(const struct secrets *secrets, const char *reference, memories_error **error)
 {
-    AUTO_FREE char *file = secrets_file_of(reference);
+    const char *token = text_after(reference, SECRET_TOKEN), *label = token ? strchr(token, '/') : NULL;
+    AUTO_FREE char *stored = strndup(reference, label ? (size_t)(label - reference) : strlen(reference));
+    AUTO_FREE char *file = stored ? secrets_file_of(stored) : NULL;
     AUTO_FREE char *path = file ? text_format("%s/%s", secrets->directory, file) : NULL;
     struct secret *secret = path ? calloc(1, sizeof *secret) : NULL;
     if (!file) {
@@ -202,8 +204,11 @@ static struct secret *load(const struct secrets *secrets, const char *reference,
     if (secret) {
         secret->reference = strdup(reference);
         secret->text = secret->reference ? file_read(path, PEM_MAX_BYTES, &secret->bytes, error) : NULL;
-        if (secret->text)
+        if (secret->text && !(label && tokens_derive(secret->text, label + 1)))
             return secret;
+        if (secret->text)
+            error_set(error, MEMORIES_FAILED, "%s does not hold a token", path);
+        free(secret->text);
         free(secret->reference);
         free(secret);
     }

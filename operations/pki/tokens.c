@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <openssl/crypto.h>
+#include <openssl/hmac.h>
 #include <openssl/rand.h>
 #include <openssl/sha.h>
 
@@ -101,6 +102,17 @@ int tokens_make(struct secrets *secrets, json_object *names, memories_error **er
         is_changed = true;
     }
     return failed || !is_changed ? failed : write_digests(path, digests, error);
+}
+
+int tokens_derive(char *token, const char *label)
+{
+    unsigned char digest[SHA256_DIGEST_LENGTH];
+    if (strlen(token) != strlen(PREFIX) + 2 * RANDOM_BYTES ||
+        !HMAC(EVP_sha256(), token, (int)strlen(token), (const unsigned char *)label, strlen(label), digest, NULL))
+        return MEMORIES_FAILED;
+    hex_write(digest, RANDOM_BYTES, token + strlen(PREFIX));
+    OPENSSL_cleanse(digest, sizeof digest);
+    return 0;
 }
 
 int tokens_keep_only(const char *directory, json_object *names, memories_error **error)

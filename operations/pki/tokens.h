@@ -20,6 +20,9 @@ json_object *tokens_of(json_object *spec);
  * its value is unknown: clients have it. */
 int tokens_make(struct secrets *secrets, json_object *names, memories_error **error);
 
+/* Replaces a token by the one that is derived from it for a label, as in secret:token/NAME/LABEL. 0 or non-zero. */
+int tokens_derive(char *token, const char *label);
+
 /* Removes all others, so that a name which comes back gets a new token. names: may be NULL. */
 int tokens_keep_only(const char *directory, json_object *names, memories_error **error);
 

@@ -249,7 +249,7 @@ static int add_common(struct environment *environment, json_object *answer)
 json_object *environment_describe(struct session *session, const struct environment_user *user, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
-    AUTO_JSON json_object *answer = session_topology_status(session, resources, NULL, error);
+    AUTO_JSON json_object *answer = session_topology_status_for(session, resources, user ? user->told : NULL, error);
     AUTO_JSON json_object *choices =
         answer ? static_ips_choices(session, record_choices(session->record), error) : NULL;
     if (!choices)
@@ -262,7 +262,8 @@ json_object *environment_describe(struct session *session, const struct environm
     if (json_set_string(document, "deployment_id", session->id) || json_set_string(document, "id", session->id) ||
         json_set_string(document, "status", json_get_string(answer, "status")) ||
         json_set(document, "variables", variables) || !addresses || read_addresses(&environment, resources) ||
-        (!user && add_common(&environment, answer)))
+        (user ? json_take_members(document, answer, (const char *const[]){ "account", "route", "note", NULL })
+              : add_common(&environment, answer)))
         return error_null(error);
     return add_variables(&environment, json_get_object(answer, "environment"), error) ? NULL : STEAL(document);
 }

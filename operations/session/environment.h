@@ -9,10 +9,12 @@ struct environment_user {
     bool has_specifiers;   /* in its texts a per cent sign is written twice */
     json_object *secrets;  /* gets {name: value} of the tokens, which the texts have as %{secret:NAME} */
     const char *prefix;    /* of these names */
+    json_object *told;     /* what the topology gets as "user" */
 };
 
 /* The document of memories_environment, whose "variables" are {name: text or null}. New reference. user: another
- * deployment, or NULL for this machine. MEMORIES_INVALID: that user would need a client's key. */
+ * deployment, or NULL for this machine. For a user it has the topology's "account", "route" and "note".
+ * MEMORIES_INVALID: that user would need a client's key. */
 json_object *environment_describe(struct session *session, const struct environment_user *user, memories_error **error);
 
 #endif

@@ -125,20 +125,15 @@ static int add_uptimes(json_object *programs, json_object *request)
     return 0;
 }
 
-json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
-                                     memories_error **error)
-{
-    return session_topology_verify(session, resources, programs, 0, error);
-}
-
-json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
-                                     unsigned depth, memories_error **error)
+static json_object *ask_status(struct session *session, json_object *resources, json_object *programs, unsigned depth,
+                               json_object *user, memories_error **error)
 {
     AUTO_JSON json_object *request = resources ? session_topology_request(session, "status", resources, error) : NULL;
     json_object *answer = NULL;
     if (!request)
         return NULL;
     if ((programs ? add_uptimes(programs, request) : json_set_bool(request, "brief", true)) ||
+        (user && json_set(request, "user", json_ref(user))) ||
         (depth & STATUS_MAY_LOG_IN && json_set_bool(request, "may_log_in", true)) ||
         (depth & STATUS_VERIFY && json_set_bool(request, "verify", true)) ||
         (depth & STATUS_THOROUGH && json_set_bool(request, "thorough", true)))
@@ -161,6 +156,24 @@ json_object *session_topology_verify(struct session *session, json_object *resou
     json_object_put(answer);
     error_set(error, MEMORIES_INTERNAL, "topology %s: status gave no document", session->topology->name);
     return NULL;
+}
+
+json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
+                                     memories_error **error)
+{
+    return ask_status(session, resources, programs, 0, NULL, error);
+}
+
+json_object *session_topology_status_for(struct session *session, json_object *resources, json_object *user,
+                                         memories_error **error)
+{
+    return ask_status(session, resources, NULL, 0, user, error);
+}
+
+json_object *session_topology_verify(struct session *session, json_object *resources, json_object *programs,
+                                     unsigned depth, memories_error **error)
+{
+    return ask_status(session, resources, programs, depth, NULL, error);
 }
 
 json_object *session_topology_glance(struct session *session, json_object *resources)

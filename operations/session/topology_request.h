@@ -22,6 +22,9 @@ json_object *session_topology_request_of(struct session *session, json_object *r
  * caller does not judge its health. New reference. */
 json_object *session_topology_status(struct session *session, json_object *resources, json_object *programs,
                                      memories_error **error);
+/* The same for the variables of a deployment that uses this one; user: may be NULL. */
+json_object *session_topology_status_for(struct session *session, json_object *resources, json_object *user,
+                                         memories_error **error);
 /* How far a status goes; the request has them as "may_log_in", "verify" and "thorough" (docs/documents.md). */
 enum status_depth { STATUS_MAY_LOG_IN = 1 << 0, STATUS_VERIFY = 1 << 1, STATUS_THOROUGH = 1 << 2 };
 /* The same, with some of these. */

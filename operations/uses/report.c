@@ -42,23 +42,38 @@ static bool has_moved(struct session *other, json_object *variables)
 }
 
 /* A token that this machine lacks may still be the same. */
-static bool may_be_token(struct session *other, const char *value)
+static bool may_be_token(struct session *other, const char *value, const char *account)
 {
     json_object *names = tokens_of(record_spec(other->record));
     for (size_t i = 0; i < json_count(names); i++) {
         AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", json_string_at(names, i));
         const char *token = reference ? secrets_get(other->secrets, reference, NULL, NULL) : NULL;
-        if (!token || text_equals(token, value))
+        AUTO_FREE char *derived = token && account ? text_format("%s/%s", reference, account) : NULL;
+        if (!token || text_equals(token, value) ||
+            (derived && text_equals(secrets_get(other->secrets, derived, NULL, NULL), value)))
             return true;
     }
     return false;
 }
 
-static bool has_revoked(struct session *other, json_object *secrets, size_t index)
+bool uses_has_passwords(json_object *user, json_object *used)
 {
+    return json_equal(json_get(json_get(uses_get(record_spec(user), "used"), "passwords"), record_id(used)),
+                      uses_get(record_spec(used), "passwords"));
+}
+
+static bool has_revoked(struct session *other, json_object *user, size_t index)
+{
+    json_object *used = uses_get(record_spec(user), "used"),
+                *passwords = uses_get(record_spec(other->record), "passwords");
+    const char *account = json_get_string(json_get(json_get(used, "accounts"), other->id), "name");
+    if (passwords) /* during a rotation, the other's own status warns */
+        return !json_get(passwords, "stand_ins") &&
+               json_get_int(passwords, "generation", 0) !=
+                   json_get_int(json_get(json_get(used, "passwords"), other->id), "generation", 0);
     AUTO_FREE char *prefix = text_format(USES_SECRETS_OF, index);
-    json_each_member(secrets, name, value) {
-        if (prefix && text_begins_with(name, prefix) && !may_be_token(other, json_object_get_string(value)))
+    json_each_member(record_secrets(user), name, value) {
+        if (prefix && text_begins_with(name, prefix) && !may_be_token(other, json_object_get_string(value), account))
             return true;
     }
     return false;
@@ -72,10 +87,12 @@ static const char *find_change(struct session *other, json_object *user, size_t 
     const char *authority = secrets_get(other->secrets, "secret:ca/certificate", NULL, NULL);
     if (authority && !json_says(json_at(json_get(used, "files"), index), "content", authority))
         return "has a new certificate authority";
-    if (has_revoked(other, record_secrets(user), index))
+    if (has_revoked(other, user, index))
         return "has other passwords or tokens now";
     bool is_listed = json_get(record_spec(other->record), "client_ports");
-    return is_listed && has_moved(other, json_get(used, "environment")) ? "has other addresses now" : NULL;
+    return is_listed && has_moved(other, json_get(used, json_get(used, "route") ? "route" : "environment"))
+               ? "has other addresses now"
+               : NULL;
 }
 
 /* ---- In the user's status ---- */
@@ -126,18 +143,24 @@ int uses_report(struct session *session, json_object *status, memories_error **e
 
 /* ---- While the used one is changed ---- */
 
+const char *uses_name_of(json_object *record)
+{
+    return record_name(record) ? record_name(record) : record_id(record);
+}
+
 static json_object *ids_used_by(json_object *record)
 {
     return json_get(uses_get(record_spec(record), "used"), "ids");
 }
 
-/* Users on this machine need no rule, so the spec does not know them. */
+/* The spec knows only those that need a rule or have an account. */
 json_object *uses_find_users(struct session *used)
 {
     struct store *store = context_store(used->context, NULL);
     AUTO_JSON json_object *records = store ? store_deployment_list(store, true, NULL) : NULL;
     AUTO_JSON json_object *ids = json_name_set(records, "id"), *users = json_object_new_array();
-    if (!ids || json_set_all(ids, uses_get(record_spec(used->record), "users")))
+    if (!ids || json_set_all(ids, uses_get(record_spec(used->record), "users")) ||
+        json_set_all(ids, uses_get(record_spec(used->record), "accounts")))
         return NULL;
     json_each_member(ids, id, unused) {
         AUTO_JSON json_object *user = find_record(used->context, id, NULL);
@@ -150,7 +173,7 @@ json_object *uses_find_users(struct session *used)
 static void warn_of_user(struct session *session, json_object *user)
 {
     json_object *ids = ids_used_by(user);
-    const char *name = record_name(user) ? record_name(user) : record_id(user);
+    const char *name = uses_name_of(user);
     bool runs = record_has_goal(session->record, "running");
     for (size_t i = 0; i < json_count(ids); i++) {
         if (!text_equals(json_string_at(ids, i), session->id))

@@ -5,16 +5,29 @@
 #include "operations/blueprint/used.h"
 #include "operations/session/session.h"
 
-/* Has the design read the used deployments again, as they are in this context, and the secrets for them. */
-void uses_read_again(struct blueprint *blueprint, memories_context *context);
+/* Has the design read the used deployments again, as they are in this context, and the secrets for them. name: of the
+ * deployment that is designed, or NULL. */
+void uses_read_again(struct blueprint *blueprint, memories_context *context, const char *name);
 
-/* Steps of the main path: the firewalls of those that are used let the nodes in; those of all others cease to. */
+/* Steps of the main path: those that are used let the nodes in, and keep an account; all others cease to. */
 int uses_enter(struct session *session, memories_error **error);
 int uses_leave(struct session *session, memories_error **error);
 /* A step too: names the users that a change, a stop or the deletion cuts off. */
 int uses_warn_of_users(struct session *session, memories_error **error);
 /* The records of the deployments that use this one, as far as this machine has them. NULL without memory. */
 json_object *uses_find_users(struct session *used);
+/* The id of a user that is not among these records, and not known to be deleted; or NULL. */
+const char *uses_find_absent(struct session *used, json_object *present);
+/* Its name, or else its id. */
+const char *uses_name_of(json_object *record);
+/* MEMORIES_CONFLICT if it holds the data of a user. */
+int uses_refuse_deletion(struct session *used, memories_error **error);
+/* MEMORIES_CONFLICT if it has work that is not finished. */
+int uses_require_rest(const struct session *session, memories_error **error);
+/* Has the topology set up the accounts and passwords of this spec. user: the id of the one that it is for, or NULL. */
+int uses_tell_topology(struct session *used, json_object *spec, const char *user, memories_error **error);
+/* Whether a user has read its variables since the last round of a rotation. Both are records. */
+bool uses_has_passwords(json_object *user, json_object *used);
 /* Whether the firewall in the other's record lacks one of the nodes' addresses. */
 bool uses_is_shut_out(struct session *session, json_object *other);
 /* Adds "uses" to a status, and warnings of those that the programs may not reach any more. */

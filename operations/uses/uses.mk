@@ -1,5 +1,6 @@
 operations_sources += \
-	%D%/firewall.c \
+	%D%/accounts.c \
+	%D%/admission.c \
 	%D%/report.c \
 	%D%/uses.h \
 	%D%/variables.c

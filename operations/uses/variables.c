@@ -80,37 +80,58 @@ static int add_variables(json_object *all, json_object *variables, const char *n
     return 0;
 }
 
-/* All users of a database have the same role, so a second environment or a copy would migrate the first one's data. */
-static int warn_of_sharing(const struct blueprint *blueprint, struct session *other, const char *name)
+/* What the other's topology is told of this deployment (docs/documents.md). New reference; NULL without memory. */
+static json_object *describe_user(const struct reading *reading, struct session *other, json_object *entry)
 {
-    if (!json_get(record_spec(other->record), "client_ports") ||
-        json_has_string(json_get(json_get(blueprint->request, "used"), "ids"), other->id))
-        return 0;
-    AUTO_JSON json_object *users = uses_find_users(other);
-    json_object *user = json_at(users, 0);
-    if (!user)
-        return !users;
-    AUTO_FREE char *text = text_format("%s uses %s already, and both will work on the same data, also by `release`; "
-                                       "if they must not, give each a deployment of its own to use",
-                                       record_name(user) ? record_name(user) : record_id(user), name);
-    return notes_warn(blueprint->notes, WHERE, text);
+    const struct blueprint *blueprint = reading->blueprint;
+    json_object *before = json_get(blueprint->request, "used");
+    const char *id = json_get_string(blueprint->request, "deployment");
+    AUTO_JSON json_object *user = json_object_new_object(), *others = uses_find_users(other);
+    bool takes_route = json_get_bool(blueprint->topology->description, "used_route", false);
+    int failed = json_set_string(user, "id", id) || json_set_string(user, "name", blueprint->name) ||
+                 json_set_string(user, "database", json_get_string(entry, "database")) ||
+                 json_set_bool(user, "takes_route", takes_route && !json_get(reading->used, "route")) ||
+                 json_set_bool(user, "is_admitted", json_get(uses_get(record_spec(other->record), "users"), id)) ||
+                 json_set_bool(user, "is_alone", !json_count(others) && !uses_find_absent(other, others));
+    json_each_member(json_get(before, "accounts"), keeper, account) {
+        if (text_equals(keeper, other->id) || !json_get(user, "account"))
+            failed |= json_set(user, "account", json_ref(account));
+    }
+    json_each_member(json_get(before, "environment"), name, unused)
+        failed |= json_add_string(json_ensure_array(user, "variables"), name);
+    return failed || !others ? NULL : STEAL(user);
 }
 
-static int read_one(const struct reading *reading, const char *name, memories_error **error)
+static int note_account(const struct reading *reading, const struct session *other, json_object *document)
 {
+    json_object *account = json_get(document, "account"),
+                *passwords = uses_get(record_spec(other->record), "passwords");
+    const char *note = json_get_string(document, "note");
+    return json_take_members(reading->used, document, (const char *const[]){ "route", NULL }) ||
+           (account && json_set(json_ensure_object(reading->used, "accounts"), other->id, json_ref(account))) ||
+           (passwords && json_set(json_ensure_object(reading->used, "passwords"), other->id, json_ref(passwords))) ||
+           (note && notes_add(reading->blueprint->notes, WHERE, note));
+}
+
+static int read_one(const struct reading *reading, json_object *entry, memories_error **error)
+{
+    const char *name = uses_entry_name(entry);
     AUTO_SESSION struct session *other = open_used(reading->blueprint->others, name, error);
     if (!other || check_usable(reading, other, name, error))
         return MEMORIES_FAILED;
     const char *beginning = json_get_string(reading->blueprint->topology->description, "used_files");
     AUTO_FREE char *path = text_format("%s%s.crt", beginning, name);
     AUTO_FREE char *prefix = text_format(USES_SECRETS_OF, json_count(json_get(reading->used, "ids")));
-    if (!path || !prefix)
+    AUTO_JSON json_object *told = describe_user(reading, other, entry);
+    if (!path || !prefix || !told)
         return error_no_memory(error);
-    const struct environment_user user = { path, *path == '%', reading->secrets, prefix };
+    const struct environment_user user = { path, *path == '%', reading->secrets, prefix, told };
     AUTO_JSON json_object *document = environment_describe(other, &user, error);
     json_object *variables = json_get(document, "variables");
     if (!variables || add_variables(json_ensure_object(reading->used, "environment"), variables, name, error))
         return MEMORIES_FAILED;
+    if (json_get(entry, "database") && !json_get(document, "account"))
+        return refuse(MEMORIES_INVALID, name, "it has no databases", "leave `database` out", error);
     const char *authority = secrets_get(other->secrets, "secret:ca/certificate", NULL, error);
     if (!authority)
         return MEMORIES_FAILED;
@@ -118,17 +139,18 @@ static int read_one(const struct reading *reading, const char *name, memories_er
     int failed = json_set_string(file, "path", path) || json_set_string(file, "content", authority) ||
                  json_add_string(json_ensure_array(reading->used, "names"), name) ||
                  json_add_string(json_ensure_array(reading->used, "ids"), other->id) ||
-                 warn_of_sharing(reading->blueprint, other, name);
+                 note_account(reading, other, document);
     return failed ? error_no_memory(error) : 0;
 }
 
 /* An application has to be mendable while its database is away. */
-static int go_on_as_recorded(struct blueprint *blueprint, json_object *names, memories_error *problem,
+static int go_on_as_recorded(struct blueprint *blueprint, json_object *entries, memories_error *problem,
                              memories_error **error)
 {
     int code = memories_error_code(problem);
+    json_object *before = json_get(blueprint->request, "used");
     if (code == MEMORIES_CANCELLED || code == MEMORIES_NO_MEMORY ||
-        !json_equal(names, json_get(json_get(blueprint->request, "used"), "names"))) {
+        !json_equal(entries, json_get(before, json_get(before, "asked") ? "asked" : "names"))) {
         error_where(&problem, WHERE);
         return error_move(error, problem);
     }
@@ -151,23 +173,26 @@ static int replace(struct blueprint *blueprint, const struct reading *reading)
 
 static int read_all(struct blueprint *blueprint, const struct plugin *provider, memories_error **error)
 {
-    json_object *names = uses_names(blueprint->topology, blueprint->config);
-    if (!json_count(names) && !json_get(blueprint->request, "used"))
+    json_object *entries = uses_entries(blueprint->topology, blueprint->config);
+    if (!json_count(entries) && !json_get(blueprint->request, "used"))
         return 0;
     AUTO_JSON json_object *used = json_object_new_object(), *secrets = json_object_new_object();
     if (!used || !secrets)
         return error_no_memory(error);
     const struct reading reading = { blueprint, provider, used, secrets };
-    for (size_t i = 0; i < json_count(names); i++) {
+    for (size_t i = 0; i < json_count(entries); i++) {
         memories_error *problem = NULL;
-        if (read_one(&reading, json_string_at(names, i), &problem))
-            return go_on_as_recorded(blueprint, names, problem, error);
+        if (read_one(&reading, json_at(entries, i), &problem))
+            return go_on_as_recorded(blueprint, entries, problem, error);
     }
+    if (json_find_having(entries, "name") && json_set(used, "asked", json_ref(entries)))
+        return error_no_memory(error);
     return replace(blueprint, &reading) ? error_no_memory(error) : 0;
 }
 
-void uses_read_again(struct blueprint *blueprint, memories_context *context)
+void uses_read_again(struct blueprint *blueprint, memories_context *context, const char *name)
 {
     blueprint->others = context;
+    blueprint->name = name;
     blueprint->read_used = read_all;
 }

@@ -17,3 +17,8 @@ plugins_common_libcommon_la_SOURCES = \
 plugins_common_libcommon_la_CFLAGS = $(plugin_cflags)
 plugins_common_libcommon_la_LIBADD = sdk/kit/libkit.la
 plugin_libs = plugins/common/libcommon.la $(JSON_C_LIBS)
+
+noinst_LTLIBRARIES += plugins/common/libpostgresql.la
+plugins_common_libpostgresql_la_SOURCES = %D%/postgresql/keys.c %D%/postgresql/postgresql.h %D%/postgresql/steps.c
+nodist_plugins_common_libpostgresql_la_SOURCES = node/postgresql_steps.py.c node/install_postgresql.sh.c
+plugins_common_libpostgresql_la_CFLAGS = $(plugin_cflags)

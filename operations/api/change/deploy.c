@@ -174,7 +174,7 @@ static struct session *design(memories_context *context, memories_config *config
     AUTO_FREE char *id = make_free_id(context, config, error);
     const struct call_environment environment = plan_environment(context, id);
     struct session *session = NULL;
-    uses_read_again(blueprint, context);
+    uses_read_again(blueprint, context, config->name);
     if (id && !blueprint_plan(context, topology, provider, &environment, config, NULL, blueprint, error) &&
         !offsite_check_config(context, topology, provider, config->config, error) &&
         !(config->backup && backup_secrets_adopt(context, id, config, blueprint->secrets, error)))

@@ -17,6 +17,7 @@
 #include "operations/realize/forget_secrets.h"
 #include "operations/realize/realize.h"
 #include "operations/record/find.h"
+#include "operations/uses/uses.h"
 
 struct change {
     enum reason reason;
@@ -70,6 +71,8 @@ static int carry_out(struct session *session, const struct change *change, uint3
         failed = deletes || change->reason == FOR_STOP ? session_lock(session, error) : session_enter(session, error);
     if (!failed)
         failed = refuse_undelete(session, change, error);
+    if (!failed && change->reason == FOR_DELETE && !(flags & MEMORIES_ALLOW_DATA_LOSS))
+        failed = uses_refuse_deletion(session, error);
     if (!failed && change->reason == FOR_STOP)
         failed = copies_require_saved(session, NULL, error);
     if (!failed && change->reason == FOR_RESUME && !(flags & MEMORIES_NO_WAIT))

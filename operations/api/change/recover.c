@@ -220,7 +220,7 @@ static int find(struct recovery *recovery)
     AUTO_JSON json_object *answer =
         provider_discover(session->provider, session->instance, &session->environment, NULL, recovery->error);
     int failed = answer ? require_found(recovery, answer) : MEMORIES_FAILED;
-    uses_read_again(&recovery->blueprint, session->context);
+    uses_read_again(&recovery->blueprint, session->context, session->name);
     if (!failed)
         failed = blueprint_plan(session->context, session->topology, session->provider, &session->environment,
                                 recovery->config, NULL, &recovery->blueprint, recovery->error);

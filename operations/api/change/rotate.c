@@ -9,6 +9,7 @@
 #include "operations/backup/restore_record.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/blueprint/login_plan.h"
+#include "operations/change/passwords.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/copies.h"
 #include "operations/pki/login_key.h"
@@ -160,6 +161,18 @@ static int begin(struct session *session, bool authority, memories_error **error
     return failed;
 }
 
+static memories_deployment *rotate_passwords(memories_context *context, const char *id, uint32_t what, uint32_t flags,
+                                             memories_error **error)
+{
+    if ((what & ~MEMORIES_ROTATE_CUT_OFF) != MEMORIES_ROTATE_PASSWORDS || flags & MEMORIES_NO_WAIT) {
+        error_set(error, MEMORIES_INVALID, "passwords are rotated by a call of their own, which waits");
+        error_hint(error, "run: memories rotate %s --passwords", id ? id : "ID");
+        return NULL;
+    }
+    AUTO_JSON json_object *record = passwords_rotate(context, id, what & MEMORIES_ROTATE_CUT_OFF, error);
+    return record ? outcome_of(record, error) : NULL;
+}
+
 memories_deployment *memories_rotate(memories_context *context, const char *id,
                                      const struct memories_rotate_options *given, uint32_t flags,
                                      memories_error **error)
@@ -168,8 +181,11 @@ memories_deployment *memories_rotate(memories_context *context, const char *id,
     if (context_begin_change(context, flags, error) ||
         argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_rotate_options, flags), given,
                          "memories_rotate_options", error) ||
-        argument_flags(options.flags, MEMORIES_ROTATE_AUTHORITY, error))
+        argument_flags(options.flags, MEMORIES_ROTATE_AUTHORITY | MEMORIES_ROTATE_PASSWORDS | MEMORIES_ROTATE_CUT_OFF,
+                       error))
         return NULL;
+    if (options.flags & ~MEMORIES_ROTATE_AUTHORITY)
+        return rotate_passwords(context, id, options.flags, flags, error);
     AUTO_SESSION struct session *session = session_find(context, id, error);
     if (!session)
         return NULL;

@@ -15,7 +15,8 @@ static int32_t answer_read(const struct postgres *cluster, const struct node *no
     json_object *read = json_set_new_object(answer, "read");
     bool is_primary = node == cluster->primary;
     int failed = json_set_string(answer, "node", node->name) | json_set_string(read, "node", node->name) |
-                 json_set_string(read, "script", postgres_script(cluster, is_primary ? "dump" : "rescue"));
+                 json_set_string(read, "script",
+                                 postgresql_script(cluster->call, cluster->request, is_primary ? "dump" : "rescue"));
     json_object *warnings = is_primary ? NULL : json_set_new_array(answer, "warnings");
     if (!is_primary && cluster->primary && postgres_is_damaged(cluster, cluster->primary))
         failed |= json_add_string(warnings, plugin_format(cluster->call,
@@ -33,7 +34,7 @@ static int32_t answer_probes(const struct postgres *cluster)
 {
     AUTO_JSON json_object *answer = json_object_new_object();
     json_object *probes = json_set_new_object(json_set_new_object(answer, "read"), "probes");
-    const char *script = postgres_script(cluster, "identify");
+    const char *script = postgresql_script(cluster->call, cluster->request, "identify");
     int failed = !probes;
     for (size_t i = 0; i < cluster->count; i++)
         if (text_equals(cluster->nodes[i].state, "ready"))

@@ -1,4 +1,8 @@
 /* cluster.c - asks the nodes' Patronis, and finds out who is the primary and who follows it */
+#include <memories/kit/base64.h>
+#include <stdlib.h>
+#include <string.h>
+
 #include "postgres.h"
 
 #define POLL_MS 300
@@ -14,6 +18,11 @@ int32_t postgres_read(struct postgres *cluster, struct memories_call *call, cons
     json_object *spec = json_get_object(cluster->request, "spec");
     json_object *nodes = json_get_array(cluster->request, "nodes");
     cluster->settings = json_get_object(spec, "postgres");
+    json_object *uses = json_get(spec, "memories_uses");
+    cluster->has_accounts = json_get_bool(spec, "accounts", false);
+    cluster->accounts = json_get_object(uses, "accounts");
+    cluster->generation = json_get_int(json_get(uses, "passwords"), "generation", 0);
+    cluster->stand_ins = json_get_int(json_get(uses, "passwords"), "stand_ins", 0);
     cluster->deployment = json_get_string(cluster->request, "deployment");
     if (!cluster->deployment || !nodes)
         return plugin_fail(call, MEMORIES_INVALID, NULL, NULL, "the request lacks its deployment or its nodes");
@@ -42,9 +51,15 @@ void postgres_close(struct postgres *cluster)
     json_object_put(cluster->request);
 }
 
+bool postgres_is_rolling(const struct postgres *cluster)
+{
+    json_object *unchanged = json_get_object(cluster->request, "unchanged");
+    return unchanged && json_object_object_length(unchanged);
+}
+
 bool postgres_is_stalled(const struct postgres *cluster)
 {
-    return json_get_int(cluster->request, "elapsed_ms", 0) >= STALLED_MS &&
+    return json_get_int(cluster->request, "elapsed_ms", 0) >= STALLED_MS && !cluster->upgrade &&
            !json_get_bool(cluster->request, "never_worked", false) &&
            !json_get_bool(cluster->request, "restored", false);
 }
@@ -114,6 +129,49 @@ int32_t postgres_send(const struct postgres *cluster, const struct node *node, c
     return http_send_all(cluster->call, &request, 1, response);
 }
 
+/* After a failed allocation nothing is sent any more. */
+const char *postgres_encode(struct memories_call *call, const char *text)
+{
+    const char *encoded = text ? plugin_base64(call, text, strlen(text), 0) : NULL;
+    return encoded ? encoded : "";
+}
+
+static int32_t ask_etcd(const struct postgres *cluster, const char *path, const char *body,
+                        const struct memories_http_response **response)
+{
+    int32_t code = plugin_etcd_post(cluster->etcd, path, body, response);
+    if (code || (*response)->status == 200)
+        return code;
+    return plugin_fail(cluster->call, MEMORIES_TRANSIENT, NULL, NULL, "etcd: %s",
+                       http_problem(cluster->call, *response));
+}
+
+int32_t postgres_get(const struct postgres *cluster, const char *key, struct entry *entry)
+{
+    struct memories_call *call = cluster->call;
+    const struct memories_http_response *response;
+    const char *body = plugin_format(call, "{\"key\":\"%s\"}", postgres_encode(call, key));
+    int32_t code = ask_etcd(cluster, "/v3/kv/range", body, &response);
+    if (code)
+        return code;
+    AUTO_JSON json_object *answer = json_tokener_parse(response->body);
+    json_object *found = json_at(json_get_array(answer, "kvs"), 0);
+    const char *value = json_get_string(found, "value"), *revision = json_get_string(found, "mod_revision");
+    size_t length;
+    entry->value = value ? (const char *)plugin_base64_decode(call, value, strlen(value), 0, &length) : NULL;
+    entry->revision = revision ? strtoll(revision, NULL, 10) : 0;
+    return MEMORIES_OK;
+}
+
+int32_t postgres_put(const struct postgres *cluster, const char *key, const char *value)
+{
+    struct memories_call *call = cluster->call;
+    const struct memories_http_response *response;
+    const char *body = plugin_format(call, "{\"key\":\"%s\",\"value\":\"%s\"}", postgres_encode(call, key),
+                                     postgres_encode(call, value));
+    return ask_etcd(cluster, "/v3/kv/put", body, &response);
+}
+
 static bool can_ask(const struct node *node)
 {
     return node->address && text_equals(node->state, "ready");
@@ -169,6 +227,15 @@ static int32_t ask_patronis(struct postgres *cluster)
     return code;
 }
 
+static bool lacks_slots(const struct node *node, const struct node *primary)
+{
+    json_object *slots = postgres_tag(primary, "slots");
+    for (size_t i = 0; i < json_count(slots); i++)
+        if (!json_has_string(postgres_tag(node, "slots"), json_string_at(slots, i)))
+            return true;
+    return false;
+}
+
 /* A standby runs also without any connection, so the primary's pg_stat_replication decides. */
 static void judge_standby(const struct postgres *cluster, struct node *node)
 {
@@ -182,6 +249,8 @@ static void judge_standby(const struct postgres *cluster, struct node *node)
         node->problem = "it is catching up with the primary";
     else if (!json_says(sender, "state", "streaming"))
         node->problem = "it does not stream from the primary";
+    else if (postgres_tag(node, "slots") && lacks_slots(node, cluster->primary))
+        node->problem = "it has yet to copy the primary's logical slots";
     else
         node->is_synchronous =
             json_says(sender, "sync_state", "sync") && json_get_bool(node->patroni, "sync_standby", false);
@@ -233,6 +302,16 @@ size_t postgres_count_synchronous(const struct postgres *cluster)
     for (size_t i = 0; i < cluster->count; i++)
         count += cluster->nodes[i].is_synchronous;
     return count;
+}
+
+const char *postgres_name(const struct node *node)
+{
+    return node ? node->name : NULL;
+}
+
+json_object *postgres_tag(const struct node *node, const char *name)
+{
+    return node ? json_get(json_get(node->patroni, "tags"), name) : NULL;
 }
 
 int64_t postgres_timeline(const struct node *node)

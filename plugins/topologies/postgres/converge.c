@@ -2,6 +2,8 @@
 #include "damage.h"
 #include "data.h"
 
+#define FAILOVER_MS 40000
+
 static int32_t gather_etcd(const struct postgres *cluster, const char **waiting)
 {
     return plugin_etcd_converge(cluster->etcd, waiting);
@@ -11,7 +13,7 @@ static int32_t await_primary(const struct postgres *cluster, const char **waitin
 {
     if (cluster->primary)
         return postgres_share_settings(cluster, postgres_synchronous_standbys(cluster->settings), waiting);
-    *waiting = "waiting for a primary";
+    *waiting = cluster->upgrade ? "writes pause while the primary upgrades its data" : "waiting for a primary";
     return MEMORIES_OK;
 }
 
@@ -34,11 +36,10 @@ static bool needs_restart(const struct node *node)
  * them as they were, until the primary has restarted in place. */
 static int32_t finish_restarts(const struct postgres *cluster, const char **waiting)
 {
-    json_object *unchanged = json_get_object(cluster->request, "unchanged");
     const struct node *node = cluster->primary;
     for (size_t i = 0; !needs_restart(node) && i < cluster->count; i++)
         node = &cluster->nodes[i];
-    if (!needs_restart(node) || (unchanged && json_object_object_length(unchanged)))
+    if (!needs_restart(node) || postgres_is_rolling(cluster))
         return MEMORIES_OK;
     const struct memories_http_response *response;
     *waiting = plugin_format(cluster->call, "PostgreSQL restarts on %s for its new settings", node->name);
@@ -65,19 +66,32 @@ static int32_t answer_lost(const struct postgres *cluster)
                                               "\"degraded_reason\": \"too many nodes have lost their data\"}");
 }
 
+/* This needs only a primary. */
+static int32_t change_accounts(const struct postgres *cluster)
+{
+    const char *waiting = cluster->primary ? NULL : "waiting for a primary";
+    if (waiting && json_get_int(cluster->request, "waiting_ms", 0) > FAILOVER_MS)
+        return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, NULL, "%s has no primary", cluster->deployment);
+    int32_t code = waiting ? MEMORIES_OK : postgres_give_orders(cluster, &waiting);
+    return code ? code : postgres_answer(cluster, waiting, NULL);
+}
+
 int32_t postgres_converge(struct memories_call *call, const char *request)
 {
     static int32_t (*const steps[])(const struct postgres *, const char **) = {
-        gather_etcd, postgres_begin_again, await_primary, await_standbys, finish_restarts,
+        gather_etcd,    postgres_begin_again, await_primary,    postgres_give_orders,
+        await_standbys, finish_restarts,      postgres_upgrade,
     };
     AUTO_POSTGRES struct postgres cluster;
     int32_t code = postgres_read(&cluster, call, request);
     if (code || (code = postgres_probe(&cluster)))
         return code;
-    if (json_get_bool(cluster.request, "check", false)) {
-        code = postgres_check_update(&cluster);
-        return code ? code : postgres_answer(&cluster, NULL, NULL);
-    }
+    if (json_get_bool(cluster.request, "check", false))
+        return postgres_check_update(&cluster);
+    if (json_says(cluster.request, "reason", "accounts"))
+        return change_accounts(&cluster);
+    if ((code = postgres_watch_upgrade(&cluster)))
+        return code;
     if (postgres_lacks_data(&cluster))
         return answer_lost(&cluster);
     for (size_t i = 0; i < COUNT_OF(steps); i++) {

@@ -2,16 +2,16 @@
 #include "damage.h"
 
 #include <inttypes.h>
-#include <memories/kit/run.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "data.h"
 
 #define QUESTION_MS 10000
-#define SCAN_MS (60 * 60 * 1000)
 /* A standby must be seen at the same place for so long: it may be replaying a log that it gets elsewhere. */
 #define STUCK_MS 4000
+/* By then its launcher has begun a new copy by itself, if the disk has space for two. */
+#define SELF_HELP_MS 45000
 /* How the step "scan" ends if the server refuses the base backup, or breaks it off. */
 #define EXIT_NO_BASE_BACKUP 65
 /* The launcher's initdb keeps the default of 16 MiB. */
@@ -22,24 +22,22 @@ bool postgres_is_damaged(const struct postgres *cluster, const struct node *node
     return json_has_string(json_get_array(postgres_data_record(cluster), "damaged"), node->name);
 }
 
-/* Runs steps of data.sh side by side: steps[i] on node i, unless it is NULL. */
+static uint32_t limit_ms(const char *step)
+{
+    return text_equals(step, "scan") ? POSTGRESQL_SCAN_MS : QUESTION_MS;
+}
+
+/* Runs steps side by side: steps[i] on node i, unless it is NULL. */
 static int32_t run_steps(const struct postgres *cluster, const char *const steps[NODES_MAX],
                          const struct memories_command_result *results[NODES_MAX])
 {
-    const char *words[NODES_MAX][4];
     struct memories_command commands[NODES_MAX];
     const struct memories_command_result *answers[NODES_MAX];
     size_t count = 0;
-    for (size_t i = 0; i < NODES_MAX; i++) {
-        if (!steps[i])
-            continue;
-        const char **line = words[count];
-        line[0] = "sh", line[1] = "-c", line[2] = postgres_script(cluster, steps[i]), line[3] = NULL;
-        if (!line[2])
-            return plugin_no_memory(cluster->call);
-        commands[count] = plugin_command(cluster->nodes[i].name, line, NULL);
-        commands[count++].timeout_ms = text_equals(steps[i], "scan") ? SCAN_MS : QUESTION_MS;
-    }
+    for (size_t i = 0; i < NODES_MAX; i++)
+        if (steps[i])
+            commands[count++] =
+                postgresql_command(POSTGRES_ON(cluster, &cluster->nodes[i]), steps[i], limit_ms(steps[i]));
     int32_t code = count ? plugin_run(cluster->call, commands, count, answers) : MEMORIES_OK;
     for (size_t i = 0, next = 0; i < NODES_MAX; i++)
         results[i] = !code && steps[i] ? answers[next++] : NULL;
@@ -71,12 +69,7 @@ static void warn_unread(const struct postgres *cluster, const struct node *node,
 static int32_t run_step(const struct postgres *cluster, const struct node *node, const char *step,
                         const struct memories_command_result **result)
 {
-    const char *steps[NODES_MAX] = { 0 };
-    const struct memories_command_result *results[NODES_MAX] = { 0 };
-    steps[node - cluster->nodes] = step;
-    int32_t code = run_steps(cluster, steps, results);
-    *result = results[node - cluster->nodes];
-    return code;
+    return postgresql_run(POSTGRES_ON(cluster, node), step, limit_ms(step), result);
 }
 
 /* Reads all pages of a node that is to be copied. pg_basebackup refuses a damaged one. */
@@ -240,6 +233,7 @@ int32_t postgres_mend_standbys(const struct postgres *cluster, const char **wait
     const char *causes[NODES_MAX] = { 0 }, *id = cluster->deployment;
     const char *hint = plugin_format(
         call, "make a standby the primary with: memories action %s switchover; then run: memories heal %s", id, id);
+    bool heals = json_says(cluster->request, "reason", "heal");
     int32_t code = refuse_vain_clones(cluster, hint);
     if (code || (code = find_stranded(cluster, causes)))
         return code;
@@ -250,9 +244,9 @@ int32_t postgres_mend_standbys(const struct postgres *cluster, const char **wait
         if (!*waiting)
             return plugin_no_memory(call);
         if (!json_says(cluster->request, "waiting_for", *waiting) ||
-            json_get_int(cluster->request, "waiting_ms", 0) < STUCK_MS)
+            json_get_int(cluster->request, "waiting_ms", 0) < (heals ? STUCK_MS : SELF_HELP_MS))
             return MEMORIES_OK;
-        if (json_says(cluster->request, "reason", "heal"))
+        if (heals)
             return clone_again(cluster, &cluster->nodes[i], hint, waiting);
         return plugin_fail(call, MEMORIES_FAILED, NULL,
                            plugin_format(call, "give it a new copy of the data with: memories heal %s", id), "%s",

@@ -1,9 +1,6 @@
 /* data.c - the lineage of the data, and their beginning, see data.h */
 #include "data.h"
 
-#include <memories/kit/base64.h>
-#include <memories/kit/quote.h>
-#include <memories/kit/run.h>
 #include <string.h>
 #include <sysexits.h>
 
@@ -13,26 +10,6 @@
 /* Measuring takes a login on each node. */
 #define MEASURE_AFTER_MS 15000
 #define MEASURE_EVERY_MS 2000
-
-/* data.sh */
-extern const char script_data[];
-
-const char *postgres_script(const struct postgres *cluster, const char *step)
-{
-    struct buffer line = plugin_buffer(cluster->call);
-    buffer_add(&line, "exec bash --norc -c ");
-    quote_shell(&line, script_data);
-    buffer_printf(&line, " bash %s %d", step, postgres_port(cluster->settings, PORT_POSTGRES));
-    return buffer_text(&line);
-}
-
-static int32_t run_step(const struct postgres *cluster, const struct node *node, const char *step,
-                        const struct memories_command_result **result)
-{
-    const char *const words[] = { "sh", "-c", postgres_script(cluster, step), NULL };
-    const struct memories_command command = plugin_command(node->name, words, NULL);
-    return plugin_run(cluster->call, &command, 1, result);
-}
 
 /* ---- The plan ---- */
 
@@ -89,10 +66,19 @@ static int64_t confirmed_position(const struct postgres *cluster)
     return confirmed > recorded ? confirmed : recorded;
 }
 
+/* An upgrade gives the data another system identifier. A new copy may not tell the first one yet. */
+static const char *lineage_of(const struct postgres *cluster, const struct node *node)
+{
+    const char *system = json_get_string(node->patroni, "database_system_identifier"), *first = NULL;
+    for (size_t i = 0; system && !first && i < cluster->count; i++)
+        first = json_get_string(postgres_tag(&cluster->nodes[i], "lineages"), system);
+    return first ? first : system;
+}
+
 static int add_copy(const struct postgres *cluster, const struct node *node, json_object *copies)
 {
     json_object *copy = json_add_new_object(copies);
-    const char *lineage = json_get_string(node->patroni, "database_system_identifier");
+    const char *lineage = lineage_of(cluster, node);
     int failed = json_set_string(copy, "node", node->name);
     if (is_empty(node))
         return failed | json_set(copy, "lineage", NULL);
@@ -129,17 +115,11 @@ int postgres_tell_data(const struct postgres *cluster, json_object *status)
 /* A single copy is enough if it is the last primary's, which takes its lock again within seconds. */
 bool postgres_lacks_data(const struct postgres *cluster)
 {
-    if (cluster->primary || !json_get(postgres_data_record(cluster), "lineage"))
+    if (cluster->primary || cluster->upgrade || !json_get(postgres_data_record(cluster), "lineage"))
         return false;
     size_t empty = count_empty(cluster);
     return empty == cluster->count ||
            (2 * empty >= cluster->count && json_get_int(cluster->request, "waiting_ms", 0) > ELECTION_MS);
-}
-
-static const char *encode_key(struct memories_call *call, const char *key)
-{
-    const char *encoded = plugin_base64(call, key, strlen(key), 0);
-    return encoded ? encoded : ""; /* nothing is sent after a lack of memory */
 }
 
 /* By these keys Patroni refuses other data, and a standby that may lack commits. They stay once there is a leader. */
@@ -150,10 +130,10 @@ static int32_t forget_history(const struct postgres *cluster)
     const struct memories_http_response *response;
     struct buffer body = plugin_buffer(cluster->call);
     buffer_printf(&body, "{\"compare\":[{\"key\":\"%s\",\"target\":\"VERSION\",\"version\":0}],\"success\":",
-                  encode_key(cluster->call, PATRONI_KEYS "leader"));
+                  postgres_encode(cluster->call, PATRONI_KEYS "leader"));
     for (size_t i = 0; i < COUNT_OF(keys); i++)
         buffer_printf(&body, "%c{\"request_delete_range\":{\"key\":\"%s\"}}", i ? ',' : '[',
-                      encode_key(cluster->call, keys[i]));
+                      postgres_encode(cluster->call, keys[i]));
     buffer_add(&body, "]}");
     return plugin_etcd_post(cluster->etcd, "/v3/kv/txn", buffer_text(&body), &response);
 }
@@ -165,7 +145,8 @@ int32_t postgres_begin_again(const struct postgres *cluster, const char **waitin
     *waiting = "waiting for a primary with the data that are left";
     const struct memories_command_result *result;
     int32_t code = forget_history(cluster);
-    if (code || count_empty(cluster) < cluster->count || (code = run_step(cluster, cluster->nodes, "begin", &result)))
+    if (code || count_empty(cluster) < cluster->count ||
+        (code = postgresql_run(POSTGRES_ON(cluster, cluster->nodes), "begin", 0, &result)))
         return code;
     const char *problem = plugin_run_problem(cluster->call, result);
     if (problem)
@@ -173,11 +154,11 @@ int32_t postgres_begin_again(const struct postgres *cluster, const char **waitin
     return MEMORIES_OK;
 }
 
-/* ---- In a restore ---- */
+/* ---- In a restore or an upgrade ---- */
 
 int32_t postgres_await_data(const struct postgres *cluster, const char *waiting)
 {
-    if (!json_get_bool(cluster->request, "restored", false) ||
+    if ((!json_get_bool(cluster->request, "restored", false) && !cluster->upgrade) ||
         json_get_int(cluster->request, "waiting_ms", 0) < MEASURE_AFTER_MS)
         return postgres_answer(cluster, waiting, NULL);
     AUTO_JSON json_object *answer = json_object_new_object();
@@ -188,13 +169,12 @@ int32_t postgres_await_data(const struct postgres *cluster, const char *waiting)
         const struct memories_command_result *result;
         if (!node->problem)
             continue;
-        int32_t code = run_step(cluster, node, "measure", &result);
+        int32_t code = postgresql_run(POSTGRES_ON(cluster, node), "measure", 0, &result);
         if (code)
             return code;
         if (result->exit_code == EX_DATAERR)
-            return plugin_fail(cluster->call, MEMORIES_FAILED, node->name,
-                               "the nodes need the dump's extensions, disk space, and no older PostgreSQL",
-                               "the dump can't be loaded: %s", plugin_run_problem(cluster->call, result));
+            return plugin_fail(cluster->call, MEMORIES_FAILED, node->name, NULL, "the dump can't be loaded: %.*s",
+                               (int)strcspn(result->messages, "\n"), result->messages);
         failed |= json_set_string(sizes, node->name, result->output);
     }
     return plugin_result(cluster->call, failed ? NULL : json_ref(answer));

@@ -28,10 +28,8 @@ const struct node *postgres_find_furthest(const struct postgres *cluster, json_o
 bool postgres_lacks_data(const struct postgres *cluster);
 /* A step: if lost data are given up, lets the cluster go on with what it has, or with new data. */
 int32_t postgres_begin_again(const struct postgres *cluster, const char **waiting);
-/* Answers that converge waits. In a restore, it goes on as long as the data grow, and fails if they can't be loaded. */
+/* Answers that converge waits. In a restore or an upgrade, it goes on as long as the data grow, and fails if they can't
+ * be loaded. */
 int32_t postgres_await_data(const struct postgres *cluster, const char *waiting);
-
-/* A line for sh that runs this step of data.sh; NULL without memory. */
-const char *postgres_script(const struct postgres *cluster, const char *step);
 
 #endif

@@ -10,8 +10,7 @@
 /* From this revision on, idle connections are kept alive, and the launcher is shipped where bootstraps are small. */
 #define REVISION_FOR_CLOUDS 1
 
-/* launcher.py */
-extern const char script_launcher[];
+extern const char script_postgresql_launcher[];
 
 /* sh -c SCRIPT FILE COMMAND…. The file stays on the node, so a later start needs no receiver. */
 static const char await_script[] = "[ -e \"$0\" ] || echo \"memories: waiting for the shipment of $0\"; "
@@ -39,8 +38,9 @@ static int32_t add_network(const struct plan *plan)
         { "memories-clients", "tcp", SPEC_OPERATORS, &ports[PORT_POSTGRES], 1 },
         { "memories-patroni", "tcp", SPEC_OPERATORS, managing, COUNT_OF(managing) },
     };
-    plan->spec->failed |=
-        json_add(json_set_new_array(plan->spec->document, "client_ports"), json_object_new_int(ports[PORT_POSTGRES]));
+    json_object *for_users = json_set_new_array(plan->spec->document, "client_ports"); /* they ask who is the primary */
+    plan->spec->failed |= json_add(for_users, json_object_new_int(ports[PORT_POSTGRES])) ||
+                          json_add(for_users, json_object_new_int(ports[PORT_PATRONI]));
     return spec_network(plan->spec, openings, COUNT_OF(openings));
 }
 
@@ -53,40 +53,15 @@ static bool can_ship(const struct plan *plan)
     return true;
 }
 
-static json_object *add_package(struct spec *spec, json_object *bootstrap, const char *name, const char *command)
+static void add_packages(struct spec *spec, json_object *bootstrap)
 {
-    json_object *package = json_add_new_object(json_ensure_array(bootstrap, "packages"));
-    spec->failed |= json_set_string(package, "name", name);
-    SPEC_ADD_WORDS(spec, json_set_new_array(package, "commands"), command);
-    return package;
-}
-
-/* A provider misses the package before the check of an update can refuse the version. */
-static void add_version(struct spec *spec, json_object *bootstrap, int version)
-{
-    struct memories_call *call = spec->call;
-    json_object *package = add_package(spec, bootstrap, plugin_format(call, "postgresql-%d", version),
-                                       plugin_format(call, "/usr/lib/postgresql/%d/bin/postgres", version));
-    const char *hint = plugin_format(call,
-                                     "apt-get install postgresql-%d; data get to another major version only by "
-                                     "`memories backup` and `memories deploy NEW.yaml --from FILE`",
-                                     version);
-    spec->failed |= json_set_string(package, "hint", hint);
-}
-
-/* A provider disables the units of the packages that are named, and postgresql-common has the one that starts the
- * distribution's own cluster. */
-static void add_packages(const struct plan *plan, json_object *bootstrap)
-{
-    struct spec *spec = plan->spec;
-    int version = (int)json_get_int(plan->settings, "version", 0);
-    if (version)
-        add_version(spec, bootstrap, version);
-    else
-        add_package(spec, bootstrap, "postgresql", "pg_ctlcluster");
-    add_package(spec, bootstrap, "postgresql-common", "pg_ctlcluster");
-    add_package(spec, bootstrap, "patroni", "patroni");
-    add_package(spec, bootstrap, "python3-etcd", "patroni");
+    static const char *const names[] = { "patroni", "python3-etcd" };
+    postgresql_plan_packages(spec, bootstrap, false);
+    for (size_t i = 0; i < COUNT_OF(names); i++) {
+        json_object *package = json_add_new_object(json_ensure_array(bootstrap, "packages"));
+        spec->failed |= json_set_string(package, "name", names[i]);
+        SPEC_ADD_WORDS(spec, json_set_new_array(package, "commands"), "patroni");
+    }
 }
 
 /* A file in which a per cent sign is no specifier. */
@@ -108,7 +83,7 @@ static void ship_launcher(struct spec *spec, json_object *bootstrap)
     json_object *shipment = json_set_new_object(bootstrap, "shipment");
     spec->failed |= json_set_int(shipment, "port", SPEC_RECEIVER_PORT);
     spec->failed |= json_set_bool(shipment, "only_files", true);
-    add_text(spec, json_set_new_array(shipment, "files"), SHIPPED_LAUNCHER, script_launcher);
+    add_text(spec, json_set_new_array(shipment, "files"), SHIPPED_LAUNCHER, script_postgresql_launcher);
 }
 
 static void add_files(const struct plan *plan, json_object *bootstrap)
@@ -118,7 +93,7 @@ static void add_files(const struct plan *plan, json_object *bootstrap)
     if (plan->ships_launcher)
         ship_launcher(spec, bootstrap);
     else
-        add_text(spec, files, LAUNCHER, script_launcher);
+        add_text(spec, files, LAUNCHER, script_postgresql_launcher);
     add_text(spec, files, "%c/postgres/settings.json", plugin_json_text(spec->call, plan->settings));
     for (size_t i = 0; i < COUNT_OF(tokens); i++) {
         json_object *file = json_add_new_object(files);
@@ -171,7 +146,7 @@ static void add_node(const struct plan *plan, size_t index)
     spec_keep_data(spec);
     postgres_plan_data(spec, bootstrap, node_names[index], index == 0);
     spec_expect_clients(spec);
-    add_packages(plan, bootstrap);
+    add_packages(spec, bootstrap);
     add_files(plan, bootstrap);
     add_patroni(plan, bootstrap);
 }
@@ -209,6 +184,7 @@ int32_t postgres_plan(struct memories_call *call, const char *request)
     for (size_t i = 0; i < plan.count; i++)
         add_node(&plan, i);
     spec_add_words(&spec, json_set_new_array(spec.document, "tokens"), tokens, COUNT_OF(tokens));
+    spec.failed |= json_set_bool(spec.document, "accounts", true);
     spec_set_etcd_rollout(&spec);
     add_scaling(&plan);
     if (balancer_is_wanted(&spec) && (code = postgres_plan_balancer(&spec)))

@@ -12,10 +12,9 @@
 #include <memories/kit/balancer.h>
 #include <memories/kit/etcd.h>
 #include <memories/kit/http.h>
-#include <memories/kit/json.h>
-#include <memories/kit/text.h>
 
-#define COUNT_OF(array) (sizeof(array) / sizeof *(array))
+#include "plugins/common/postgresql/postgresql.h"
+
 #define NODES_MIN 3
 #define NODES_MAX 7
 #define PATRONI_SERVICE "patroni"
@@ -45,6 +44,11 @@ struct postgres {
     const char *deployment;
     struct node *nodes;
     size_t count;
+    bool has_accounts;     /* the spec is not that of an earlier release, whose nodes take no orders */
+    json_object *accounts; /* {id: account} of its users, see users.c; or NULL */
+    int64_t generation;    /* of the passwords */
+    int64_t stand_ins;     /* during a rotation, the generation of theirs; else 0 */
+    const char *upgrade;   /* after postgres_watch_upgrade: the order for one, or why it has failed; else NULL */
     /* After postgres_probe. */
     struct plugin_etcd *etcd;
     const struct node *primary; /* it runs, and holds the leader's lock; or NULL */
@@ -69,6 +73,21 @@ int32_t postgres_probe(struct postgres *cluster);
 /* A request to a node's Patroni. body: JSON, or NULL. */
 int32_t postgres_send(const struct postgres *cluster, const struct node *node, const char *method, const char *path,
                       const char *body, const struct memories_http_response **response);
+/* A key in etcd. */
+struct entry {
+    const char *value; /* NULL if it is missing or empty */
+    int64_t revision;
+};
+int32_t postgres_get(const struct postgres *cluster, const char *key, struct entry *entry);
+int32_t postgres_put(const struct postgres *cluster, const char *key, const char *value);
+/* As etcd takes keys and values. */
+const char *postgres_encode(struct memories_call *call, const char *text);
+/* For the steps of postgresql.h. node: may be NULL. */
+#define POSTGRES_ON(cluster, node) \
+    (&(struct postgresql_node){ (cluster)->call, (cluster)->request, postgres_name(node), NULL })
+const char *postgres_name(const struct node *node);
+/* Whether some nodes have not had their turn in an update. */
+bool postgres_is_rolling(const struct postgres *cluster);
 /* Whether a cluster that has worked is waited for so long that it is worth looking for a cause. */
 bool postgres_is_stalled(const struct postgres *cluster);
 /* The answer of a slot that is polled; it is done if `waiting` is NULL. result: borrowed, or NULL. */
@@ -81,6 +100,8 @@ const char *postgres_problem(const struct postgres *cluster, const struct node *
 /* "node2: why", of the first such node; NULL if there is none. */
 const char *postgres_first_problem(const struct postgres *cluster);
 size_t postgres_count_synchronous(const struct postgres *cluster);
+/* What its launcher tells by way of Patroni; NULL if nothing. */
+json_object *postgres_tag(const struct node *node, const char *name);
 /* 0 if it is unknown. */
 int64_t postgres_timeline(const struct node *node);
 /* How far its write-ahead log goes, in bytes; -1 if that is unknown. */
@@ -97,6 +118,27 @@ int32_t postgres_plan_balancer(struct spec *spec);
 /* Sets *port too. NULL if the provider runs no balancer for the cluster. */
 const char *postgres_balancer_address(const struct postgres *cluster, int *port);
 
+/* ---- orders.c ---- */
+
+#define POSTGRES_LATER_PASSWORDS "the nodes have later passwords than the record; run: memories rotate %s --passwords"
+
+/* The role by which a role's users log in during a rotation, and the reference to either's password. NULL: no memory.
+ */
+const char *postgres_stand_in(const struct postgres *cluster, const char *role);
+const char *postgres_password(const struct postgres *cluster, const char *role);
+/* A step, with a primary: it has the spec's accounts, passwords and extensions. */
+int32_t postgres_give_orders(const struct postgres *cluster, const char **waiting);
+int32_t postgres_watch_upgrade(struct postgres *cluster);
+/* A step, with a healthy cluster: its data have the spec's version. */
+int32_t postgres_upgrade(const struct postgres *cluster, const char **waiting);
+
+/* ---- users.c ---- */
+
+/* Adds `environment` to a status; for the request's `user` also its account and its route. */
+int32_t postgres_tell_clients(const struct postgres *cluster, json_object *status);
+/* The id of a deployment that uses this database, other than `but`; or NULL. */
+const char *postgres_find_user(const struct postgres *cluster, const char *database, const char *but);
+
 /* ---- settings.c ---- */
 
 /* settings: config.postgres or spec.postgres. */
@@ -104,7 +146,7 @@ int postgres_port(json_object *settings, enum port port);
 int64_t postgres_synchronous_standbys(json_object *settings);
 /* Checks config.postgres, and sets spec.postgres. */
 int32_t postgres_plan_settings(struct spec *spec, size_t node_count, bool keeps_alive);
-/* Refuses the request's `wanted` spec if the cluster can't get there node by node. */
+/* Answers the check of an update: refuses the request's `wanted` spec if the cluster can't get there node by node. */
 int32_t postgres_check_update(const struct postgres *cluster);
 /* A step, with a primary: brings the settings that Patroni keeps in etcd to those of the spec. */
 int32_t postgres_share_settings(const struct postgres *cluster, int64_t synchronous_standbys, const char **waiting);

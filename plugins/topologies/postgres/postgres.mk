@@ -1,5 +1,5 @@
 postgres_json = plugins/topologies/postgres/postgres.json
-postgres_scripts = %D%/launcher.py %D%/loader.py %D%/data.sh
+postgres_scripts = node/postgresql_launcher.py node/postgresql/loader.py
 noinst_LTLIBRARIES += plugins/topologies/postgres/libpostgres.la
 plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/backup.c \
@@ -10,6 +10,7 @@ plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/damage.h \
 	plugins/topologies/postgres/data.c \
 	plugins/topologies/postgres/data.h \
+	plugins/topologies/postgres/orders.c \
 	plugins/topologies/postgres/plan.c \
 	plugins/topologies/postgres/postgres.c \
 	plugins/topologies/postgres/postgres.h \
@@ -17,13 +18,15 @@ plugins_topologies_postgres_libpostgres_la_SOURCES = \
 	plugins/topologies/postgres/restore.c \
 	plugins/topologies/postgres/settings.c \
 	plugins/topologies/postgres/status.c \
-	plugins/topologies/postgres/switchover.c
+	plugins/topologies/postgres/switchover.c \
+	plugins/topologies/postgres/users.c
 nodist_plugins_topologies_postgres_libpostgres_la_SOURCES = $(postgres_json:.json=.description.c) $(postgres_scripts:=.c)
 plugins_topologies_postgres_libpostgres_la_CFLAGS = $(plugin_cflags)
 
 in_tree_plugins += plugins/topologies/postgres/topology-postgres.la
 plugins_topologies_postgres_topology_postgres_la_SOURCES =
 plugins_topologies_postgres_topology_postgres_la_LDFLAGS = $(plugin_ldflags)
-plugins_topologies_postgres_topology_postgres_la_LIBADD = plugins/topologies/postgres/libpostgres.la $(plugin_libs)
-CLEANFILES += $(postgres_json:.json=.description.c) $(postgres_scripts:=.c)
-EXTRA_DIST += $(postgres_json) $(postgres_scripts)
+plugins_topologies_postgres_topology_postgres_la_LIBADD = plugins/topologies/postgres/libpostgres.la \
+	plugins/common/libpostgresql.la $(plugin_libs)
+CLEANFILES += $(postgres_json:.json=.description.c)
+EXTRA_DIST += $(postgres_json)

@@ -20,7 +20,7 @@
 #define COPY_BYTES (16 << 20)
 #define LOADER "loader.py"
 
-/* loader.py */
+/* For the launchers of earlier releases, which don't have it. */
 extern const char script_loader[];
 
 struct restore {

@@ -1,11 +1,10 @@
 /*
  * settings.c - the keys below `postgres`: their checks, and their way to Patroni
  *
- * spec.postgres has the ports, `version`, `parameters` for each node's own file, and `shared`: what all nodes must
- * agree on, and Patroni therefore takes from etcd alone (its "dynamic configuration").
+ * spec.postgres has the ports, the keys of postgresql.h, `parameters` for each node's own file, and `shared`: what all
+ * nodes must agree on, and Patroni therefore takes from etcd alone (its "dynamic configuration").
  */
 #include <inttypes.h>
-#include <string.h>
 
 #include "postgres.h"
 
@@ -18,6 +17,8 @@
 #define START_TIMEOUT_S 10
 /* Azure's public addresses forget a connection after four idle minutes, and the other clouds' networks soon after. */
 #define KEEP_ALIVE_S 60
+/* With postgres.slots: for these, the standbys and their base backups. */
+#define SLOTS_MAX 24
 
 static const struct {
     const char *key;
@@ -43,29 +44,6 @@ static const struct shared_parameter {
     { "track_commit_timestamp", 0 },
     { "wal_keep_size", 0 },
     { "wal_level", 0 },
-};
-
-static const char *const reserved_parameters[] = {
-    "cluster_name",
-    "config_file",
-    "data_directory",
-    "fsync",
-    "full_page_writes",
-    "hba_file",
-    "hot_standby",
-    "ident_file",
-    "listen_addresses",
-    "password_encryption",
-    "port",
-    "primary_conninfo",
-    "primary_slot_name",
-    "ssl",
-    "ssl_cert_file",
-    "ssl_key_file",
-    "synchronous_commit",
-    "synchronous_standby_names",
-    "unix_socket_directories",
-    "wal_log_hints",
 };
 
 int postgres_port(json_object *settings, enum port port)
@@ -107,15 +85,6 @@ static int32_t check_parameter(struct memories_call *call, json_object *paramete
     const char *where = plugin_format(call, "config.postgres.parameters.%s", name);
     const char *value = json_get_string(parameters, name);
     const struct shared_parameter *shared = find_shared(name);
-    if (!*name || name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789_.")])
-        return plugin_fail(call, MEMORIES_INVALID, where, "write it in lower case, like work_mem",
-                           "\"%s\" is not a parameter's name", name);
-    for (size_t i = 0; i < COUNT_OF(reserved_parameters); i++)
-        if (text_equals(reserved_parameters[i], name))
-            return plugin_fail(call, MEMORIES_INVALID, where, "leave it out",
-                               "%s can't be set: access, replication or durability depend on it", name);
-    if (value && strpbrk(value, "\r\n"))
-        return plugin_fail(call, MEMORIES_INVALID, where, "write it in one line", "the value has a line break");
     if (text_equals(name, "wal_level") && !text_equals(value, "replica") && !text_equals(value, "logical"))
         return plugin_fail(call, MEMORIES_INVALID, where, "choose one of them", "standbys need replica or logical");
     if (shared && shared->least && json_get_int(parameters, name, 0) < shared->least)
@@ -137,10 +106,14 @@ static json_object *plan_shared(struct spec *spec, json_object *settings)
     spec->failed |= json_set_int(shared, "synchronous_node_count", postgres_synchronous_standbys(settings));
     /* A synchronous standby has all that was acknowledged, however far a bulk load has taken the primary ahead. */
     spec->failed |= json_set_int(shared, "maximum_lag_on_failover", INT64_C(1) << 50);
-    spec->failed |= json_set_int(shared, "member_slots_ttl", 0); /* as before Patroni 4 */
+    spec->failed |= json_set_int(shared, "member_slots_ttl", 0); /* see add_log_keeping */
     json_object *parameters = json_set_new_object(json_set_new_object(shared, "postgresql"), "parameters");
-    /* Patroni drops the slot of a standby whose Patroni is down. */
-    spec->failed |= json_set_string(parameters, "wal_keep_size", "1GB");
+    json_object *slots = json_get(json_get(spec->config, "postgres"), "slots");
+    if (slots)
+        spec->failed |= json_set(shared, "slots", json_ref(slots)) ||
+                        json_set_string(parameters, "wal_level", "logical") ||
+                        json_set_int(parameters, "max_replication_slots", SLOTS_MAX) ||
+                        json_set_int(parameters, "max_wal_senders", SLOTS_MAX);
     return parameters;
 }
 
@@ -152,9 +125,9 @@ static int32_t plan_parameters(struct spec *spec, json_object *parameters, json_
         spec->failed |= json_set_int(own, "tcp_keepalives_idle", KEEP_ALIVE_S);
     if (!parameters)
         return MEMORIES_OK;
-    if (json_says(parameters, "wal_level", "logical"))
-        spec_warn(spec, "logical replication slots are lost at each failover and switchover, and so at each update "
-                        "that restarts the nodes; their readers then miss changes");
+    if (json_says(parameters, "wal_level", "logical") && !json_get(shared, "wal_level"))
+        spec_warn(spec, "logical replication slots are refused unless postgres.slots names them: no other would "
+                        "outlive a switchover");
     json_object_object_foreach(parameters, name, value) {
         int32_t code = check_parameter(spec->call, parameters, name);
         if (code)
@@ -167,65 +140,76 @@ static int32_t plan_parameters(struct spec *spec, json_object *parameters, json_
 int32_t postgres_plan_settings(struct spec *spec, size_t node_count, bool keeps_alive)
 {
     json_object *config = json_get_object(spec->config, "postgres");
-    json_object *settings = json_set_new_object(spec->document, "postgres");
+    int32_t code = postgresql_plan(spec);
+    if (code)
+        return code;
+    json_object *settings = json_get_object(spec->document, "postgres");
     int64_t synchronous = postgres_synchronous_standbys(config);
     if (synchronous >= (int64_t)node_count)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.postgres.synchronous_standbys",
                            "lower it, or raise postgres.nodes", "%zu nodes have %zu standbys, not %" PRId64, node_count,
                            node_count - 1, synchronous);
     spec->failed |= json_set_int(settings, "synchronous_standbys", synchronous);
-    spec->failed |= json_take_members(settings, config, (const char *const[]){ "version", NULL });
-    int32_t code = plan_ports(spec, config, settings);
+    code = plan_ports(spec, config, settings);
     return code ? code : plan_parameters(spec, json_get_object(config, "parameters"), settings, keeps_alive);
 }
 
 /* ---- Changing ---- */
 
-static int32_t refuse_change(const struct postgres *cluster, const char *key, const char *why)
+static int32_t check_ports(const struct postgres *cluster, json_object *wanted)
 {
     struct memories_call *call = cluster->call;
     const char *hint = plugin_format(
         call,
         "move the data to a new deployment: `memories backup %s FILE`, then `memories deploy NEW.yaml --from FILE`",
         cluster->deployment);
-    if (!why)
-        return plugin_no_memory(call);
-    return plugin_fail(call, MEMORIES_INVALID, plugin_format(call, "config.postgres.%s", key), hint, "%s", why);
+    for (enum port port = 0; port < PORT_COUNT; port++)
+        if (postgres_port(wanted, port) != postgres_port(cluster->settings, port))
+            return plugin_fail(call, MEMORIES_INVALID, plugin_format(call, "config.postgres.%s", ports[port].key), hint,
+                               "a cluster's ports can't change");
+    return MEMORIES_OK;
 }
 
-static int32_t check_version(const struct postgres *cluster, int wanted)
+/* In an upgrade, commits wait until a standby has copied what the primary has copied. A new node would lack the version
+ * that it has to clone first. */
+int32_t postgres_check_update(const struct postgres *cluster)
 {
+    json_object *spec = json_get_object(cluster->request, "wanted"), *wanted = json_get_object(spec, "postgres");
+    if (!json_get(cluster->request, "proven"))
+        return postgres_answer(cluster, NULL, NULL);
     int present = (int)json_get_int(cluster->settings, "version", 0);
     for (size_t i = 0; i < cluster->count; i++)
         if (postgres_major_version(&cluster->nodes[i]))
             present = postgres_major_version(&cluster->nodes[i]);
-    if (!wanted || wanted == present)
-        return MEMORIES_OK;
-    if (!present)
-        return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.postgres.version", "start the deployment first",
-                           "no node tells whether the data are those of PostgreSQL %d", wanted);
-    return refuse_change(cluster, "version",
-                         plugin_format(cluster->call,
-                                       "PostgreSQL %d can neither read nor replicate the data of PostgreSQL %d", wanted,
-                                       present));
+    bool is_ready = !postgres_first_problem(cluster) && json_count(json_get(spec, "nodes")) == cluster->count;
+    if (json_get_int(wanted, "version", 0) > present && !is_ready)
+        return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.postgres.version",
+                           "start, heal or scale the deployment first",
+                           "an upgrade needs all nodes healthy, and their number unchanged");
+    int32_t code = check_ports(cluster, wanted);
+    return code ? code : postgresql_check_update(POSTGRES_ON(cluster, cluster->primary), present, 2);
 }
 
-int32_t postgres_check_update(const struct postgres *cluster)
+/* Patroni would drop the slot of a standby that is down. Neither this nor the disk's size is in the nodes' files. */
+static int add_log_keeping(const struct postgres *cluster, json_object *shared)
 {
-    json_object *wanted = json_get_object(json_get_object(cluster->request, "wanted"), "postgres");
-    if (!json_get(cluster->request, "proven"))
-        return MEMORIES_OK;
-    for (enum port port = 0; port < PORT_COUNT; port++)
-        if (postgres_port(wanted, port) != postgres_port(cluster->settings, port))
-            return refuse_change(cluster, ports[port].key, "a cluster's ports can't change");
-    return check_version(cluster, (int)json_get_int(wanted, "version", 0));
+    json_object *parameters = json_get(json_get(shared, "postgresql"), "parameters");
+    const char *by_disk = json_object_get_string(postgres_tag(cluster->primary, "wal_keep_size"));
+    int failed = !json_get(parameters, "wal_keep_size") &&
+                 json_set_string(parameters, "wal_keep_size", by_disk ? by_disk : "1GB");
+    for (const struct node *node = cluster->nodes; node < cluster->nodes + cluster->count; node++)
+        if (node->is_wanted)
+            failed |= json_set_string(json_set_new_object(json_ensure_object(shared, "slots"), node->name), "type",
+                                      "physical");
+    return failed;
 }
 
 int32_t postgres_share_settings(const struct postgres *cluster, int64_t synchronous_standbys, const char **waiting)
 {
     struct memories_call *call = cluster->call;
     AUTO_JSON json_object *wanted = json_copy(json_get_object(cluster->settings, "shared"));
-    if (json_set_int(wanted, "synchronous_node_count", synchronous_standbys))
+    if (json_set_int(wanted, "synchronous_node_count", synchronous_standbys) ||
+        (cluster->has_accounts && add_log_keeping(cluster, wanted)))
         return plugin_no_memory(call);
     const struct memories_http_response *response;
     int32_t code = postgres_send(cluster, cluster->primary, "GET", "/config", NULL, &response);

@@ -1,6 +1,5 @@
-/* status.c - the nodes' roles and lag, whether commits succeed, and how clients connect */
+/* status.c - the nodes' roles and lag, and whether commits succeed */
 #include <inttypes.h>
-#include <string.h>
 
 #include "damage.h"
 #include "data.h"
@@ -92,6 +91,8 @@ static int add_verdict(const struct postgres *cluster, json_object *document)
         return set_verdict(document, "unavailable", outage);
     if (json_get_bool(cluster->primary->patroni, "pause", false))
         problem = "Patroni is paused, and would not fail over";
+    if (json_object_get_boolean(postgres_tag(cluster->primary, "disk_is_full")))
+        problem = "the primary's disk is full, so it is read-only: enlarge it, or drop a table after BEGIN READ WRITE";
     if (!problem && !postgres_count_synchronous(cluster))
         problem = "no standby could take over yet";
     const char *message = plugin_format(call, "%zu of %zu members are healthy%s%s", healthy, cluster->count,
@@ -99,50 +100,16 @@ static int add_verdict(const struct postgres *cluster, json_object *document)
     return set_verdict(document, problem ? "degraded" : "running", message);
 }
 
-/* libpq tries the hosts in turn, until one takes writes. Only this deployment's nodes have certificates of its
- * authority, so their names need no check. */
-static int add_environment(const struct postgres *cluster, json_object *document)
+static int add_rotation(const struct postgres *cluster, json_object *document)
 {
-    struct memories_call *call = cluster->call;
-    int port = postgres_port(cluster->settings, PORT_POSTGRES);
-    struct buffer hosts = plugin_buffer(call), url = plugin_buffer(call);
-    buffer_add(&url, "postgresql://app:%{secret:token/app}@");
-    const char *balancer = postgres_balancer_address(cluster, &port);
-    const char *timeout_s = balancer ? "60" : "3"; /* a gateway holds a connection through a failover */
-    if (balancer) {
-        buffer_add(&hosts, balancer);
-        buffer_printf(&url, strchr(balancer, ':') ? "[%s]:%d" : "%s:%d", balancer, port);
-    }
-    for (size_t i = 0; !balancer && i < cluster->count; i++) {
-        const struct node *node = &cluster->nodes[i];
-        if (!node->is_wanted || !node->address)
-            continue;
-        const char *comma = hosts.length ? "," : "";
-        buffer_printf(&hosts, "%s%%{%s:address}", comma, node->name);
-        buffer_printf(&url, "%s%%{%s:address}:%d", comma, node->name, port);
-    }
-    if (!hosts.length)
-        return 0;
-    buffer_add(&url, "/app?sslmode=verify-ca&sslrootcert=%{secret:ca/certificate:url}"
-                     "&target_session_attrs=read-write&connect_timeout=");
-    buffer_add(&url, timeout_s);
-    const char *const variables[][2] = {
-        { "DATABASE_URL", buffer_text(&url) },
-        { "PGHOST", buffer_text(&hosts) },
-        { "PGPORT", plugin_format(call, "%d", port) },
-        { "PGDATABASE", "app" },
-        { "PGUSER", "app" },
-        { "PGPASSWORD", "secret:token/app" },
-        { "PGSSLMODE", "verify-ca" },
-        { "PGSSLROOTCERT", "secret:ca/certificate" },
-        { "PGTARGETSESSIONATTRS", "read-write" },
-        { "PGCONNECT_TIMEOUT", timeout_s },
-    };
-    json_object *environment = json_set_new_object(document, "environment");
-    int failed = 0;
-    for (size_t i = 0; i < COUNT_OF(variables); i++)
-        failed |= json_set_string(environment, variables[i][0], variables[i][1]);
-    return failed;
+    int64_t seen = json_object_get_int64(postgres_tag(cluster->primary, "generation"));
+    const char *id = cluster->deployment, *warning = NULL;
+    if (cluster->stand_ins)
+        warning = plugin_format(cluster->call, "a rotation is not finished; run: memories rotate %s --passwords", id);
+    else if (seen > cluster->generation)
+        warning = plugin_format(cluster->call, POSTGRES_LATER_PASSWORDS, id);
+    return (seen && json_set_int(document, "password_generation", seen)) ||
+           (warning && json_add_string(json_ensure_array(document, "warnings"), warning));
 }
 
 int32_t postgres_status(struct memories_call *call, const char *request)
@@ -162,8 +129,8 @@ int32_t postgres_status(struct memories_call *call, const char *request)
     for (size_t i = 0; i < cluster.count; i++)
         failed |= add_member(&cluster, &cluster.nodes[i], members);
     failed |= postgres_tell_data(&cluster, document);
-    failed |= add_environment(&cluster, document);
-    if ((code = plugin_etcd_report(cluster.etcd, members)))
+    failed |= add_rotation(&cluster, document);
+    if ((code = postgres_tell_clients(&cluster, document)) || (code = plugin_etcd_report(cluster.etcd, members)))
         return code;
     return plugin_result(call, failed ? NULL : json_ref(document));
 }

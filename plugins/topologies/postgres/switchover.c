@@ -1,7 +1,4 @@
 /* switchover.c - makes a standby the primary, without the loss of a commit */
-#include <memories/kit/base64.h>
-#include <string.h>
-
 #include "damage.h"
 
 /* In etcd: the token of the last action, a space, and its successor. So a resumed action does not switch once more. */
@@ -52,37 +49,14 @@ int32_t postgres_hand_over(const struct postgres *cluster, const struct node *su
 
 /* ---- The action ---- */
 
-/* After a failed allocation nothing is sent any more. */
-static const char *encode(struct memories_call *call, const char *text)
-{
-    const char *encoded = text ? plugin_base64(call, text, strlen(text), 0) : NULL;
-    return encoded ? encoded : "";
-}
-
-static int32_t ask_etcd(const struct postgres *cluster, const char *path, const char *body,
-                        const struct memories_http_response **response)
-{
-    int32_t code = plugin_etcd_post(cluster->etcd, path, body, response);
-    if (code || (*response)->status == 200)
-        return code;
-    return plugin_fail(cluster->call, MEMORIES_TRANSIENT, NULL, NULL, "etcd: %s",
-                       http_problem(cluster->call, *response));
-}
-
 /* *successor is NULL if this action has not chosen one yet. */
 static int32_t recall_choice(const struct postgres *cluster, const char *token, const struct node **successor)
 {
-    struct memories_call *call = cluster->call;
-    const struct memories_http_response *response;
-    int32_t code =
-        ask_etcd(cluster, "/v3/kv/range", plugin_format(call, "{\"key\":\"%s\"}", encode(call, CHOICE_KEY)), &response);
+    struct entry choice;
+    int32_t code = postgres_get(cluster, CHOICE_KEY, &choice);
     if (code)
         return code;
-    AUTO_JSON json_object *answer = json_tokener_parse(response->body);
-    const char *value = json_get_string(json_at(json_get_array(answer, "kvs"), 0), "value");
-    size_t length;
-    const char *choice = value ? (const char *)plugin_base64_decode(call, value, strlen(value), 0, &length) : NULL;
-    const char *rest = choice ? text_after(choice, token) : NULL;
+    const char *rest = choice.value ? text_after(choice.value, token) : NULL;
     *successor = rest ? postgres_find(cluster, text_after(rest, " ")) : NULL;
     return MEMORIES_OK;
 }
@@ -109,10 +83,7 @@ static int32_t begin(const struct postgres *cluster, const char *token)
         return refuse(cluster, successor->name, "is not healthy");
     if (postgres_is_damaged(cluster, successor) && !postgres_is_damaged(cluster, cluster->primary))
         return refuse(cluster, successor->name, "has damaged pages");
-    const char *value = encode(call, plugin_format(call, "%s %s", token, successor->name));
-    const char *body = plugin_format(call, "{\"key\":\"%s\",\"value\":\"%s\"}", encode(call, CHOICE_KEY), value);
-    const struct memories_http_response *response;
-    int32_t code = ask_etcd(cluster, "/v3/kv/put", body, &response);
+    int32_t code = postgres_put(cluster, CHOICE_KEY, plugin_format(call, "%s %s", token, successor->name));
     return code ? code
                 : postgres_answer(cluster, plugin_format(call, "%s is to be the primary", successor->name), NULL);
 }
@@ -132,6 +103,21 @@ static int32_t take_step(const struct postgres *cluster, const struct node *succ
     return postgres_share_settings(cluster, postgres_synchronous_standbys(cluster->settings), waiting);
 }
 
+static int32_t act_on_primary(const struct postgres *cluster)
+{
+    const char *database = json_get_string(json_get(cluster->request, "arguments"), "database");
+    const char *user =
+        json_says(cluster->request, "action", "drop") ? postgres_find_user(cluster, database, NULL) : NULL;
+    if (user)
+        return plugin_fail(cluster->call, MEMORIES_CONFLICT, NULL, "delete that deployment first, or change its `uses`",
+                           "%s uses the database %s", user, database);
+    if (!cluster->primary)
+        return refuse(cluster, cluster->deployment, "has no primary");
+    if (!cluster->has_accounts && json_says(cluster->request, "action", "import"))
+        return refuse(cluster, cluster->deployment, "is of an earlier release, and needs `memories update` first");
+    return postgresql_act(POSTGRES_ON(cluster, cluster->primary));
+}
+
 int32_t postgres_act(struct memories_call *call, const char *request)
 {
     AUTO_POSTGRES struct postgres cluster;
@@ -140,8 +126,10 @@ int32_t postgres_act(struct memories_call *call, const char *request)
         return code;
     const char *token = json_get_string(cluster.request, "token");
     const char *waiting = NULL, *before = json_get_string(cluster.request, "waiting_for");
-    if (!token || !json_says(cluster.request, "action", "switchover"))
-        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request is not one for a switchover");
+    if (!token)
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the request is not one for an action");
+    if (!json_says(cluster.request, "action", "switchover"))
+        return (code = postgres_probe(&cluster)) ? code : act_on_primary(&cluster);
     if (before && json_get_int(cluster.request, "waiting_ms", 0) > STEP_TIMEOUT_MS)
         return refuse(&cluster, "the switchover has not ended:", before);
     if ((code = postgres_probe(&cluster)))

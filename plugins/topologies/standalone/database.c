@@ -1,12 +1,15 @@
-/* database.c - PostgreSQL as one more service, see standalone.h */
+/* database.c - the service memories-database: PostgreSQL, or the way to a cluster of `uses`; see standalone.h */
 #include "plugins/topologies/standalone/standalone.h"
 
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/gateway.h"
 #include "common/product/packages.h"
 #include "common/product/specifiers.h"
+#include "plugins/common/postgresql/postgresql.h"
+#include "plugins/common/used.h"
 
 #define SERVICE "memories-database"
 #define PROGRAM "%c/memories-database.py"
@@ -19,8 +22,29 @@
 #define STOP_TIMEOUT_MS 90000
 #define DUMP_TIMEOUT_S (6 * 3600)
 
-/* the text of node/postgresql.py */
-extern const char script_postgresql[];
+#define RELAY "%c/uses/" GATEWAY_PROGRAM
+#define ROUTES "%c/uses/routes.json"
+#define RELAY_PORT 8440
+/* On this machine, where nodes may share a network: the ranges for the relay's port, and for that of its status. */
+#define LOCAL_PORT_FIRST 26000
+#define LOCAL_PORT_COUNT 1000
+
+extern const char script_postgresql_single[];
+
+static void set_escaped(struct spec *spec, json_object *object, const char *key, const char *text)
+{
+    AUTO_FREE char *escaped = text ? specifiers_escape(text) : NULL;
+    spec->failed |= !escaped || json_set_string(object, key, escaped);
+}
+
+static void add_file(struct spec *spec, json_object *workload, const char *path, const char *key, const char *text)
+{
+    json_object *file = json_add_new_object(json_ensure_array(workload, "files"));
+    spec->failed |= json_set_string(file, "path", path);
+    set_escaped(spec, file, key, text);
+}
+
+/* ---- On the node ---- */
 
 /* The URL has no authority: parsers disagree on a path, or an empty host, in that place. */
 static void add_variables(struct spec *spec, json_object *workload)
@@ -40,21 +64,6 @@ static void add_variables(struct spec *spec, json_object *workload)
             spec->failed |= json_set_string(variables, defaults[i][0], defaults[i][1]);
 }
 
-/* A provider disables the units of the packages that it installs by name, and the second one has the unit that starts
- * Debian's own cluster. A host that has any version has the command, and gets nothing. */
-static void add_packages(struct spec *spec, json_object *workload)
-{
-    spec->failed |= packages_require(workload, "postgresql", "pg_ctlcluster") ||
-                    packages_require(workload, "postgresql-common", "pg_ctlcluster");
-}
-
-static void add_program(struct spec *spec, json_object *workload)
-{
-    AUTO_FREE char *content = specifiers_escape(script_postgresql);
-    json_object *file = json_add_new_object(json_ensure_array(workload, "files"));
-    spec->failed |= !content || json_set_string(file, "path", PROGRAM) || json_set_string(file, "content", content);
-}
-
 /* The dump is taken while the user's commands hold the other files still, so that both fit each other. */
 static void add_backup(struct spec *spec, json_object *workload)
 {
@@ -65,29 +74,74 @@ static void add_backup(struct spec *spec, json_object *workload)
                     json_set_int(backup, "timeout_s", json_get_int(backup, "timeout_s", DUMP_TIMEOUT_S));
 }
 
+/* ---- In a cluster ---- */
+
+static json_object *route_of(const struct spec *spec)
+{
+    return json_get(json_get(spec->request, "used"), "route");
+}
+
+/* which: 0 for the clients, 1 for the relay's status. */
+static int relay_port(struct spec *spec, int which)
+{
+    return forms_choose_port(spec, RELAY_PORT + which, LOCAL_PORT_FIRST + which * LOCAL_PORT_COUNT, LOCAL_PORT_COUNT);
+}
+
+/* A node gateway on loopback follows the primary. The nodes' certificates have that address. */
+static void add_relay(struct spec *spec, json_object *workload)
+{
+    AUTO_JSON json_object *settings = json_object_new_object(), *route = json_copy(route_of(spec));
+    spec->failed |= json_set_int(route, "port", relay_port(spec, 0)) ||
+                    json_add(json_set_new_array(settings, "routes"), json_ref(route)) ||
+                    packages_require(workload, "haproxy", "haproxy");
+    add_file(spec, workload, ROUTES, "content", plugin_json_text(spec->call, settings));
+    add_file(spec, workload, RELAY, "program", GATEWAY_PROGRAM);
+    used_lead_to(spec, "127.0.0.1", relay_port(spec, 0));
+}
+
+/* The data of a former `database` move only into a database that is this deployment's own. */
+static void start_relay(struct spec *spec, json_object *command, json_object *variables)
+{
+    json_object *used = json_get(spec->request, "used");
+    AUTO_FREE char *targets = json_join(json_get(route_of(spec), "targets"), NULL, " ", SIZE_MAX);
+    SPEC_ADD_WORDS(spec, command, "relay", RELAY, "--ingress", ROUTES, "--port",
+                   plugin_format(spec->call, "%d", relay_port(spec, 1)));
+    spec->failed |= !targets || json_set_all(variables, json_get(used, "environment"));
+    json_each_member(json_get(used, "accounts"), id, account) {
+        if (json_get_bool(account, "is_own", false))
+            spec->failed |= json_set_string(variables, "MEMORIES_MOVE_TO", targets);
+    }
+}
+
+/* ---- The plan ---- */
+
 int32_t database_expand(struct spec *spec, json_object *workload)
 {
+    bool is_on_node = json_get(workload, "database");
     if (json_find(json_get_array(workload, "services"), "name", SERVICE))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.services", "give the service another name",
                            SERVICE " is the service of workload.database");
-    if (!json_get(workload, "database"))
-        return MEMORIES_OK;
-    if (json_get(json_get(json_get(spec->request, "used"), "environment"), "DATABASE_URL"))
+    if (is_on_node && json_get(json_get(json_get(spec->request, "used"), "environment"), "DATABASE_URL"))
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.database",
-                           "leave one out; docs/postgres/applications.md tells how to move the data",
+                           "leave this one out, and the update moves the data to the cluster",
                            "both this key and config.uses give a DATABASE_URL");
+    if (is_on_node || route_of(spec))
+        add_file(spec, workload, PROGRAM, "content", script_postgresql_single);
+    if (route_of(spec))
+        add_relay(spec, workload);
+    if (!is_on_node)
+        return MEMORIES_OK;
     add_variables(spec, workload);
-    add_packages(spec, workload);
-    add_program(spec, workload);
     add_backup(spec, workload);
-    return spec->failed ? plugin_no_memory(spec->call) : MEMORIES_OK;
+    postgresql_plan_packages(spec, workload, true);
+    return spec->failed ? plugin_no_memory(spec->call) : postgresql_plan(spec);
 }
 
 /* PostgreSQL refuses to run as root, so it needs an account also where other services get none. At SIGTERM it would
  * wait for its clients, and its children give the signals other meanings. */
 void database_add_service(struct spec *spec, json_object *workload, json_object *services)
 {
-    if (!json_get(workload, "database"))
+    if (!json_get(workload, "database") && !route_of(spec))
         return;
     for (size_t i = 0; i < json_count(services); i++)
         spec->failed |= json_set_string(json_at(services, i), "stops_before", SERVICE);
@@ -97,8 +151,61 @@ void database_add_service(struct spec *spec, json_object *workload, json_object 
                     json_set_string(service, "stop_signal", "SIGINT") ||
                     json_set_int(service, "stop_timeout_ms", STOP_TIMEOUT_MS) ||
                     json_set_bool(service, "manages_children", true);
-    SPEC_ADD_WORDS(spec, json_set_new_array(service, "command"), "python3", "-I", "-S", PROGRAM, "serve");
+    json_object *command = json_set_new_array(service, "command");
     json_object *variables = json_set_new_object(service, "environment");
-    spec->failed |= json_set_string(variables, "PGHOST", SOCKETS) ||
+    SPEC_ADD_WORDS(spec, command, "python3", "-I", "-S", PROGRAM);
+    if (route_of(spec)) {
+        start_relay(spec, command, variables);
+        return;
+    }
+    spec->failed |= json_add_string(command, "serve") || json_set_string(variables, "PGHOST", SOCKETS) ||
                     json_set_string(variables, "MEMORIES_DATABASE_PROGRAM", PROGRAM);
+    set_escaped(spec, variables, "MEMORIES_POSTGRES",
+                plugin_json_text(spec->call, json_get(spec->document, "postgres")));
+}
+
+/* ---- The running database ---- */
+
+/* The specs of earlier releases have no member `postgres`. */
+static bool has_database(json_object *spec)
+{
+    return json_says(json_get(spec, "backup"), "left_out", LIVE);
+}
+
+int32_t database_check_update(struct memories_call *call, json_object *request)
+{
+    if (!has_database(json_get(request, "spec")))
+        return plugin_host->result(call, "{\"done\": true}");
+    return postgresql_check_update(&(struct postgresql_node){ call, request, NODE, SERVICE }, 0, 1);
+}
+
+int32_t database_verify(struct memories_call *call, json_object *request, json_object *status)
+{
+    const struct memories_command_result *result;
+    if (!json_get_bool(request, "thorough", false) || !has_database(json_get(request, "spec")) ||
+        json_says(status, "status", "stopped"))
+        return MEMORIES_OK;
+    int32_t code =
+        postgresql_run(&(struct postgresql_node){ call, request, NODE, SERVICE }, "scan", POSTGRESQL_SCAN_MS, &result);
+    if (!code && result->exit_code)
+        plugin_log(call, MEMORIES_LOG_WARNING, "the database's pages are not checked: %s",
+                   plugin_run_problem(call, result));
+    if (code || !text_equals(result->output, "damaged\n"))
+        return code;
+    int failed = json_set_string(status, "status", "degraded") ||
+                 json_set_string(status, "message",
+                                 "the database has damaged pages (checksum failures); its log names "
+                                 "the files. REINDEX mends an index; otherwise restore a backup");
+    return failed ? plugin_no_memory(call) : MEMORIES_OK;
+}
+
+int32_t standalone_act(struct memories_call *call, const char *text)
+{
+    AUTO_JSON json_object *request = plugin_parse(call, text, "request");
+    if (!request)
+        return MEMORIES_INTERNAL;
+    if (!has_database(json_get(request, "spec")))
+        return plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, "with `uses`, the action is one of that deployment",
+                           "the workload has no `database`");
+    return postgresql_act(&(struct postgresql_node){ call, request, NODE, SERVICE });
 }

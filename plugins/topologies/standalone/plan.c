@@ -124,6 +124,8 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
     if (uses && !wish->workload)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.uses", "add a workload, or leave it out",
                            "the Memories Server uses no other deployment");
+    if (json_get(spec->config, "postgres") && !json_get(wish->workload, "database"))
+        spec_warn(spec, "config.postgres counts only with workload.database");
     if (!wish->workload) {
         wish->health_path = "/healthz";
         wish->health_port = server_node_port(spec);

@@ -20,6 +20,7 @@ static const struct memories_topology_ops standalone_ops = {
     .plan = standalone_plan,
     .converge = standalone_converge,
     .status = standalone_status,
+    .act = standalone_act,
 };
 
 MEMORIES_PLUGIN(topology, standalone, MEMORIES_VERSION, "Apache-2.0", "https://github.com/memories-dev/memories",

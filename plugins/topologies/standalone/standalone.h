@@ -60,14 +60,19 @@ void backup_wrap(struct spec *spec, json_object *backup, const char *which, cons
 
 /* ---- database.c: the key `database`: PostgreSQL as one more service (node/postgresql.py) ---- */
 
-/* Without the key, neither adds anything. */
+/* With a cluster in `uses`, the same service leads there. Without both, nothing is added. */
 
 /* After forms_expand: adds to the workload's variables, packages, files and backup commands. */
 int32_t database_expand(struct spec *spec, json_object *workload);
 /* Adds the service to those of a bootstrap, which are its clients. */
 void database_add_service(struct spec *spec, json_object *workload, json_object *services);
+/* Answers `converge` with "check". */
+int32_t database_check_update(struct memories_call *call, json_object *request);
+/* For a thorough status: reads all pages, and tells of damage. */
+int32_t database_verify(struct memories_call *call, json_object *request, json_object *status);
+int32_t standalone_act(struct memories_call *call, const char *request);
 
-/* ---- cache.c: the key `cache`: Redis as one more service. As the two functions above ---- */
+/* ---- cache.c: the key `cache`: Redis as one more service. As in database.c ---- */
 
 int32_t cache_expand(struct spec *spec, json_object *workload);
 void cache_add_service(struct spec *spec, json_object *workload, json_object *services);

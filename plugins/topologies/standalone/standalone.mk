@@ -17,7 +17,7 @@ plugins_topologies_standalone_libstandalone_la_SOURCES = \
 	plugins/topologies/standalone/standalone.h \
 	plugins/topologies/standalone/static_site.c \
 	plugins/topologies/standalone/status.c
-nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/postgresql.py.c \
+nodist_plugins_topologies_standalone_libstandalone_la_SOURCES = $(standalone_json:.json=.description.c) node/postgresql_single.py.c \
 	$(static_site_conf:.conf=_conf.c)
 $(static_site_conf:.conf=_conf.c): $(static_site_conf)
 	$(call embed,static_site_conf)
@@ -26,6 +26,7 @@ plugins_topologies_standalone_libstandalone_la_CFLAGS = $(plugin_cflags)
 in_tree_plugins += plugins/topologies/standalone/topology-standalone.la
 plugins_topologies_standalone_topology_standalone_la_SOURCES =
 plugins_topologies_standalone_topology_standalone_la_LDFLAGS = $(plugin_ldflags)
-plugins_topologies_standalone_topology_standalone_la_LIBADD = plugins/topologies/standalone/libstandalone.la $(plugin_libs)
+plugins_topologies_standalone_topology_standalone_la_LIBADD = plugins/topologies/standalone/libstandalone.la \
+	plugins/common/libpostgresql.la $(plugin_libs)
 CLEANFILES += $(standalone_json:.json=.description.c) $(static_site_conf:.conf=_conf.c)
 EXTRA_DIST += $(standalone_json) $(static_site_conf) docs/topologies/standalone.md

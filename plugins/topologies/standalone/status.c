@@ -420,6 +420,9 @@ static int32_t await_receiver(struct probe *probe)
 
 int32_t standalone_converge(struct memories_call *call, const char *request)
 {
+    AUTO_JSON json_object *asked = json_tokener_parse(request);
+    if (json_get_bool(asked, "check", false))
+        return database_check_update(call, asked);
     AUTO_PROBE struct probe probe;
     int32_t code = probe_node(&probe, call, request);
     if (!code && probe.is_server)
@@ -491,5 +494,7 @@ int32_t standalone_status(struct memories_call *call, const char *request)
         failed |= server_add_warning(call, probe.request, probe.name, &probe.server, document) |
                   server_add_environment(call, spec, authority, document) |
                   server_add_copy(document, probe.name, &probe.server.copy, true);
+    if ((code = database_verify(call, probe.request, document)))
+        return code;
     return plugin_result(call, failed ? NULL : STEAL(document));
 }

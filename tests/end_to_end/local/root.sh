@@ -20,5 +20,5 @@ echo "PostgreSQL's script does not stay root where a service has laid a link to 
 mkdir -p node/postgres/data
 ln -s / node/postgres/run
 chown -hR daemon node
-expect 1 env -C node bash -c "$(cat "$srcdir/plugins/topologies/postgres/data.sh")" bash identify 5432
+expect 1 env -C node PYTHONPATH="$srcdir/node" python3 -Bm postgresql.steps '{"port": 5432}' identify
 contains "$err" "postgres/run is not a directory of PostgreSQL's account"

@@ -19,26 +19,25 @@ expect 0 memories deploy shop.yaml
 expect 0 memories run shop -- psql -qc "INSERT INTO orders (item) VALUES ('tea')"
 expect 0 memories deploy db.yaml
 
-expect 0 memories run shop -- psql -qc 'ALTER DATABASE app SET default_transaction_read_only = on'
-expect 0 memories restart shop
-memories run shop -- pg_dump --no-owner --no-acl >shop.sql </dev/null
-eval "$(memories env db)"
-expect 0 psql --quiet --single-transaction --set ON_ERROR_STOP=1 --file shop.sql
-expect 0 memories update shop --set workload.database=null --set 'uses=[db]'
-echo "$err" | lacks "the same data"
-equal "$(sql_of shop 'TABLE orders')" '1|tea'
+memories run shop -- psql -qc 'CREATE EXTENSION citext' -c 'CREATE DATABASE queue'
+memories run shop -- psql queue -qc 'CREATE TABLE tasks AS SELECT 7'
+move() { memories update shop --set workload.database=null --set 'uses=[db]' "$@"; }
 
-echo "a second user is warned that it shares the data, and a reader of changes that its slot does not last"
-echo '{name: staging, topology: standalone, config: {uses: [db], workload: {command: [sleep, "9"]}}}' >staging.yaml
-expect 0 memories plan staging.yaml
-contains "$err" "shop uses db already, and both will work on the same data"
-memories plan shop --set workload.environment.A=b 2>&1 | lacks "the same data"
-expect 0 memories plan db --set postgres.parameters.wal_level=logical
-contains "$err" "logical replication slots are lost"
+echo "if the update fails after the copy, the node's database goes on, and the stale copy is never used"
+expect 1 move --set workload.release=/bin/false
+equal "$(sql_of shop "UPDATE orders SET item = 'green tea' RETURNING user")" app
+expect 1 move
+contains "$err" "its database shop has tables already"
+for name in queue shop; do expect 0 memories action db drop database=$name; done
+
+expect 0 move
+equal "$(sql_of shop 'TABLE orders')" '1|green tea'
+equal "$(memories run shop -- psql queue -XAtc 'TABLE tasks')" 7
+expect 0 memories restart shop
 
 expect 0 memories action db switchover
 equal "$(sql_of shop "INSERT INTO orders (item) VALUES ('milk') RETURNING id")" 2
-equal "$(sql_of shop 'SELECT user, ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()')" 'app|t'
+equal "$(sql_of shop 'SELECT user, ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()')" 'shop|t'
 expect 3 memories update shop --set workload.database=postgresql
 contains "$err" "both this key and config.uses"
 

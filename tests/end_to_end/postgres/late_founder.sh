@@ -3,13 +3,13 @@
 . "${srcdir:-.}/tests/env.sh"
 command -v python3 >/dev/null || skip "python3 is not installed"
 
-cp "$srcdir/plugins/topologies/postgres/launcher.py" "$test_dir"
+cp -r --no-preserve=mode "$srcdir/node/postgresql" "$test_dir"
 cd "$test_dir"
-echo '{"etcd_client_port": 2379}' >settings.json
+echo '{"etcd_client_port": 2379, "port": 5432}' >postgresql/settings.json
 python3 - <<'END'
 from unittest import mock
 
-import launcher
+from postgresql import member
 
 versions = [b"not_decided", b"3.0.0", b"3.4.0"]
 
@@ -22,6 +22,6 @@ class Etcd(mock.Mock):
 
 
 with mock.patch("ssl.create_default_context"), mock.patch("http.client.HTTPSConnection", return_value=Etcd()):
-    launcher.await_etcd("127.0.0.1")
+    member.Etcd("127.0.0.1").await_majority()
 assert not versions, versions
 END

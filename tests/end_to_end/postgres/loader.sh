@@ -5,7 +5,7 @@ for programs in /usr/lib/postgresql/*/bin; do PATH=$programs:$PATH; done
 command -v initdb >/dev/null || skip "PostgreSQL is not installed (apt-get install postgresql)"
 unprivileged() { if [ "$(id -u)" = 0 ]; then unshare --map-user=nobody "$@"; else "$@"; fi; }
 unprivileged true || skip "PostgreSQL does not run as root, and there are no user namespaces"
-loader=$(realpath "$srcdir/plugins/topologies/postgres/loader.py")
+loader=$(realpath "$srcdir/node/postgresql/loader.py")
 cd "$test_dir" || exit
 export PGHOST="/proc/$$/cwd/data" PGPORT=5432 PGUSER=postgres PGDATABASE=postgres
 
@@ -65,6 +65,16 @@ ALTER TABLE hidden ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY, OWNER TO
 CREATE MATERIALIZED VIEW kept AS SELECT own(n) FROM parts;
 CREATE FOREIGN TABLE distant (n int) SERVER far;
 SELECT lo_from_bytea(4711, 'large');
+CREATE EXTENSION unaccent;
+CREATE FUNCTION plain(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT unaccent($1)';
+CREATE TABLE words (word text CHECK (plain(word) <> ''));
+INSERT INTO words VALUES ('tea');
+SELECT 'CREATE INDEX ON words (plain(word))' WHERE current_setting('server_version_num')::int < 170000 \gexec
+CREATE FUNCTION is_word(text) RETURNS bool LANGUAGE sql AS 'SELECT $1 IN (TABLE public.words)';
+CREATE DOMAIN coming timestamptz CHECK (VALUE >= now());
+CREATE TABLE bookings (word text CHECK (is_word(word)), day coming, hour timestamptz CHECK (hour >= now()));
+INSERT INTO bookings VALUES ('tea', now(), now());
+CREATE RULE twice AS ON DELETE TO bookings DO (NOTIFY one; NOTIFY two);
 ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC;
 REVOKE ALL ON DATABASE app FROM PUBLIC;
 CREATE DATABASE "app's other" ENCODING LATIN1 TEMPLATE template0;
@@ -72,6 +82,16 @@ ALTER DATABASE app CONNECTION LIMIT 1;
 \connect "app's other"
 CREATE SCHEMA U&"\00e4" CREATE TABLE t (n int CHECK (session_user = 'app'));
 INSERT INTO U&"\00e4".t VALUES (1);
+
+\connect app postgres
+CREATE FUNCTION given(int) RETURNS int LANGUAGE internal AS 'int4abs';
+CREATE FUNCTION quiet() RETURNS int LANGUAGE sql SET session_replication_role = replica AS 'SELECT 1';
+ALTER FUNCTION given OWNER TO app;
+ALTER FUNCTION quiet OWNER TO app;
+CREATE TABLE "other part" PARTITION OF parts FOR VALUES IN (2);
+CREATE TABLE heir () INHERITS (shared.reports, shared.units);
+ALTER TABLE "other part" OWNER TO "Team's ""B""";
+ALTER TABLE heir OWNER TO app;
 EOF
 pg_dumpall | gzip >dump
 remove
@@ -84,6 +104,27 @@ pg_dumpall | without_keys | diff before -
 equal "$(sql app -c 'TABLE kept' -c "SELECT extowner::regrole FROM pg_extension WHERE extname = 'citext'" | xargs)" "1 app"
 equal "$(sql -c 'SELECT count(*) FROM pg_parameter_acl')" 0
 
+echo "what today's rows no longer allow is left undone, with a warning; a trusted dump comes back alike"
+sql >/dev/null <<'EOF'
+CREATE TABLE parents (n int PRIMARY KEY);
+CREATE TABLE children (n int REFERENCES parents);
+CREATE MATERIALIZED VIEW shares AS SELECT 1 / n FROM children;
+SET session_replication_role = replica;
+INSERT INTO children VALUES (0);
+DROP DATABASE app;
+DROP DATABASE "app's other";
+EOF
+pg_dumpall >broken
+remove
+start_empty
+PYTHONPATH=${loader%/*} python3 -Bc 'import loader, sys
+sys.stdout.buffer.writelines(loader.convert(sys.stdin.buffer, is_trusted=True))' <broken >script
+expect 0 sql -f script
+contains "$err" "a foreign key is NOT VALID"
+contains "$err" "a materialized view is left to be refreshed: division by zero"
+equal "$(sql -c 'TABLE children')" 0
+expect 1 sql -c 'INSERT INTO children VALUES (1)'
+
 sed '/^COPY public/q' before | gzip >short
 expect 1 python3 "$loader" short
-contains "$err" "it ends within"
+contains "$err" "the dump ends within"

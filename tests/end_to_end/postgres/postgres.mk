@@ -9,5 +9,5 @@ plain_tests += %D%/balancer.sh
 
 # Applications that use it
 EXTRA_DIST += tests/end_to_end/lib/uses.sh
-plain_tests += %D%/applications.sh
+plain_tests += %D%/applications.sh %D%/users.sh
 system_tests += %D%/uses_cloud.sh %D%/uses_ssh.sh %D%/uses_swarm.sh

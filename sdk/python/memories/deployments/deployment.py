@@ -321,9 +321,10 @@ class Deployment:
         """Gives it the data of a backup in place of its own."""
         return self.manager.restore_deployment(self.id, file, passphrase=passphrase, wait=wait)
 
-    def rotate(self, *, ca: bool = False, wait: bool = True) -> Document:
+    def rotate(self, *, ca: bool = False, passwords: bool = False, cut_off: bool = False,
+               wait: bool = True) -> Document:
         """Gives all nodes and clients new keys, the nodes in turns. ca: and a new certificate authority."""
-        return self.manager.rotate_deployment(self.id, ca=ca, wait=wait)
+        return self.manager.rotate_deployment(self.id, ca=ca, passwords=passwords, cut_off=cut_off, wait=wait)
 
     def restart(
         self,
@@ -385,10 +386,10 @@ class Deployment:
         """Asks whoever works on it to stop."""
         self.manager.interrupt_deployment(self.id)
 
-    def delete(self, *, forget: bool = False, wait: bool = True) -> Document:
+    def delete(self, *, forget: bool = False, allow_data_loss: bool = False, wait: bool = True) -> Document:
         """Removes the deployment and everything that was made for it, its data too. forget: what can't be deleted is
         given up, and named in the result's "forgotten"."""
-        return self.manager.delete_deployment(self.id, forget=forget, wait=wait)
+        return self.manager.delete_deployment(self.id, forget=forget, allow_data_loss=allow_data_loss, wait=wait)
 
     # ---- Looking ----
 

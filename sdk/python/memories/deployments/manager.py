@@ -58,6 +58,8 @@ from ._library import (
     ROLL_BACK,
     ROLL_BACK_UNHEALTHY,
     ROTATE_AUTHORITY,
+    ROTATE_CUT_OFF,
+    ROTATE_PASSWORDS,
     TRIAL_DRY_RUN,
     AutoscaleOptions,
     BackupOptions,
@@ -778,10 +780,13 @@ class DeploymentManager:
 
         return self._change("restore", work, wait, after=deployment)
 
-    def rotate_deployment(self, deployment: str, *, ca: bool = False, wait: bool = True) -> Document:
+    def rotate_deployment(self, deployment: str, *, ca: bool = False, passwords: bool = False, cut_off: bool = False,
+                          wait: bool = True) -> Document:
         """Gives all nodes and clients new keys and certificates, the nodes in turns. ca: and a new certificate
-        authority: nothing that the old one signed is accepted any more."""
-        work = _change_of("rotate", deployment, options_of(RotateOptions, ROTATE_AUTHORITY if ca else 0))
+        authority: nothing that the old one signed is accepted any more. passwords: a database gets new ones instead,
+        and its users are updated; with cut_off, one that can't be does not hold that up."""
+        flags = ROTATE_AUTHORITY * bool(ca) | ROTATE_PASSWORDS * bool(passwords) | ROTATE_CUT_OFF * bool(cut_off)
+        work = _change_of("rotate", deployment, options_of(RotateOptions, flags))
         return self._change("rotate", work, wait, after=deployment)
 
     def restart_deployment(
@@ -833,14 +838,16 @@ class DeploymentManager:
         work = _change_of("start", deployment, flags=_loss(allow_data_loss))
         return self._change("start", work, wait, after=deployment, from_cache=from_cache)
 
-    def delete_deployment(self, deployment: str, *, forget: bool = False, wait: bool = False) -> Document:
+    def delete_deployment(self, deployment: str, *, forget: bool = False, allow_data_loss: bool = False,
+                          wait: bool = False) -> Document:
         """Removes a deployment and everything that was made for it, its data too. A new deployment that is to have its
         name waits for that.
 
         forget: what can't be deleted is given up. With `wait`, the result's "forgotten" names what may be left; so do
-        the events."""
+        the events. allow_data_loss: also a database that others use."""
         _background.settle(self._settings, deployment, stop=True)
-        return self._change("delete", _change_of("delete", deployment, flags=FORGET if forget else 0), wait)
+        flags = (FORGET if forget else 0) | _loss(allow_data_loss)
+        return self._change("delete", _change_of("delete", deployment, flags=flags), wait)
 
     def resume_deployment(
         self, deployment: str, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True

@@ -118,12 +118,11 @@ static void base_name(const char *path, char name[256])
 /* A golden file names this program, and does not repeat it for each node. */
 static void abridge_launcher(json_object *spec)
 {
-    static const char source[] = "plugins/topologies/postgres/launcher.py";
-    AUTO_FREE char *text = read_text(source_path(source));
+    static const char source[] = "node/postgresql/launcher.py";
     json_object *nodes = json_get_array(spec, "nodes");
     for (size_t i = 0; i < json_count(nodes); i++) {
         json_object *files = json_get_array(json_get(json_at(nodes, i), "bootstrap"), "files");
-        json_object *file = json_find(files, "content", text);
+        json_object *file = json_find(files, "path", "%c/postgres/launcher.py");
         if (file)
             ck_assert(!json_set_string(file, "content", source));
     }

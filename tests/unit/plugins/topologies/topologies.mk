@@ -48,7 +48,7 @@ check_PROGRAMS += %D%/swarmed/test_check %D%/swarmed/test_files %D%/swarmed/test
 %C%_swarmed_test_worker_LDADD = $(swarmed_test_libs)
 
 check_PROGRAMS += %D%/postgres/test_data
-%C%_postgres_test_data_LDADD = plugins/topologies/postgres/libpostgres.la $(plugin_libs) $(unit_libs)
+%C%_postgres_test_data_LDADD = plugins/topologies/postgres/libpostgres.la plugins/common/libpostgresql.la $(plugin_libs) $(unit_libs)
 
 check_PROGRAMS += %D%/swarmed/test_tar_stream
 %C%_swarmed_test_tar_stream_LDADD = plugins/topologies/swarmed/libswarmed.la $(plugin_libs) $(fake_host_libs) \

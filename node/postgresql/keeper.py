@@ -1,0 +1,134 @@
+"""What a member does beside Patroni, with no command or agent: it carries out the orders that the topology has left in
+etcd, and looks after its disk and its copy. It tells of that by Patroni's tags."""
+import json
+import shutil
+import threading
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import Optional
+from urllib.parse import urlsplit
+
+from .creation import is_outdated, upgrade_data
+from .databases import extend_all, set_logins
+from .member import AUTHORITY, MEMBER, ORDERS, PATRONI, SETTINGS, UPGRADE, Etcd, first_passwords
+from .patroni import configure, configure_server
+from .server import FAILURES, Settings, put_file, say, size_of
+from .tuning import DiskGuard, all_parameters, disk_bytes, megabytes
+from .wal import drop_slots, last_record, segment_at
+
+LINEAGE = "memories.lineage"  # among upgraded data: {their system identifier: the one that they had at first}
+SELDOM_S = 15
+
+
+class Keeper(threading.Thread):
+    """What may take long is done in this thread, so that nothing holds up the watch over Patroni."""
+
+    def __init__(self, node: str, etcd: Etcd, guard: DiskGuard) -> None:
+        super().__init__(daemon=True)
+        self.node, self.etcd, self.guard = node, etcd, guard
+        self.done: Settings = {"revision": 0}  # of the orders that this primary has carried out, and their problems
+        self.is_logical = all_parameters(SETTINGS).get("wal_level") == "logical"
+        self.slots: Optional[list[str]] = [] if self.is_logical else None
+        self.stuck_at = ""
+        self.wish = ""  # "upgrade" or "clone": what Patroni has to end for
+        self.is_over = threading.Event()
+
+    def orders(self) -> Settings:
+        return dict(json.loads(self.etcd.get(ORDERS) or "{}"))
+
+    def passwords(self) -> Settings:
+        return dict(self.orders().get("passwords") or first_passwords())
+
+    def write_configuration(self) -> bool:
+        """Returns whether it has changed."""
+        tags = {"orders": self.done, "generation": self.orders().get("generation", 0), "slots": self.slots,
+                "disk_is_full": self.guard.is_full, "wal_keep_size": megabytes(disk_bytes() // 20, 32, 1024)}
+        with suppress(FileNotFoundError, ValueError):
+            tags["lineages"] = json.loads((MEMBER.data / LINEAGE).read_text())
+        server = configure_server(self.etcd.address, self.passwords(), self.guard.parameters())
+        return put_file(Path("patroni.yml"),
+                        json.dumps(configure(self.node, self.etcd.address, server, tags), ensure_ascii=False))
+
+    # ---- On the primary ----
+
+    def carry_out_orders(self, retries: bool) -> None:
+        """Each new primary does so again: they don't wait for a standby, so a failover may have lost them."""
+        text, revision = self.etcd.keys.get(ORDERS, ("", 0))
+        if not text or revision == self.done["revision"] and not (retries and self.done["problems"]):
+            return
+        if MEMBER.query("SELECT pg_is_in_recovery()") == "f":
+            orders = json.loads(text)
+            problems = set_logins(MEMBER, orders["passwords"]) | extend_all(MEMBER, orders.get("extensions", []))
+            if MEMBER.answers():
+                self.done = {"revision": revision, "problems": problems}
+
+    def check_upgrade(self) -> None:
+        """While the cluster still serves."""
+        wanted = str(SETTINGS.get("version"))
+        if self.etcd.get(UPGRADE) == wanted and is_outdated(MEMBER) and MEMBER.answers():
+            try:
+                upgrade_data(MEMBER, only_checks=True).remove()
+                MEMBER.query("CHECKPOINT")
+                self.wish = "upgrade"
+            except FAILURES as failure:
+                self.etcd.change(UPGRADE, wanted, {UPGRADE: f"failed: {failure}"})
+                self.etcd.refresh()
+
+    # ---- On a standby ----
+
+    def is_stranded(self) -> bool:
+        """Whether it has stood still since the last time, at a place that the primary's log has no more."""
+        before, self.stuck_at = self.stuck_at, ""
+        primary = json.loads(self.etcd.get(f"{PATRONI}members/{self.etcd.get(PATRONI + 'leader')}") or "{}")
+        if not primary or MEMBER.answers() and self.is_replicating():
+            return False
+        self.stuck_at = last_record(MEMBER)
+        return bool(before) and before == self.stuck_at and segment_at(before.split()[1]) < MEMBER.query(
+            "SELECT min(substr(name, 9)) FROM pg_ls_waldir() WHERE length(name) = 24 AND NOT pg_is_in_recovery()",
+            PGHOST=urlsplit(primary["conn_url"]).hostname, PGPASSWORD=self.passwords()["postgres"],
+            PGSSLMODE="verify-ca", PGSSLROOTCERT=AUTHORITY, PGCONNECT_TIMEOUT="5")
+
+    # ---- On both ----
+
+    def is_replicating(self) -> bool:
+        """A receiver that asks for a log which is gone streams too, for a moment."""
+        return bool(MEMBER.query("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync' UNION "
+                                 "SELECT 1 FROM pg_stat_wal_receiver JOIN pg_stat_activity USING (pid) "
+                                 "WHERE status = 'streaming' AND backend_start < now() - interval '2s'"))
+
+    def watch_slots(self) -> None:
+        """One that Patroni does not know would be lost at the next switchover, and its reader would miss changes."""
+        known = json.loads(self.etcd.get(PATRONI + "config") or "{}").get("slots", {})
+        names = MEMBER.query("SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary "
+                             "AND slot_name !~ '^pg_[0-9]+_sync_' ORDER BY 1").split()
+        self.slots = [name for name in names if name in known]
+        for name in set(names).difference(known, SETTINGS["shared"].get("slots", {})):
+            say(f"the logical slot {name} is refused: name it in postgres.slots, so that it outlives a switchover")
+            MEMBER.query(f"SELECT pg_terminate_backend(active_pid, 1000), pg_drop_replication_slot(slot_name) "
+                         f"FROM pg_replication_slots WHERE slot_name = '{name}'")
+
+    def look_after_copy(self, is_seldom: bool) -> None:
+        former, is_standby = MEMBER.beside("former"), (MEMBER.data / "standby.signal").exists()
+        if self.etcd.get(PATRONI + "leader") == self.node and not is_standby:
+            self.carry_out_orders(is_seldom)
+            self.check_upgrade()
+        else:
+            self.done = {"revision": 0}
+        if is_seldom and is_standby and self.is_stranded():
+            if shutil.disk_usage(".").free > size_of(MEMBER.data, "--exclude=pg_wal") * 1.5:
+                self.wish = "clone"
+        if is_seldom:
+            drop_slots(MEMBER)
+        if former.data.exists() and self.is_replicating():
+            former.remove()
+        if self.is_logical:
+            self.watch_slots()
+
+    def run(self) -> None:
+        seldom_at = time.monotonic()
+        while not self.wish and not self.is_over.wait(0.5):
+            if is_seldom := time.monotonic() > seldom_at + SELDOM_S:
+                seldom_at = time.monotonic()
+            with suppress(*FAILURES, ValueError, KeyError):  # the server may be starting or stopping
+                self.look_after_copy(is_seldom)

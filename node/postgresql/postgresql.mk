@@ -1,0 +1,18 @@
+# Three scripts, each joined from its last prerequisite and the modules before it, see __init__.py.
+postgresql_base = %D%/server.py %D%/loader.py %D%/databases.py
+postgresql_single = $(postgresql_base) %D%/tuning.py %D%/creation.py %D%/foreign.py %D%/single.py
+postgresql_launcher = $(postgresql_base) %D%/tuning.py %D%/creation.py %D%/wal.py %D%/member.py %D%/patroni.py %D%/keeper.py \
+	%D%/launcher.py
+postgresql_steps = $(postgresql_base) %D%/foreign.py %D%/wal.py %D%/steps.py
+join_python = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
+	{ $(SED) -s '/^from \./d; /^if __name__/,$$d' $^ && $(SED) -n '/^if __name__/,$$p' `echo $^ | $(SED) 's/.* //'`; } > $@.tmp && \
+	mv $@.tmp $@
+node/postgresql_single.py: $(postgresql_single)
+	$(join_python)
+node/postgresql_launcher.py: $(postgresql_launcher)
+	$(join_python)
+node/postgresql_steps.py: $(postgresql_steps)
+	$(join_python)
+postgresql_scripts = node/postgresql_single.py node/postgresql_launcher.py node/postgresql_steps.py
+CLEANFILES += $(postgresql_scripts) $(postgresql_scripts:=.c) %D%/loader.py.c
+EXTRA_DIST += %D%/__init__.py $(postgresql_launcher) %D%/foreign.py %D%/single.py %D%/steps.py

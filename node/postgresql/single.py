@@ -1,0 +1,224 @@
+"""The service memories-database of a standalone. It begins in the node's data directory; docs/formats.md has its files.
+
+    serve            creates the cluster if there is none, from the dump if there is one, and serves at $PGHOST
+    relay COMMAND…   with `uses` in place of `database`: moves the data there, once, and becomes the gateway to them
+    dump             before a backup, which takes the dump in place of the cluster
+    tidy             after it
+"""
+import fcntl
+import json
+import os
+import pwd
+import re
+import shutil
+import signal
+import subprocess
+import sys
+from contextlib import suppress
+from itertools import chain
+from pathlib import Path
+
+from .creation import ALTERED, FIRST_STATEMENTS, begin_data, is_outdated, load_dump, seal_data, set_aside, upgrade_data
+from .databases import extend_all
+from .foreign import COUNT_TABLES, adopt
+from .loader import ANALYZE
+from .server import PSQL, Failure, Server, enter_as_owner, identifier, leave_root, literal, move_durably, put_file
+from .server import run_program, say
+from .tuning import DiskGuard, as_configuration, asked_parameters, check_parameters, tuned_parameters
+
+HOME, LIVE = ".database", ".database/live"
+# The paths from here on begin in LIVE.
+DUMP, SAVED_SETTINGS = Path("../dump.sql.gz"), Path("..", ALTERED)
+CONFIGURATION, MOVED = Path("postgresql.conf"), Path("moved")
+SINGLE = Server(Path("cluster"), 5432, os.getenv("PGHOST", ""), json.loads(os.getenv("MEMORIES_POSTGRES", "{}")))
+# Only the node's services can enter the socket's directory.
+ACCESS = "local all postgres peer map=superuser\nlocal all app trust\nlocal all all scram-sha-256\n"
+ACCESS_FOR_SCANS = "local replication postgres peer map=superuser\n"
+OF_INITDB = re.compile(r"^(shared_buffers = 128MB|max_wal_size = 1GB|min_wal_size = 80MB|\s*#).*\n", re.MULTILINE)
+
+
+def configure(guard: DiskGuard) -> bool:
+    """Returns whether something has changed. What a person has written into the cluster's own file counts."""
+    edited = OF_INITDB.sub("", (SINGLE.data / CONFIGURATION).read_text(errors="replace"))
+    edited = re.sub(r"(?m)^(\s*include\w*[\s=]*')(?!/)", rf"\1{SINGLE.data}/", edited)
+    return put_file(CONFIGURATION, as_configuration(tuned_parameters(SINGLE.settings)) + edited + "\n" +
+                    as_configuration(asked_parameters(SINGLE.settings) | guard.parameters()))
+
+
+def prepare_start(guard: DiskGuard) -> str:
+    """Returns the option for its settings. The account has another name on each host."""
+    os.chmod(SINGLE.data, 0o700)
+    put_file(SINGLE.data / "pg_ident.conf",
+             f'superuser root postgres\nsuperuser "{pwd.getpwuid(os.getuid()).pw_name}" postgres\n')
+    access = SINGLE.data / "pg_hba.conf"
+    put_file(access, ACCESS_FOR_SCANS + access.read_text().replace(ACCESS_FOR_SCANS, ""))
+    configure(guard)
+    return f"--config_file={CONFIGURATION.resolve()}"
+
+
+def create(is_trusted: bool) -> None:
+    altered = SAVED_SETTINGS.read_text() if SAVED_SETTINGS.exists() else ""
+    new = begin_data(SINGLE, altered)
+    with new.running_alone():
+        if DUMP.exists():
+            load_dump(new, DUMP, is_trusted)
+        else:
+            new.query(FIRST_STATEMENTS)
+    (new.data / "pg_hba.conf").write_text(ACCESS)
+    seal_data(new, altered)
+    move_durably(new.data, SINGLE.data)
+    tidy()
+
+
+def prepare_cluster(guard: DiskGuard) -> None:
+    for server in SINGLE, SINGLE.beside("new"):  # pg_upgrade may have left theirs running
+        server.stop()
+    if not SINGLE.data.exists() and SINGLE.beside("former").exists():
+        move_durably(SINGLE.beside("former").data, SINGLE.data)
+    check_parameters(SINGLE)
+    if not SINGLE.data.exists():
+        try:
+            create(SINGLE.settings.get("trust_backups", False))
+        except Failure:
+            if SAVED_SETTINGS.exists() or not DUMP.exists():
+                raise
+            create(is_trusted=True)  # as did the release that has made this backup
+    if is_outdated(SINGLE):
+        say(f"upgrading the data to PostgreSQL {SINGLE.settings['version']}")
+        with SINGLE.running_alone(prepare_start(guard)):  # pg_upgrade takes only what was shut down
+            pass
+        new = upgrade_data(SINGLE)
+        set_aside(SINGLE)
+        move_durably(new.data, SINGLE.data)
+    extensions, created = SINGLE.settings.get("extensions", []), SINGLE.data / "memories.extensions"
+    if extensions and not (created.exists() and created.read_text().split() == extensions):
+        with SINGLE.running_alone(prepare_start(guard)) as alone:
+            for database, problem in extend_all(alone, extensions).items():
+                raise Failure(f"in the database {database}: {problem}")
+        created.write_text(" ".join(extensions))
+
+
+# ---- Serving ----
+
+def make_directory(path: str, mode: int) -> None:
+    with suppress(FileExistsError):
+        os.mkdir(path)
+    if os.lstat(path).st_uid != os.getuid():
+        raise Failure(f"{os.path.abspath(path)} belongs to another account")
+    os.chmod(path, mode)
+
+
+def take_home() -> int:
+    """Returns a lock, which each process of the server has to inherit."""
+    leave_root()
+    signal.signal(signal.SIGINT, lambda *_: sys.exit(1))
+    for path in HOME, LIVE:
+        make_directory(path, 0o710)
+    os.chdir(LIVE)
+    lock = os.open(".", os.O_RDONLY)
+    fcntl.flock(lock, fcntl.LOCK_EX)
+    return lock
+
+
+def run_server(lock: int) -> int:
+    guard = DiskGuard(SINGLE)
+    prepare_cluster(guard)
+    for path in MOVED, SINGLE.data / "postmaster.pid", *Path(SINGLE.host).glob(".s.PGSQL.*"):
+        path.unlink(missing_ok=True)
+    server = subprocess.Popen(["setpriv", "--pdeathsig=INT", f"{SINGLE.programs()}/postgres", f"-D{SINGLE.data}",
+                               "-h", "", "-k", SINGLE.host, prepare_start(guard)], pass_fds=[lock])
+    for number in signal.SIGINT, signal.SIGHUP:
+        signal.signal(number, lambda number, _: server.send_signal(number))
+    guard.start()
+    while True:
+        with suppress(subprocess.TimeoutExpired):
+            return server.wait(0.5)
+        with suppress(OSError, Failure):
+            if configure(guard):
+                server.send_signal(signal.SIGHUP)
+            if SINGLE.beside("former").data.exists() and SINGLE.answers():
+                SINGLE.beside("former").remove()
+
+
+def serve() -> None:
+    lock = take_home()
+    is_outside = not SINGLE.host.endswith(LIVE)
+    if is_outside:
+        make_directory(SINGLE.host, 0o700)
+    try:
+        code = run_server(lock)
+    finally:
+        if is_outside:
+            shutil.rmtree(SINGLE.host)
+    sys.exit(128 - code if code < 0 else code)
+
+
+# ---- Moving to a cluster ----
+
+def move_databases(source: Server, target: dict[str, str]) -> None:
+    """Each goes in one transaction. The application's further databases keep their names."""
+    def ask(statement: str, database: str = target["PGDATABASE"]) -> str:
+        return source.run(*PSQL, text=statement, **{**target, "PGDATABASE": database})
+
+    names = {name: target["PGDATABASE"] if name == "app" else name
+             for name in source.databases("datname NOT IN ('postgres', 'template1')")}
+    for name in names.values():
+        if not ask(f"SELECT 1 FROM pg_database WHERE datname = {literal(name)}"):
+            ask(f"CREATE DATABASE {identifier(name)}; REVOKE ALL ON DATABASE {identifier(name)} FROM PUBLIC")
+        if int(ask(COUNT_TABLES, name)):
+            raise Failure(f"its database {name} has tables already. Give them up with its action `drop database={name}`"
+                          f", or go on with them alone by `uses: [{{name: …, database: {target['PGDATABASE']}}}]`")
+    for own, name in names.items():
+        with source.output_of("pg_dump", PGDATABASE=own) as script:
+            source.execute(chain([b"BEGIN;"], adopt(script), [b"COMMIT;", ANALYZE]), **{**target, "PGDATABASE": name})
+
+
+def relay(*gateway: str) -> None:
+    """The programs can reach neither database meanwhile, so no write is left behind."""
+    if "MEMORIES_MOVE_TO" in os.environ and (LIVE / SINGLE.data).exists() and not (LIVE / MOVED).exists():
+        take_home()
+        say("moving the data of `database` to the cluster")
+        hosts, _, ports = zip(*(node.rpartition(":") for node in os.environ["MEMORIES_MOVE_TO"].split()))
+        target = {name: value for name, value in os.environ.items() if name.startswith("PG")} | {
+            "PGHOST": ",".join(host.strip("[]") for host in hosts), "PGPORT": ports[0], "PGOPTIONS": "",
+            "PGTARGETSESSIONATTRS": "read-write", "PGCONNECT_TIMEOUT": "5"}
+        os.chmod(SINGLE.data, 0o700)
+        try:
+            with SINGLE.running_alone(*[f"--config_file={CONFIGURATION.resolve()}"] * CONFIGURATION.exists()) as source:
+                move_databases(source, target)
+        except Failure as failure:
+            raise Failure(f"the data can't move to the cluster: {failure}")
+        MOVED.touch()
+        subprocess.call(["sync", MOVED, "."])
+    os.execv(gateway[0], gateway)
+
+
+# ---- Backups ----
+
+def dump() -> None:
+    """A copy must not write into the original's archive."""
+    with open(DUMP.name, "wb") as file:
+        try:
+            SINGLE.dump(file)
+        except Failure:
+            raise Failure("the database can't be dumped; if it does not start, stop the deployment and back that up")
+    SAVED_SETTINGS.write_text(re.sub(r"(?m)^archive_.*\n", "", (SINGLE.data / ALTERED).read_text()))
+    os.rename(DUMP.name, DUMP)
+
+
+def tidy() -> None:
+    """A dump that has not been loaded yet is all that there is."""
+    for path in Path(DUMP.name), *[DUMP, SAVED_SETTINGS] * SINGLE.exists():
+        path.unlink(missing_ok=True)
+
+
+def main(step: str, *arguments: str) -> None:
+    if step == "relay":
+        relay(*arguments)
+    if step != "serve":
+        enter_as_owner(LIVE)
+    {"serve": serve, "dump": dump, "tidy": tidy}[step]()
+
+
+if __name__ == "__main__":
+    run_program(main, *sys.argv[1:])

@@ -1,0 +1,194 @@
+"""steps.py SETTINGS STEP ARGUMENT… - what a topology does on a node by a login, in the node's data directory.
+
+It is sent with each command, so it has to fit the nodes of earlier releases too. A step prints what it returns.
+"""
+import fcntl
+import json
+import os
+import re
+import shutil
+import signal
+import sys
+import time
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, Callable, NoReturn
+
+from .databases import owner_of
+from .foreign import check_target, import_dump
+from .server import MIB, WORKING_DIRECTORY, Failure, Server, enter_as_owner, identifier, run_program, size_of
+from .wal import can_start, drop_slots, last_record, segments_of
+
+DAMAGED, SCANNED, UPLOAD = Path("damaged"), Path("scanned"), Path("upload")
+# What the pause of an upgrade is reckoned with: a slow cloud disk.
+COPIED_BYTES_PER_S, TABLES_PER_S, RESTART_S = 100 * MIB, 50, 15
+
+
+def refuse(message: str) -> NoReturn:
+    print(message, file=sys.stderr)
+    sys.exit(os.EX_DATAERR)
+
+
+# ---- Pages ----
+
+def failures(server: Server) -> str:
+    """Whether the server has met a wrong checksum since the last scan that found none. It does not count a base
+    backup's single failure in a file. Data that are cloned again have a newer PG_VERSION."""
+    if DAMAGED.exists() and DAMAGED.stat().st_mtime > (server.data / "PG_VERSION").stat().st_mtime:
+        return "damaged"
+    since = float(SCANNED.exists() and SCANNED.read_text() or 0)
+    return server.query(f"SELECT DISTINCT 'damaged' FROM pg_stat_database "
+                        f"WHERE checksum_last_failure > to_timestamp({since})")
+
+
+def scan(server: Server) -> str:
+    """A base backup is the one way to have a running server check every page. Before version 15 it has to be sent."""
+    began, target = time.time(), "--target=blackhole" if server.version() >= 15 else "--pgdata=- --format=tar"
+    backup = server.attempt("sh", "-c", f"pg_basebackup -w {target} -Xnone -cfast --no-manifest >/dev/null",
+                            PGUSER="replicator" if "port" in server.settings else "postgres")
+    if backup.returncode and not re.search("checksum verification fail|Input/output error", backup.stderr):
+        refuse(backup.stderr.partition("\n")[0])
+    with suppress(OSError):
+        if backup.returncode:
+            DAMAGED.touch()
+        else:
+            DAMAGED.unlink(missing_ok=True)
+            SCANNED.write_text(str(began))
+    return "damaged" if backup.returncode else "sound"
+
+
+# ---- The log ----
+
+def identify(server: Server) -> str:
+    """The lineage, and the log's last record."""
+    system, lineages = server.control("Database system identifier"), server.data / "memories.lineage"
+    return f"{json.loads(lineages.read_text())[system] if lineages.exists() else system}\n{last_record(server)}"
+
+
+def log_start(server: Server) -> str:
+    return min((segment[8:] for segment in segments_of(server)), default="")
+
+
+def log_end(server: Server) -> str:
+    """Or "copying" during a clone or a rewind, which work where Patroni does; or "unreadable"."""
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            if (process / "cwd").samefile(".") and (process / "comm").read_text() in ("pg_rewind\n", "pg_basebackup\n"):
+                return "copying"
+    if not server.exists():
+        return ""
+    return last_record(server) if server.answers() or can_start(server) else "unreadable"
+
+
+# ---- Backups and restores ----
+
+def dump(server: Server) -> None:
+    try:
+        server.dump(sys.stdout.buffer)
+    except Failure:
+        sys.exit("this node has damaged pages: run the backup again, which then takes a sound standby's copy"
+                 if failures(server) else 1)
+
+
+def rescue(server: Server) -> None:
+    """Also without a server. Recovery writes, and these data may be the last ones, so one is started on a copy."""
+    if server.answers():
+        return server.dump(sys.stdout.buffer)
+    copy = server.beside("rescue")
+    fcntl.flock(os.open("..", os.O_RDONLY), fcntl.LOCK_EX)
+    copy.remove()
+    try:
+        before = server.run("pg_controldata", server.data)
+        shutil.copytree(server.data, copy.data, ignore=shutil.ignore_patterns("postmaster.pid", "standby.signal"))
+        if before != server.run("pg_controldata", server.data):
+            raise Failure("PostgreSQL is starting; try again")
+        settings = copy.data / "postgresql.conf"
+        settings.write_text("".join(re.findall(r"(?m)^max_(?:locks_per|prepared)_.*\n", settings.read_text())))
+        with copy.running_alone():
+            copy.dump(sys.stdout.buffer)
+    finally:
+        copy.remove()
+
+
+def measure(server: Server) -> str:
+    """The size of all data in MiB, unless the seed can't be loaded."""
+    with suppress(FileNotFoundError):
+        refuse(Path("../refusal").read_text(errors="replace").strip().rpartition("\n")[2])
+    return str(size_of(server.data.parent) // MIB)
+
+
+def begin(server: Server) -> None:
+    """Has the launcher begin new data, unless there are some."""
+    if not server.exists():
+        Path("../seed").touch()
+        os.kill(int(Path("patroni.pid").read_text()), signal.SIGTERM)
+
+
+def foresee(server: Server) -> str:
+    """Of an upgrade: the data's version and MiB, the MiB that are free, and the seconds for one copy."""
+    size = size_of(server.data, "--exclude=pg_wal")
+    tables = sum(int(server.query("SELECT count(*) FROM pg_class WHERE oid >= 16384", database))
+                 for database in server.databases())
+    seconds = RESTART_S + size // COPIED_BYTES_PER_S + tables // TABLES_PER_S
+    return f"{server.version()} {size // MIB} {shutil.disk_usage('.').free // MIB} {seconds}"
+
+
+# ---- Actions ----
+
+def receive(server: Server, database: str, replaces: str, offset: str) -> None:
+    """A piece of a dump, on standard input. An empty one ends it."""
+    piece = sys.stdin.buffer.read()
+    try:
+        if offset == "0":
+            check_target(server, database, replaces == "true")
+        with open(UPLOAD, "wb" if offset == "0" else "ab") as file:
+            if file.tell() < int(offset):
+                raise Failure("the primary has changed meanwhile; run the command again")
+            file.truncate(int(offset))
+            file.write(piece)
+        if not piece:
+            import_dump(server, UPLOAD, database, replaces == "true")
+    except BaseException:
+        piece = b""
+        raise
+    finally:
+        if not piece:
+            UPLOAD.unlink(missing_ok=True)
+
+
+def databases(server: Server) -> str:
+    return server.query("SELECT json_build_object('databases', json_agg(json_build_object('name', datname, 'owner', "
+                        "pg_get_userbyid(datdba), 'size', pg_size_pretty(pg_database_size(oid))) ORDER BY datname)) "
+                        "FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1')")
+
+
+def drop(server: Server, database: str) -> None:
+    """PostgreSQL refuses one with sessions, and a role that owns more."""
+    owner = owner_of(server, database)
+    if database in ("app", "postgres") or not owner:
+        raise Failure(f"the database {database} is the cluster's own" if owner else f"there is no database {database}")
+    server.execute([f"DROP DATABASE {identifier(database)};".encode()])
+    if owner == database:
+        with suppress(Failure):
+            server.query(f"DROP ROLE {identifier(owner)}")
+
+
+STEPS: list[Callable[..., Any]] = [failures, scan, identify, log_start, log_end, drop_slots, dump, rescue, measure,
+                                   begin, foresee, receive, databases, drop]
+
+
+def main(document: str, name: str, *arguments: str) -> None:
+    """Only a cluster has a port."""
+    settings = json.loads(document)
+    if "port" in settings:
+        enter_as_owner("postgres/run")
+        server = Server(Path("../data"), settings["port"], WORKING_DIRECTORY, settings)
+    else:
+        enter_as_owner(".database/live")
+        server = Server(Path("cluster"), 5432, os.environ["PGHOST"], settings)
+    if result := next(step for step in STEPS if step.__name__ == name)(server, *arguments):
+        print(result)
+
+
+if __name__ == "__main__":
+    run_program(main, *sys.argv[1:])

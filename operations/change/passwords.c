@@ -1,0 +1,148 @@
+/* passwords.c - rotates the passwords of a deployment that others use, see passwords.h */
+#include "operations/change/passwords.h"
+
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/change/change.h"
+#include "operations/change/rollback.h"
+#include "operations/converge/admit.h"
+#include "operations/pki/tokens.h"
+#include "operations/session/secrets.h"
+#include "operations/session/topology_request.h"
+#include "operations/shared/shared.h"
+#include "operations/team/sharing.h"
+#include "operations/uses/uses.h"
+
+static json_object *passwords_of(json_object *record)
+{
+    return uses_get(record_spec(record), "passwords");
+}
+
+static bool is_rotating(json_object *record)
+{
+    return json_get(passwords_of(record), "stand_ins");
+}
+
+/* ---- The users ---- */
+
+static bool lags(json_object *user, json_object *used)
+{
+    return !record_has_goal(user, "deleted") && (!record_is_at_rest(user) || !uses_has_passwords(user, used));
+}
+
+static int update_user(memories_context *context, json_object *record, memories_error **error)
+{
+    AUTO_SESSION struct session *user = session_for_record(context, record, error);
+    if (!user || session_lock(user, error) || sharing_check_version(user, error) || uses_require_rest(user, error))
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *config = json_ref(record_config(user->record));
+    const struct update update = { .reason = FOR_UPDATE, .config = config, .roll_back = MEMORIES_ROLL_BACK };
+    int64_t generation = record_generation(user->record);
+    int failed = change_carry_out(user, &update, 0, error);
+    if (record_generation(user->record) != generation)
+        rollback_if_due(user, false, error);
+    return failed;
+}
+
+static int hold_up(struct session *used, const char *user, const char *why, bool cuts_off, memories_error **error)
+{
+    if (cuts_off && !atomic_load(&used->context->cancel)) {
+        session_printf(used, MEMORIES_EVENT_WARNING, "rotate", "%s is cut off until it is updated: %s", user, why);
+        return 0;
+    }
+    error_set(error, MEMORIES_CONFLICT, "%s has not got its new password, so its former one still works", user);
+    error_cause(error, "%s", why);
+    error_hint(error, "mend that, and run again: memories rotate %s --passwords; --cut-off goes on without it",
+               used->id);
+    return MEMORIES_CONFLICT;
+}
+
+/* Without the lease of the used one, which a user may need. */
+static int hand_over(struct session *used, bool cuts_off, memories_error **error)
+{
+    AUTO_JSON json_object *users = uses_find_users(used);
+    for (size_t i = 0; i < json_count(users); i++) {
+        AUTO_ERROR memories_error *problem = NULL;
+        json_object *user = json_at(users, i);
+        if (!lags(user, used->record))
+            continue;
+        session_printf(used, MEMORIES_EVENT_PHASE, "rotate", "handing %s its password", uses_name_of(user));
+        if (update_user(used->context, user, &problem) &&
+            hold_up(used, uses_name_of(user), memories_error_message(problem), cuts_off, error))
+            return MEMORIES_CONFLICT;
+    }
+    return users ? 0 : error_no_memory(error);
+}
+
+static int require_users(struct session *used, bool cuts_off, memories_error **error)
+{
+    AUTO_JSON json_object *users = uses_find_users(used);
+    const char *absent = uses_find_absent(used, users);
+    if (!users)
+        return error_no_memory(error);
+    for (size_t i = 0; !cuts_off && is_rotating(used->record) && i < json_count(users); i++)
+        if (lags(json_at(users, i), used->record))
+            return hold_up(used, uses_name_of(json_at(users, i)), "its update has kept the variables", false, error);
+    return absent ? hold_up(used, absent, "this machine has no record of it as a user", cuts_off, error) : 0;
+}
+
+/* ---- The rounds ---- */
+
+/* After `recover` the nodes may have passwords that nobody here knows, and so can't keep for a round. */
+static int plan_round(struct session *used, json_object *spec, memories_error **error)
+{
+    AUTO_JSON json_object *resources = session_refresh(used, error);
+    AUTO_JSON json_object *status = session_topology_status(used, resources, NULL, error);
+    if (!status)
+        return MEMORIES_FAILED;
+    int64_t generation = json_get_int(passwords_of(used->record), "generation", 0);
+    int64_t stand_ins = json_get_int(passwords_of(used->record), "stand_ins", 0);
+    int64_t seen = json_get_int(status, "password_generation", 0);
+    if (seen > generation && seen > stand_ins)
+        generation = stand_ins = seen + 1;
+    else if (!stand_ins)
+        stand_ins = generation + 1;
+    else if (stand_ins > generation)
+        generation = stand_ins;
+    else
+        stand_ins = 0;
+    json_object *passwords = json_set_new_object(json_ensure_object(spec, USES), "passwords");
+    int failed = json_set_int(passwords, "generation", generation) ||
+                 (stand_ins && json_set_int(passwords, "stand_ins", stand_ins)) || uses_add_tokens(spec);
+    return failed ? error_no_memory(error) : 0;
+}
+
+/* The record comes last: users are given what it says. */
+static int take_round(struct session *used, bool cuts_off, memories_error **error)
+{
+    used->reason = FOR_ROTATE;
+    if (session_enter(used, error) || session_refuse_deleted(used, error) || session_require_running(used, error) ||
+        uses_require_rest(used, error) || require_users(used, cuts_off, error))
+        return MEMORIES_FAILED;
+    AUTO_JSON json_object *spec = json_copy(record_spec(used->record)), *changes = json_object_new_object();
+    if (!spec || record_set_spec(changes, json_ref(spec)))
+        return error_no_memory(error);
+    if (plan_round(used, spec, error) || tokens_make(used->secrets, tokens_of(spec), error) ||
+        shared_save_secrets(used->store, error) || uses_tell_topology(used, spec, NULL, error) ||
+        session_update(used, STEAL(changes), error))
+        return MEMORIES_FAILED;
+    session_audit(used, "rotate", json_ref(passwords_of(used->record)));
+    return 0;
+}
+
+json_object *passwords_rotate(memories_context *context, const char *id, bool cuts_off, memories_error **error)
+{
+    for (;;) {
+        AUTO_SESSION struct session *used = session_find(context, id, error);
+        if (used && !json_get_bool(record_spec(used->record), "accounts", false)) {
+            error_set(error, MEMORIES_UNSUPPORTED, "%s has no passwords that can be rotated", used->id);
+            error_hint(error, "a database of an earlier release gets them with: memories update %s", used->id);
+            return NULL;
+        }
+        if (!used || (is_rotating(used->record) && hand_over(used, cuts_off, error)) ||
+            take_round(used, cuts_off, error))
+            return NULL;
+        if (!is_rotating(used->record))
+            return json_ref(used->record);
+    }
+}

@@ -1,0 +1,212 @@
+/* admission.c - lets a deployment in to those that it uses, by their firewalls and accounts, see uses.h */
+#include <arpa/inet.h>
+#include <string.h>
+
+#include "common/base/text.h"
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+#include "operations/converge/admit.h"
+#include "operations/record/find.h"
+#include "operations/team/sharing.h"
+#include "operations/uses/uses.h"
+
+/* ---- The user's addresses ---- */
+
+static int add_block(json_object *blocks, const char *address)
+{
+    int family = address && strchr(address, ':') ? AF_INET6 : AF_INET;
+    if (!address || inet_pton(family, address, &(struct in6_addr){ 0 }) != 1)
+        return 0;
+    AUTO_FREE char *block = text_format("%s/%d", address, family == AF_INET6 ? 128 : 32);
+    return !block || (!json_has_string(blocks, block) && json_add_string(blocks, block));
+}
+
+/* A private address says nothing outside of a network that was made for the deployment. New reference. */
+static json_object *list_blocks(struct session *session, memories_error **error)
+{
+    bool shares_network = json_get_bool(session->provider->description, "shares_hosts", false);
+    AUTO_JSON json_object *resources = session_recorded(session, error), *blocks = json_object_new_array();
+    int failed = !resources || !blocks;
+    for (size_t i = 0; !failed && !blueprint_is_on_this_machine(session->provider) && i < json_count(resources); i++) {
+        json_object *resource = json_at(resources, i), *outputs = json_get(resource, "outputs");
+        const char *node = json_get_string(resource, "node");
+        json_object *choice = node ? json_get(json_get(record_choices(session->record), "nodes"), node) : NULL;
+        if (session_type_is(session, resource, "is_node"))
+            failed = add_block(blocks, json_get_string(outputs, "public_ip")) ||
+                     add_block(blocks, json_get_string(choice, "second_address")) ||
+                     (shares_network && add_block(blocks, json_get_string(outputs, "private_address")));
+    }
+    return failed ? error_null(error) : STEAL(blocks);
+}
+
+/* ---- The other deployment ---- */
+
+/* What a user needs; nothing if it leaves. */
+struct pass {
+    const char *user;
+    json_object *blocks, *account;
+};
+
+static bool needs_rule(json_object *record, const struct pass *pass)
+{
+    json_object *spec = record_spec(record), *admitted = json_get(uses_get(spec, "users"), pass->user);
+    return json_count(pass->blocks) ? json_get(spec, "client_ports") && !json_equal(admitted, pass->blocks)
+                                    : admitted != NULL;
+}
+
+static bool needs_account(json_object *record, const struct pass *pass)
+{
+    return json_get_bool(record_spec(record), "accounts", false) &&
+           !json_equal(json_get(uses_get(record_spec(record), "accounts"), pass->user), pass->account);
+}
+
+static bool needs_change(json_object *record, const struct pass *pass)
+{
+    return !record_has_goal(record, "deleted") && (needs_rule(record, pass) || needs_account(record, pass));
+}
+
+bool uses_is_shut_out(struct session *session, json_object *other)
+{
+    if (blueprint_is_on_this_machine(session->provider) || !json_get(record_spec(other), "client_ports"))
+        return false;
+    AUTO_JSON json_object *blocks = list_blocks(session, NULL);
+    return !json_has_strings(json_get(uses_get(record_spec(other), "users"), session->id), blocks);
+}
+
+int uses_require_rest(const struct session *session, memories_error **error)
+{
+    if (record_is_at_rest(session->record))
+        return 0;
+    error_set(error, MEMORIES_CONFLICT, "%s has work that is not finished", session->id);
+    error_hint(error, "finish it with: memories resume %s", session->id);
+    return MEMORIES_CONFLICT;
+}
+
+/* The other's spec with this entry of the user in one of its lists. New reference; NULL without memory. */
+static json_object *spec_with(const struct session *other, const char *list, const char *user, json_object *entry)
+{
+    AUTO_JSON json_object *spec = json_copy(record_spec(other->record));
+    json_object *entries = json_ensure_object(json_ensure_object(spec, USES), list);
+    if (json_set(entries, user, json_ref(entry)))
+        return NULL;
+    if (!entry)
+        json_object_object_del(entries, user);
+    return STEAL(spec);
+}
+
+static int change_rule(struct session *other, const struct pass *pass, memories_error **error)
+{
+    json_object *blocks = json_count(pass->blocks) ? pass->blocks : NULL;
+    AUTO_JSON json_object *spec = spec_with(other, "users", pass->user, blocks), *detail = json_object_new_object();
+    AUTO_FREE char *message = text_format("the firewall %s %s in", blocks ? "lets" : "no longer lets", pass->user);
+    if (!spec || !message || json_set_string(detail, "message", message))
+        return error_no_memory(error);
+    int failed = session_change_firewall(other, spec, error);
+    if (!failed)
+        session_audit(other, "admit", STEAL(detail));
+    return failed;
+}
+
+/* It is on record only when it works. One that is stopped follows its record when it starts. */
+static int change_account(struct session *other, const struct pass *pass, memories_error **error)
+{
+    AUTO_JSON json_object *spec = spec_with(other, "accounts", pass->user, pass->account);
+    AUTO_JSON json_object *changes = json_object_new_object();
+    if (!spec || record_set_spec(changes, json_ref(spec)))
+        return error_no_memory(error);
+    if (record_has_goal(other->record, "running") && uses_tell_topology(other, spec, pass->user, error))
+        return MEMORIES_FAILED;
+    if (!pass->account)
+        session_printf(other, MEMORIES_EVENT_WARNING, "note", "the data of %s stay in %s, see: memories action %s",
+                       pass->user, uses_name_of(other->record), uses_name_of(other->record));
+    return session_update(other, STEAL(changes), error);
+}
+
+/* A rule without an account would pass for that of an earlier release, so the account comes first and goes last. */
+static int change(struct session *other, const struct pass *pass, memories_error **error)
+{
+    other->reason = FOR_UPDATE;
+    other->is_on_behalf = true;
+    if ((needs_account(other->record, pass) ? session_enter : session_lock)(other, error) ||
+        sharing_check_version(other, error))
+        return MEMORIES_FAILED;
+    if (!needs_change(other->record, pass))
+        return 0;
+    return uses_require_rest(other, error) ||
+           (pass->account && needs_account(other->record, pass) && change_account(other, pass, error)) ||
+           (needs_rule(other->record, pass) && change_rule(other, pass, error)) ||
+           (needs_account(other->record, pass) && change_account(other, pass, error));
+}
+
+/* Returns what has gone wrong, or NULL. */
+static memories_error *admit(struct session *session, const char *id, json_object *blocks, json_object *account)
+{
+    const struct pass pass = { session->id, blocks, account };
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *record = find_record(session->context, id, &problem);
+    if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND)
+        return STEAL(problem);
+    if (!record && json_count(blocks) && store_is_shared(session->store))
+        session_printf(session, MEMORIES_EVENT_WARNING, "admit",
+                       "%s is not on record here, so its firewall stays as it is; if another machine has it, run "
+                       "there: memories state push %s",
+                       id, id);
+    if (!text_equals(record_id(record), id) || !needs_change(record, &pass))
+        return NULL;
+    if (needs_rule(record, &pass))
+        session_printf(session, MEMORIES_EVENT_PHASE, "admit", "changing the firewall of %s", id);
+    AUTO_SESSION struct session *other = session_for_record(session->context, record, &problem);
+    return other && !change(other, &pass, &problem) ? NULL : STEAL(problem);
+}
+
+/* ---- The steps ---- */
+
+/* The other's code and id must not pass for this deployment's: MEMORIES_BUSY would say that it has lost its lease. */
+static int refuse(const char *id, const memories_error *problem, memories_error **error)
+{
+    error_set(error, MEMORIES_FAILED, "%s can't let this deployment in", id);
+    error_where(error, "config.uses");
+    error_cause(error, "%s", memories_error_message(problem));
+    error_hint(error, "try again when `memories status %s` says that it runs", id);
+    return MEMORIES_FAILED;
+}
+
+/* Nodes on this machine come by a join, or with its own address. What repairs a deployment is not held up by others. */
+int uses_enter(struct session *session, memories_error **error)
+{
+    json_object *used = uses_get(record_spec(session->record), "used"), *ids = json_get(used, "ids");
+    if (!ids)
+        return 0;
+    AUTO_JSON json_object *blocks = list_blocks(session, error);
+    for (size_t i = 0; blocks && i < json_count(ids); i++) {
+        const char *id = json_string_at(ids, i);
+        AUTO_ERROR memories_error *problem = admit(session, id, blocks, json_get(json_get(used, "accounts"), id));
+        if (problem && atomic_load(&session->context->cancel))
+            return session_cancelled(session, error);
+        if (problem && (session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE))
+            return refuse(id, problem, error);
+        if (problem)
+            session_printf(session, MEMORIES_EVENT_WARNING, "admit",
+                           "the firewall of %s has not followed the nodes: %s; try again with: memories resume %s", id,
+                           memories_error_message(problem), session->id);
+    }
+    return blocks ? 0 : MEMORIES_FAILED;
+}
+
+int uses_leave(struct session *session, memories_error **error)
+{
+    json_object *spec = record_spec(session->record), *ever = uses_get(spec, "ever");
+    bool is_deleted = record_has_goal(session->record, "deleted");
+    json_object *staying = is_deleted ? NULL : json_get(uses_get(spec, "used"), "ids");
+    for (size_t i = 0; i < json_count(ever); i++) {
+        const char *id = json_string_at(ever, i);
+        AUTO_ERROR memories_error *problem = json_has_string(staying, id) ? NULL : admit(session, id, NULL, NULL);
+        if (problem && atomic_load(&session->context->cancel))
+            return session_cancelled(session, error);
+        if (problem)
+            session_printf(session, MEMORIES_EVENT_WARNING, "admit",
+                           "%s still lets this deployment in: %s; end that with: memories update %s", id,
+                           memories_error_message(problem), is_deleted ? id : session->id);
+    }
+    return 0;
+}
