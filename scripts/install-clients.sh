@@ -1,10 +1,10 @@
 #!/bin/sh
 # install-clients.sh [--all] DIRECTORY - puts other people's clients and peers there, for the tests; run-tests.sh calls it
 #
-# They are npm's packages in tests/end_to_end/server/clients/package-lock.json, promtool, SeaweedFS and Azurite. What can't
-# be installed is no failure: the tests that need it are skipped. They look in $MEMORIES_CLIENTS_DIR, or else in clients/
-# beside their build. --all adds llama-server; and gcloud and moto_server unless they are installed, in DIRECTORY/bin, which
-# belongs in PATH.
+# They are npm's packages in tests/end_to_end/server/clients/package-lock.json, promtool, SeaweedFS, Azurite and a newer
+# PostgreSQL. What can't be installed is no failure: the tests that need it are skipped. They look in
+# $MEMORIES_CLIENTS_DIR, or else in clients/ beside their build. --all adds llama-server; and gcloud and moto_server
+# unless they are installed, in DIRECTORY/bin, which belongs in PATH.
 set -eu
 all=
 if [ "${1:-}" = --all ]; then all=yes && shift; fi
@@ -56,9 +56,17 @@ install_llama_server() {
 
 install_seaweedfs() { [ -x seaweedfs/bin/weed ] || from_conda_forge seaweedfs seaweedfs=4.18; }
 
+# It runs only where tests/end_to_end/lib/postgres_newer.sh mounts it, and there under any account.
+install_postgresql() (
+    umask 022
+    [ -x postgresql/bin/postgres ] ||
+        from_conda_forge postgresql --relocate-prefix /usr/lib/postgresql/17 postgresql=17.10 pgvector=0.8.1 postgis=3.6.0
+)
+
 {
     [ -z "$all" ] || install_llama_server >llama.log 2>&1 || echo "llama-server is not installed. See $PWD/llama.log"
     install_seaweedfs >seaweedfs.log 2>&1 || echo "SeaweedFS is not installed; it needs micromamba. See $PWD/seaweedfs.log"
+    install_postgresql >postgresql.log 2>&1 || echo "PostgreSQL 17 is not installed; it needs micromamba. See $PWD/postgresql.log"
 } &
 (mkdir -p azurite && cd azurite && install_npm_packages buckets/azurite) >azurite.log 2>&1 ||
     echo "Azurite is not installed; it needs Node.js 20 and npm. See $PWD/azurite.log"
