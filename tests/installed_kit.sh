@@ -52,21 +52,24 @@ for compiler in g++ clang++; do
     plain provider-cloudlet $compiler "-x c++ -std=gnu++20 -Wno-missing-field-initializers"
 done
 
-# The topology postgres needs nothing of the tree but its own folder.
+# The topology postgres needs nothing of the tree but its own folder, plugins/common/postgresql and the nodes' scripts.
 mkdir -m 700 postgres
 cp "$srcdir"/plugins/topologies/postgres/*.[ch] postgres
+mkdir -p postgres/plugins/common/postgresql
+cp "$srcdir"/plugins/common/postgresql/*.[ch] postgres/plugins/common/postgresql
 rm -f postgres/*.*.c # what a build in the tree has generated
 # embed DECLARATOR FILE
-embed() { sed -e 's/[\\"]/\\&/g; s/.*/"&\\n"/' -e "1i const char $1 =" -e '$a ;' "$srcdir/plugins/topologies/postgres/$2"; }
+embed() { sed -e 's/[\\"]/\\&/g; s/.*/"&\\n"/' -e "1i const char $1 =" -e '$a ;' "$srcdir/$2"; }
 {
-    embed '*const postgres_description' postgres.json
-    embed 'script_launcher[]' launcher.py
-    embed 'script_loader[]' loader.py
-    embed 'script_data[]' data.sh
+    embed '*const postgres_description' plugins/topologies/postgres/postgres.json
+    embed 'script_postgresql_launcher[]' node/postgresql/launcher.py
+    embed 'script_postgresql_steps[]' node/postgresql/steps.py
+    embed 'script_loader[]' node/postgresql/loader.py
+    embed 'script_install_postgresql[]' node/scripts/install_postgresql.sh
 } >postgres/texts.c
 # shellcheck disable=SC2046 # words on purpose
 ${CC:-cc} -std=gnu17 -Wall -Wextra -Werror -fPIC -fvisibility=hidden -shared -Wl,-z,defs postgres/*.c \
-    $(pkg-config --cflags --libs memories-kit) -o postgres/topology-postgres.so
+    postgres/plugins/common/postgresql/*.c $(pkg-config --cflags --libs memories-kit) -o postgres/topology-postgres.so
 quietly memories-plugin check postgres/topology-postgres.so
 
 # A plugin that uses Jansson.

@@ -551,7 +551,8 @@ MEMORIES_API memories_deployment *memories_stop(memories_context *context, const
 MEMORIES_API memories_deployment *memories_start(memories_context *context, const char *id, uint32_t flags,
                                                  memories_error **error);
 /* Deletes the deployment with everything that was created for it, also its data. MEMORIES_NOT_FOUND: it does not exist,
- * or does not exist any more. */
+ * or does not exist any more. MEMORIES_CONFLICT: it is a database that others use, and MEMORIES_ALLOW_DATA_LOSS is not
+ * given. */
 MEMORIES_API memories_deployment *memories_delete(memories_context *context, const char *id, uint32_t flags,
                                                   memories_error **error);
 

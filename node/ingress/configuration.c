@@ -343,7 +343,8 @@ static void write_backend(struct buffer *text, const struct ingress_route *route
     placeholder_write_rules(text);
     if (route->check)
         write_check(text, route);
-    if (route->primary_check_port) /* a statement may be silent for hours; this is near HAProxy's limit */
+    /* A statement may be silent for hours; this is near HAProxy's limit. */
+    if (route->primary_check_port || route->leads_to_database)
         buffer_add(text, "    timeout tunnel 24d\n");
     if (initial)
         write_servers(text, initial);

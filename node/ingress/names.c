@@ -36,7 +36,7 @@ static bool is_name(const struct endpoint *endpoint)
     return endpoint->family == AF_UNSPEC && !endpoint_is_loopback(endpoint);
 }
 
-static void add_name(struct names *names, struct names *former, const char *host)
+static void add_name(struct names *names, struct names *former, const char *host, bool is_outside)
 {
     struct name *name = &names->items[names->count++], *known = find(former, host);
     if (known) {
@@ -44,6 +44,7 @@ static void add_name(struct names *names, struct names *former, const char *host
         known->addresses = NULL;
         return;
     }
+    name->is_outside = is_outside;
     snprintf(name->host, sizeof name->host, "%s", host);
     if (getrandom(&name->asked_id, sizeof name->asked_id, GRND_NONBLOCK) > 0)
         name->answered_id = name->asked_id;
@@ -64,7 +65,7 @@ int names_set(struct names *names, const struct settings *settings, struct probl
          route++)
         for (const struct target *target = route->targets; target < route->targets + route->target_count; target++)
             if (is_name(&target->endpoint) && !find(names, target->endpoint.host))
-                add_name(names, &former, target->endpoint.host);
+                add_name(names, &former, target->endpoint.host, route->leads_to_database);
     names_clear(&former);
     return 0;
 }
@@ -148,7 +149,7 @@ static bool take_answers(struct names *names)
                 continue;
             name->answered_id = answer.id;
             name->silent_since_ms = 0;
-            if (!strcmp(names->server.host, DOCKER_DNS))
+            if (!strcmp(names->server.host, DOCKER_DNS) && !name->is_outside)
                 drop_off_link(&answer);
             has_changed |= take_addresses(name, &answer);
         }

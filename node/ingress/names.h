@@ -16,6 +16,7 @@ struct name {
     char host[sizeof(struct endpoint){ 0 }.host];
     struct in_addr *addresses;
     size_t count;
+    bool is_outside;                /* of Docker's networks */
     uint16_t asked_id, answered_id; /* of the latest questions; they count up */
     int64_t asked_ms;
     int64_t silent_since_ms; /* the first question since the last answer; 0 if there is none */

@@ -181,7 +181,7 @@ static int read_primary_check(const struct json_member *member, size_t fallback_
 static int read_destination(struct json_span object, struct settings *settings, struct ingress_route *route,
                             struct problem *problem)
 {
-    enum { TARGETS, FALLBACKS, CHECK, CHECK_HOST, PROXY_PROTOCOL, TLS, PRIMARY, END };
+    enum { TARGETS, FALLBACKS, CHECK, CHECK_HOST, PROXY_PROTOCOL, TLS, PRIMARY, DATABASE, END };
     struct json_member members[END + 1] = {
         [TARGETS].name = "targets",
         [FALLBACKS].name = "fallbacks",
@@ -190,6 +190,7 @@ static int read_destination(struct json_span object, struct settings *settings, 
         [PROXY_PROTOCOL].name = "proxy_protocol",
         [TLS].name = "tls",
         [PRIMARY].name = "primary_check_port",
+        [DATABASE].name = "database",
     };
     struct arena *arena = &settings->arena;
     route->check_host = default_check_host(route);
@@ -198,6 +199,7 @@ static int read_destination(struct json_span object, struct settings *settings, 
         read_text(&members[CHECK], &check_form, arena, &route->check, problem) ||
         read_text(&members[CHECK_HOST], &host_form, arena, &route->check_host, problem) ||
         read_flag(&members[PROXY_PROTOCOL], &route->sends_proxy_protocol, problem) ||
+        read_flag(&members[DATABASE], &route->leads_to_database, problem) ||
         read_flag(&members[TLS], &route->sends_tls, problem))
         return problem->status;
     if (route->sends_tls && count_items(&members[FALLBACKS]) && !settings->fallback_authority)

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from .databases import icu_locale
 from .loader import ANALYZE, convert
-from .server import MIB, Failure, Server, move_durably, say, size_of
+from .server import MIB, Failure, Server, identifier, move_durably, say, size_of
 from .tuning import all_parameters, as_configuration
 
 ALTERED = "postgresql.auto.conf"  # what ALTER SYSTEM has set
@@ -84,6 +84,9 @@ def upgrade_data(server: Server, only_checks: bool = False) -> Server:
         run_pg_upgrade(server, new, *["--check"] * only_checks)
         if not only_checks:
             with new.running_alone():
+                for database in new.databases("datcollversion <> pg_database_collation_actual_version(oid)"):
+                    name = identifier(database)  # a newer system may sort text in another order
+                    new.query(f"REINDEX DATABASE {name}; ALTER DATABASE {name} REFRESH COLLATION VERSION", database)
                 for database in new.databases():
                     new.query(ANALYZE.decode(), database)
             shutil.copy(server.data / "pg_hba.conf", new.data)

@@ -13,9 +13,9 @@ from .creation import is_outdated, upgrade_data
 from .databases import extend_all, set_logins
 from .member import AUTHORITY, MEMBER, ORDERS, PATRONI, SETTINGS, UPGRADE, Etcd, first_passwords
 from .patroni import configure, configure_server
-from .server import FAILURES, Settings, put_file, say, size_of
+from .server import FAILURES, Settings, move_durably, put_file, say, size_of
 from .tuning import DiskGuard, all_parameters, disk_bytes, megabytes
-from .wal import drop_slots, last_record, segment_at
+from .wal import drop_slots, last_record, log_start, segment_at
 
 LINEAGE = "memories.lineage"  # among upgraded data: {their system identifier: the one that they had at first}
 SELDOM_S = 15
@@ -77,17 +77,34 @@ class Keeper(threading.Thread):
 
     # ---- On a standby ----
 
+    def ask_primary(self, statement: str) -> str:
+        primary = json.loads(self.etcd.get(f"{PATRONI}members/{self.etcd.get(PATRONI + 'leader')}"))
+        return MEMBER.query(statement, PGHOST=urlsplit(primary["conn_url"]).hostname, PGCONNECT_TIMEOUT="5",
+                            PGPASSWORD=self.passwords()["postgres"], PGSSLMODE="verify-ca", PGSSLROOTCERT=AUTHORITY)
+
+    def segments_of_primary(self) -> list[str]:
+        """The oldest first."""
+        return self.ask_primary("SELECT name FROM pg_ls_waldir() WHERE length(name) = 24 AND NOT pg_is_in_recovery() "
+                                "ORDER BY substr(name, 9)").split()
+
     def is_stranded(self) -> bool:
         """Whether it has stood still since the last time, at a place that the primary's log has no more."""
         before, self.stuck_at = self.stuck_at, ""
-        primary = json.loads(self.etcd.get(f"{PATRONI}members/{self.etcd.get(PATRONI + 'leader')}") or "{}")
-        if not primary or MEMBER.answers() and self.is_replicating():
+        if MEMBER.answers() and self.is_replicating():
             return False
         self.stuck_at = last_record(MEMBER)
-        return bool(before) and before == self.stuck_at and segment_at(before.split()[1]) < MEMBER.query(
-            "SELECT min(substr(name, 9)) FROM pg_ls_waldir() WHERE length(name) = 24 AND NOT pg_is_in_recovery()",
-            PGHOST=urlsplit(primary["conn_url"]).hostname, PGPASSWORD=self.passwords()["postgres"],
-            PGSSLMODE="verify-ca", PGSSLROOTCERT=AUTHORITY, PGCONNECT_TIMEOUT="5")
+        return before == self.stuck_at and segment_at(before.split()[1]) < self.segments_of_primary()[0][8:]
+
+    def fetch_log_of_slots(self) -> None:
+        """A clone has the log only from its own beginning on, and a slot's reader may be further behind."""
+        needed = MEMBER.query("SELECT min(restart_lsn) FROM pg_replication_slots WHERE slot_type = 'logical'")
+        oldest = log_start(MEMBER)
+        for name in reversed(self.segments_of_primary()) if needed and segment_at(needed) < oldest else []:
+            if segment_at(needed) <= name[8:] < oldest:
+                content = self.ask_primary(f"SELECT encode(pg_read_binary_file('pg_wal/{name}'), 'hex')")
+                Path("segment").write_bytes(bytes.fromhex(content))
+                MEMBER.run("sync", "segment")
+                move_durably(Path("segment"), MEMBER.data / "pg_wal" / name)
 
     # ---- On both ----
 
@@ -102,6 +119,7 @@ class Keeper(threading.Thread):
         known = json.loads(self.etcd.get(PATRONI + "config") or "{}").get("slots", {})
         names = MEMBER.query("SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary "
                              "AND slot_name !~ '^pg_[0-9]+_sync_' ORDER BY 1").split()
+        self.fetch_log_of_slots()
         self.slots = [name for name in names if name in known]
         for name in set(names).difference(known, SETTINGS["shared"].get("slots", {})):
             say(f"the logical slot {name} is refused: name it in postgres.slots, so that it outlives a switchover")
@@ -130,5 +148,5 @@ class Keeper(threading.Thread):
         while not self.wish and not self.is_over.wait(0.5):
             if is_seldom := time.monotonic() > seldom_at + SELDOM_S:
                 seldom_at = time.monotonic()
-            with suppress(*FAILURES, ValueError, KeyError):  # the server may be starting or stopping
+            with suppress(*FAILURES, ValueError, LookupError):  # the server may be starting or stopping
                 self.look_after_copy(is_seldom)

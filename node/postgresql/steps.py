@@ -17,7 +17,7 @@ from typing import Any, Callable, NoReturn
 from .databases import owner_of
 from .foreign import check_target, import_dump
 from .server import MIB, WORKING_DIRECTORY, Failure, Server, enter_as_owner, identifier, run_program, size_of
-from .wal import can_start, drop_slots, last_record, segments_of
+from .wal import can_start, drop_slots, last_record, log_start
 
 DAMAGED, SCANNED, UPLOAD = Path("damaged"), Path("scanned"), Path("upload")
 # What the pause of an upgrade is reckoned with: a slow cloud disk.
@@ -63,10 +63,6 @@ def identify(server: Server) -> str:
     """The lineage, and the log's last record."""
     system, lineages = server.control("Database system identifier"), server.data / "memories.lineage"
     return f"{json.loads(lineages.read_text())[system] if lineages.exists() else system}\n{last_record(server)}"
-
-
-def log_start(server: Server) -> str:
-    return min((segment[8:] for segment in segments_of(server)), default="")
 
 
 def log_end(server: Server) -> str:

@@ -16,6 +16,10 @@ def segment_at(place: str) -> str:
     return f"{high:08X}{low >> SEGMENT_BITS:08X}"
 
 
+def log_start(server: Server) -> str:
+    return min((segment[8:] for segment in segments_of(server)), default="")
+
+
 def last_record(server: Server) -> str:
     """Its timeline and place. The last segments may be recycled ones, and pg_waldump always ends with an error."""
     for segment in reversed(segments_of(server)):

@@ -8,6 +8,7 @@ import socket
 import subprocess
 import time
 from contextlib import suppress
+from dataclasses import replace
 from typing import Optional
 
 from .base import Refusal, listen_at, peer_of, spawn
@@ -120,7 +121,8 @@ def start_database(node: Node, wanted: dict[str, Program]) -> None:
     """Waits until the database answers, however long it takes to load a backup; but not if it keeps ending."""
     if DATABASE not in wanted:
         return
-    if outdated := offer(node, {**node.processes.programs, DATABASE: wanted[DATABASE]}).get(DATABASE):
+    program = replace(wanted[DATABASE], restart="always")  # It can't wait for the sender to restart it.
+    if outdated := offer(node, {**node.processes.programs, DATABASE: program}).get(DATABASE):
         restart(node, {DATABASE: outdated})
     seen, alive_at = set(), time.monotonic()
 

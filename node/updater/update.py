@@ -206,8 +206,9 @@ class Update:
             if former and not former.is_unreadable:
                 with suppress(Exception):
                     put_files(node, files_of(node, former))
-                    if node.processes.programs.get(DATABASE) != programs_of(node, former).get(DATABASE):
-                        start_database(node, programs_of(node, former))
+                    programs = programs_of(node, former)
+                    if node.processes.programs[DATABASE].stamp != programs[DATABASE].stamp:
+                        start_database(node, programs)
             raise
         finally:
             if node.state.settings:

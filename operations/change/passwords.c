@@ -1,6 +1,7 @@
 /* passwords.c - rotates the passwords of a deployment that others use, see passwords.h */
 #include "operations/change/passwords.h"
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/change/change.h"
@@ -25,15 +26,22 @@ static bool is_rotating(json_object *record)
 
 /* ---- The users ---- */
 
+/* The update of a stopped one is tried only when it starts. */
+static bool is_settled(json_object *user)
+{
+    return record_is_at_rest(user) || text_equals(record_status(user), "stopped");
+}
+
 static bool lags(json_object *user, json_object *used)
 {
-    return !record_has_goal(user, "deleted") && (!record_is_at_rest(user) || !uses_has_passwords(user, used));
+    return !record_has_goal(user, "deleted") && (!is_settled(user) || !uses_has_passwords(user, used));
 }
 
 static int update_user(memories_context *context, json_object *record, memories_error **error)
 {
     AUTO_SESSION struct session *user = session_for_record(context, record, error);
-    if (!user || session_lock(user, error) || sharing_check_version(user, error) || uses_require_rest(user, error))
+    if (!user || session_lock(user, error) || sharing_check_version(user, error) ||
+        (!is_settled(user->record) && uses_require_rest(user, error)))
         return MEMORIES_FAILED;
     AUTO_JSON json_object *config = json_ref(record_config(user->record));
     const struct update update = { .reason = FOR_UPDATE, .config = config, .roll_back = MEMORIES_ROLL_BACK };

@@ -138,6 +138,12 @@ static bool prepares_versions(json_object *shipment)
     return json_get(shipment, "release") || json_get(shipment, "build") || json_get(shipment, "keep");
 }
 
+/* Restored data may be those of another version, or have to be loaded by a service that the others wait for. */
+static bool works_on_restored(json_object *shipment)
+{
+    return prepares_versions(shipment) || json_find_having(json_get(shipment, "services"), "stops_before");
+}
+
 /* Which releases may come back, whether the data are a backup's, and what the caller has asked for. */
 static int add_occasion(json_object *settings, const struct session *session)
 {
@@ -560,8 +566,8 @@ int ship_all(struct session *session, memories_error **error)
         return MEMORIES_FAILED;
     bool is_done = is_all_shipped(session, resources);
     json_object *nodes = pending_is_restoring(session->record, "check") ? record_nodes(session->record) : NULL;
-    for (size_t i = 0; is_done && i < json_count(nodes); i++) /* restored data may be those of another version */
-        is_done = !prepares_versions(shipment_of(json_at(nodes, i)));
+    for (size_t i = 0; is_done && i < json_count(nodes); i++)
+        is_done = !works_on_restored(shipment_of(json_at(nodes, i)));
     if (session->reason == FOR_HEAL && json_get(first_shipment(session->record), "build"))
         is_done = false; /* the node makes a build for a former system again */
     const struct shipping shipping = { .overlapped = names,

@@ -24,6 +24,7 @@ struct plan {
     json_object *config;   /* config.postgres */
     json_object *settings; /* spec.postgres */
     size_t count;
+    int receiver_port;
     bool ships_launcher; /* the provider has no space for it in a bootstrap */
 };
 
@@ -44,13 +45,13 @@ static int32_t add_network(const struct plan *plan)
     return spec_network(plan->spec, openings, COUNT_OF(openings));
 }
 
-/* A cluster's ports can't change, so one that has the receiver's keeps the launcher in its bootstraps. */
-static bool can_ship(const struct plan *plan)
+/* A cluster's ports can't change, so the receiver makes way. */
+static int find_receiver_port(const struct plan *plan, int usual)
 {
     for (enum port port = 0; port < PORT_COUNT; port++)
-        if (postgres_port(plan->settings, port) == SPEC_RECEIVER_PORT)
-            return false;
-    return true;
+        if (postgres_port(plan->settings, port) == usual)
+            return find_receiver_port(plan, usual + 1);
+    return usual;
 }
 
 static void add_packages(struct spec *spec, json_object *bootstrap)
@@ -78,10 +79,10 @@ static void add_text(struct spec *spec, json_object *files, const char *path, co
     spec->failed |= json_set_string(file, "content", buffer_text(&content));
 }
 
-static void ship_launcher(struct spec *spec, json_object *bootstrap)
+static void ship_launcher(struct spec *spec, json_object *bootstrap, int port)
 {
     json_object *shipment = json_set_new_object(bootstrap, "shipment");
-    spec->failed |= json_set_int(shipment, "port", SPEC_RECEIVER_PORT);
+    spec->failed |= json_set_int(shipment, "port", port);
     spec->failed |= json_set_bool(shipment, "only_files", true);
     add_text(spec, json_set_new_array(shipment, "files"), SHIPPED_LAUNCHER, script_postgresql_launcher);
 }
@@ -91,7 +92,7 @@ static void add_files(const struct plan *plan, json_object *bootstrap)
     struct spec *spec = plan->spec;
     json_object *files = json_ensure_array(bootstrap, "files");
     if (plan->ships_launcher)
-        ship_launcher(spec, bootstrap);
+        ship_launcher(spec, bootstrap, plan->receiver_port);
     else
         add_text(spec, files, LAUNCHER, script_postgresql_launcher);
     add_text(spec, files, "%c/postgres/settings.json", plugin_json_text(spec->call, plan->settings));
@@ -178,7 +179,8 @@ int32_t postgres_plan(struct memories_call *call, const char *request)
     if ((code = postgres_plan_settings(&spec, plan.count, is_revised)))
         return code;
     plan.settings = json_get_object(spec.document, "postgres");
-    plan.ships_launcher = is_revised && json_get_bool(spec.request, "small_bootstraps", false) && can_ship(&plan);
+    plan.ships_launcher = is_revised && json_get_bool(spec.request, "small_bootstraps", false);
+    plan.receiver_port = find_receiver_port(&plan, SPEC_RECEIVER_PORT);
     if ((code = add_network(&plan)))
         return code;
     for (size_t i = 0; i < plan.count; i++)
@@ -190,7 +192,6 @@ int32_t postgres_plan(struct memories_call *call, const char *request)
     if (balancer_is_wanted(&spec) && (code = postgres_plan_balancer(&spec)))
         return code;
     if (balancer_is_wanted(&spec) || plan.ships_launcher)
-        spec_open(&spec, &(struct spec_opening){ "memories-receiver", "tcp", SPEC_OPERATORS,
-                                                 &(int){ SPEC_RECEIVER_PORT }, 1 });
+        spec_open(&spec, &(struct spec_opening){ "memories-receiver", "tcp", SPEC_OPERATORS, &plan.receiver_port, 1 });
     return spec_finish(&spec);
 }

@@ -131,7 +131,7 @@ static int add_route(const struct postgres *cluster, struct way *way, json_objec
                          true };
     int failed = json_set_string(route, "protocol", "tcp");
     if (balancer)
-        return failed | json_add_string(targets, balancer);
+        return failed || json_add_string(targets, balancer) || json_set_bool(route, "database", true);
     for (const struct node *node = cluster->nodes; node < cluster->nodes + cluster->count; node++)
         if (node->is_wanted && node->address)
             failed |= json_add_string(targets, postgres_endpoint(cluster, node));

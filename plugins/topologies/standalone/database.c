@@ -172,8 +172,23 @@ static bool has_database(json_object *spec)
     return json_says(json_get(spec, "backup"), "left_out", LIVE);
 }
 
+static bool has_cluster(json_object *spec)
+{
+    return json_get(json_get(json_get(spec, "memories_uses"), "used"), "route");
+}
+
+/* A file or a release from before the move must not bring the data of that day back unnoticed. */
 int32_t database_check_update(struct memories_call *call, json_object *request)
 {
+    json_object *proven = json_get(request, "proven"), *wanted = json_get(request, "wanted");
+    if (has_cluster(proven) && has_database(wanted))
+        return plugin_host->result(call, "{\"done\": true, \"data_loss\": [{\"node\": \"" NODE "\", \"reason\": "
+                                         "\"workload.database lacks what was written to the cluster\", "
+                                         "\"hint\": \"keep `uses` in its place\"}]}");
+    if (has_database(proven) && has_cluster(wanted) && !json_get(wanted, "backup"))
+        plugin_log(call, MEMORIES_LOG_WARNING,
+                   "without `database`, a backup stops the programs; to keep them running, "
+                   "add to the workload: backup: {before: [\"true\"]}");
     if (!has_database(json_get(request, "spec")))
         return plugin_host->result(call, "{\"done\": true}");
     return postgresql_check_update(&(struct postgresql_node){ call, request, NODE, SERVICE }, 0, 1);

@@ -79,21 +79,15 @@ with_filling() {
 }
 has_launcher() { cloud_ask "any(one['path'].endswith('/launcher.py') for one in user_data(launches[-1])['write_files'])"; }
 
-# A deployment of an earlier version keeps its revision, unless that is too large.
-for size in 10 3500; do
-    with_filling "s$size" $size
-    expect 1 "$cloud_program" deploy "s$size.yaml" --name "s$size" --keep-on-failure --no-wait
-    "$other_state" "s$size" earlier
-    cloud_forget
-    expect 1 "$cloud_program" scale "s$size" --group member=5 --no-wait
-    contains "$err" "RunInstances was refused"
-    if [ $size = 10 ]; then
-        equal "$(has_launcher)" True
-    else
-        equal "$(has_launcher)" False
-        contains "$err" "they get the present one"
-    fi
-done
+# A deployment of an earlier version gets the present revision, since its own is too large with today's launcher.
+with_filling s10 10
+expect 1 "$cloud_program" deploy s10.yaml --name s10 --keep-on-failure --no-wait
+"$other_state" s10 earlier
+cloud_forget
+expect 1 "$cloud_program" scale s10 --group member=5 --no-wait
+contains "$err" "RunInstances was refused"
+equal "$(has_launcher)" False
+contains "$err" "they get the present one"
 
 # A first deployment is checked with what its first heal and rotation add.
 told_bytes() { printf '%s\n' "$err" | sed -n 's/.* takes \([0-9]*\) bytes compressed.*/\1/p'; }

@@ -69,7 +69,7 @@ equal "$(acme_certificates)" 2
 echo "the database moves, under load"
 follow_to db.yaml
 begin_orders milk
-follow_to 'rm ~/shop.sql'
+follow_to workload.database=null
 end_load "the move, in which writes fail"
 memories status shop | lacks 'restart is due'
 workers=$(on_host 2 'pgrep gunicorn')

@@ -17,7 +17,7 @@ write_shop() {
 name: shop
 topology: standalone
 provider: $1
-config: {$2, uses: [db], update: {watch_s: 0}, workload: {
+config: {$2, uses: [{name: db, database: app}], update: {watch_s: 0}, workload: {
   packages: [{name: postgresql-client-15, commands: [psql]}],
   command: "psql \"\$DATABASE_URL\" -c 'INSERT INTO visits SELECT inet_client_addr()'; exec sleep infinity"}}
 END

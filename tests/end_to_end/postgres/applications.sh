@@ -40,5 +40,7 @@ equal "$(sql_of shop "INSERT INTO orders (item) VALUES ('milk') RETURNING id")" 
 equal "$(sql_of shop 'SELECT user, ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()')" 'shop|t'
 expect 3 memories update shop --set workload.database=postgresql
 contains "$err" "both this key and config.uses"
+expect 1 memories rollback shop 1
+contains "$err" "lacks what was written to the cluster"
 
 memories status shop 2>&1 | lacks "uses as"

@@ -3,6 +3,9 @@
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/postgres.sh"
 cd "$test_dir" || exit 1
+chmod a+x .
+mkdir -m 755 tools
+PATH=$test_dir/tools:$PATH
 
 # shellcheck disable=SC2016 # for the node
 as_superuser() { memories exec db --node "$1" -- sh -c 'cd postgres/run && psql -XAtq -h /proc/self/cwd -U postgres -c "$0"' "$2"; }
@@ -13,7 +16,7 @@ is_whole() {
     for node in node1 node2 node3; do equal "$(as_superuser $node 'SELECT count(n) FROM orders')" 5000; done
 }
 
-echo '{topology: postgres, provider: local, config: {postgres: {parameters: {wal_keep_size: 16MB}}}}' >db.yaml
+echo '{topology: postgres, provider: local, config: {postgres: {parameters: {wal_keep_size: 16MB, max_slot_wal_keep_size: 48MB}}}}' >db.yaml
 expect 0 memories deploy db.yaml --name db
 primary=$(postgres_node db primary)
 as_superuser "$primary" 'CREATE TABLE orders AS SELECT n, md5(n::text) FROM generate_series(1, 5000) n'
@@ -44,11 +47,11 @@ equal "$(tail -n +3 db.backup | gzip -d | matching -cE '^[0-9]+	[0-9a-f]{32}$')"
 expect 0 memories heal db
 is_whole
 
-echo "a standby that has missed too much"
+echo "a standby that has missed too much, and has no space for a second copy"
 primary=$(postgres_node db primary) standby=$(postgres_node db standby)
 postgres_kill_node db "$standby"
-has_one_slot() { [ "$(as_superuser "$primary" 'SELECT count(*) FROM pg_replication_slots')" = 1 ]; }
-wait_until 90 has_one_slot
+# Its launcher asks du for the size of its data.
+printf '#!/bin/sh\nprintf 1000000000000000\n' | install /dev/stdin tools/du
 for _ in 1 2 3 4 5; do
     as_superuser "$primary" "SELECT pg_logical_emit_message(false, 'x', 'x'), pg_switch_wal()" >/dev/null
     as_superuser "$primary" CHECKPOINT
@@ -62,6 +65,7 @@ expect 1 memories heal db --node "$last"
 contains "$err" "$last has a sound copy of the data, and no two others would stay"
 expect 0 memories heal db
 case $err in *"restarting what hangs"*) fail "it was restarted in vain: $err" ;; esac
+rm tools/du
 is_whole
 
 echo "a standby without its own log"

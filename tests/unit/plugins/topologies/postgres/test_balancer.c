@@ -66,7 +66,7 @@ static const struct {
     { SMALL "config: {}", true, true },
     { SMALL WITH("true"), true, true },
     { SMALL "revision: 0, config: {}", false, false },
-    { SMALL "config: {postgres: {patroni_port: 8437}}", false, true },
+    { SMALL "config: {postgres: {patroni_port: 8437}}", true, true },
     { "config: {postgres: {parameters: {tcp_keepalives_idle: 0}}}", false, false },
 };
 
