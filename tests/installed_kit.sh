@@ -69,7 +69,7 @@ embed() { sed -e 's/[\\"]/\\&/g; s/.*/"&\\n"/' -e "1i const char $1 =" -e '$a ;'
 } >postgres/texts.c
 # shellcheck disable=SC2046 # words on purpose
 ${CC:-cc} -std=gnu17 -Wall -Wextra -Werror -fPIC -fvisibility=hidden -shared -Wl,-z,defs postgres/*.c \
-    postgres/plugins/common/postgresql/*.c $(pkg-config --cflags --libs memories-kit) -o postgres/topology-postgres.so
+    -Ipostgres postgres/plugins/common/postgresql/*.c $(pkg-config --cflags --libs memories-kit) -o postgres/topology-postgres.so
 quietly memories-plugin check postgres/topology-postgres.so
 
 # A plugin that uses Jansson.

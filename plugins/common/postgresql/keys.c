@@ -1,7 +1,7 @@
 /* keys.c - checks the keys below config.postgres, and plans the packages for them, see postgresql.h */
 #include <string.h>
 
-#include "postgresql.h"
+#include "plugins/common/postgresql/postgresql.h"
 
 /* Nodes on this machine share its memory with each other, and with its user. */
 #define LOCAL_MEMORY_DIVISOR 4

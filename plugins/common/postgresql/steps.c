@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "postgresql.h"
+#include "plugins/common/postgresql/postgresql.h"
 
 #define PIECE_BYTES (32 << 20)
 #define ACTION_MS (24 * 60 * 60 * 1000)

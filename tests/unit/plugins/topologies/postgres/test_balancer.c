@@ -38,9 +38,9 @@ static const struct {
       "\"tcp\",\"targets\":[\"%{node1}:5432\",\"%{node2}:5432\",\"%{node3}:5432\"],\"primary_check_port\":8008" },
     { WITH("true"), "/load_balancer/ports/0/primary_check/port", "8008" },
     { WITH("true"), "/operators/rules", "-5432" },
-    { WITH("true"), "/client_ports", "[ 5432, 25432 ]" },
+    { WITH("true"), "/client_ports", "[ 5432, 8008, 25432 ]" },
     { DIRECT WITH("true"), "/load_balancer/ports/0", "\"port\": 6432, \"node_port\": 6432, \"to\": 5432" },
-    { DIRECT WITH("true"), "/client_ports", "[ 5432, 6432 ]" },
+    { DIRECT WITH("true"), "/client_ports", "[ 5432, 8008, 6432 ]" },
     { DIRECT WITH("true, " OFFICE), "/load_balancer/ports/0/source_ranges/0", "192.0.2.0/24" },
 };
 

@@ -124,7 +124,7 @@ START_TEST(a_node_gets_its_settings_and_its_zone)
     const char *content = json_get_string(file, "content");
     ck_assert_ptr_nonnull(strstr(content, "\"log_line_prefix\":\"%%d\"}"));
     ck_assert_ptr_nonnull(strstr(content, "\"synchronous_mode\":true,\"synchronous_mode_strict\":true"));
-    ck_assert_ptr_nonnull(strstr(content, "\"parameters\":{\"wal_keep_size\":\"1GB\",\"max_connections\":30}"));
+    ck_assert_ptr_nonnull(strstr(content, "\"parameters\":{\"max_connections\":30}"));
 }
 END_TEST
 
@@ -175,7 +175,7 @@ END_TEST
 
 static const char *const updates[][2] = {
     { UPDATE("'version':15"), "done" },
-    { UPDATE("'version':17"), "PostgreSQL 17 can neither read nor replicate the data of PostgreSQL 15" },
+    { UPDATE("'version':17"), "an upgrade needs all nodes healthy, and their number unchanged" },
     { UPDATE("'etcd_peer_port':2390"), "a cluster's ports can't change" },
 };
 
