@@ -8,6 +8,8 @@
 /* The name of the program and of its package. */
 #define GATEWAY_PROGRAM "memories-gateway"
 #define GATEWAY_SERVICE "memories-gateway"
+/* The host by which containers reach a used deployment. Its nodes' certificates have this name. */
+#define GATEWAY_ROUTE_HOST "memories-route"
 
 /* Its lines of log that begin so are about one request each. Errors and statuses quote only the others. */
 #define GATEWAY_REQUEST_LINE "request "

@@ -57,7 +57,9 @@ static int add_node(json_object *holders, json_object *spec, json_object *node, 
     if (shares || (json_get(choice, "access_resource") && !json_get(choice, "access_address")))
         return 0;
     AUTO_FREE char *addresses = join_addresses(choice);
-    return add_holder(holders, serves_only(spec, node) ? "server" : "node", name, addresses);
+    const char *common = json_get_string(spec, "certificate_name");
+    AUTO_FREE char *names = addresses ? text_format("%s,%s", addresses, common ? common : "") : NULL;
+    return add_holder(holders, serves_only(spec, node) ? "server" : "node", name, names);
 }
 
 /* {"server/manager-1": "10.0.0.1", "group/worker": ""} */

@@ -187,6 +187,7 @@ int32_t postgres_plan(struct memories_call *call, const char *request)
         add_node(&plan, i);
     spec_add_words(&spec, json_set_new_array(spec.document, "tokens"), tokens, COUNT_OF(tokens));
     spec.failed |= json_set_bool(spec.document, "accounts", true);
+    spec.failed |= json_set_string(spec.document, "certificate_name", "memories-route"); /* its host in a swarm */
     spec_set_etcd_rollout(&spec);
     add_scaling(&plan);
     if (balancer_is_wanted(&spec) && (code = postgres_plan_balancer(&spec)))

@@ -168,6 +168,7 @@ struct swarm {
     int64_t former_tasks;      /* that paced updates have yet to replace */
     const char *builtin_image; /* the id that image_of has chosen for it; NULL: none yet */
     const char *gateway_image; /* the same for the gateways */
+    const char *route_image;   /* and for those to a used deployment, which never need lego */
     const char *problem;       /* why the manager gave no lists */
     const char *waiting;       /* why converge or release can't go on yet; NULL: it can */
     bool out_of_memory;

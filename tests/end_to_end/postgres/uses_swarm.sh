@@ -1,5 +1,5 @@
 #!/bin/sh
-# uses_swarm.sh - a container reaches the database by what `uses` has given it
+# uses_swarm.sh - a container reaches the primary by the one host that `uses` has given it
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
@@ -11,12 +11,41 @@ need_swarm
 build_shop_image
 
 echo '{name: db, topology: postgres}' >db.yaml
-echo "{name: shop, topology: swarmed, config: {uses: [db], swarm: {manager_nodes: 1, worker_nodes: 1},
+echo "{name: shop, topology: swarmed, config: {uses: [db], update: {watch_s: 1}, swarm: {manager_nodes: 1, worker_nodes: 1},
        services: [{name: web, image: shop, image_archive: shop.tar, command: [/shop, 0.0.0.0, '8080', uses-$$]}]}}" >shop.yaml
 expect 0 memories deploy db.yaml
 expect 0 memories deploy shop.yaml
 
-# The image has no psql, so this machine's takes the container's network, variable and file.
-task=$(pgrep -o -f "^/shop .* uses-$$")
-url=$(tr '\0' '\n' <"/proc/$task/environ" | sed -n "s,/run/uses/db.crt,/proc/$task/root&,; s/^DATABASE_URL=//p")
-equal "$(nsenter --target "$task" --net psql "$url" -XAtc 'SELECT user, pg_is_in_recovery()')" 'app|f'
+# sql_in_task STATEMENT - the image has no psql, so this machine's takes the container's network, DNS, variable and file.
+# It checks the host's name too, as node-postgres does.
+sql_in_task() {
+    task=$(pgrep -n -f "^/shop .* uses-$$")
+    url=$(tr '\0' '\n' <"/proc/$task/environ" | sed -n "s,/run/uses/db.crt,/proc/$task/root&,; s/^DATABASE_URL=//p")
+    contains "$url" @memories-route:5432/
+    cat "/proc/$task/root/etc/resolv.conf" >resolv.conf
+    nsenter --target "$task" --net unshare --mount sh -c 'mount --bind resolv.conf /etc/resolv.conf && exec "$@"' sh \
+        psql "$url&sslmode=verify-full" -XAtqc "$1"
+}
+visit() { sql_in_task 'INSERT INTO visits SELECT inet_server_addr() RETURNING server'; }
+
+sql_in_task 'CREATE TABLE visits (server inet)'
+first=$(visit)
+
+echo "a switchover"
+expect 0 memories action db switchover
+different "$(visit)" "$first" "the route leads to the former primary"
+
+echo "the route learns of a new node, and the application's task stays"
+before=$task
+expect 0 memories update db --set postgres.nodes=4
+expect 0 memories update shop
+expect 0 memories action db switchover to=node4
+visit
+equal "$task" "$before"
+equal "$(sql_in_task 'SELECT count(DISTINCT server) FROM visits')" 3
+memories status shop 2>&1 | lacks "uses as"
+
+echo "the route goes with the key"
+memories services shop | finds memories-route
+expect 0 memories update shop --set uses=null
+memories services shop | lacks memories-route

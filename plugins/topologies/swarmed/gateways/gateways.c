@@ -28,6 +28,16 @@ bool service_is_gateway(json_object *service)
     return json_says(service, "name", GATEWAY_SERVICE);
 }
 
+bool service_is_route(json_object *service)
+{
+    return json_get_bool(service, "is_route", false);
+}
+
+bool service_has_gateway_image(json_object *service)
+{
+    return service_is_gateway(service) || service_is_route(service);
+}
+
 bool service_orders_certificates(json_object *service)
 {
     return json_get_bool(service, "orders_certificates", false);

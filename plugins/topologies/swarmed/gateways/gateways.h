@@ -14,6 +14,9 @@ json_object *gateways_service(const struct swarm *swarm);
 json_object *gateways_listed(const struct swarm *swarm);
 /* Whether a service of the spec has their name. */
 bool service_is_gateway(json_object *service);
+/* Whether it leads to a used deployment; whether it is that or the gateways. */
+bool service_is_route(json_object *service);
+bool service_has_gateway_image(json_object *service);
 /* Whether it is theirs, and runs lego. */
 bool service_orders_certificates(json_object *service);
 /* Whether the swarm has their service, or still a task of it. */

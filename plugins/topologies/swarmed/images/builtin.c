@@ -43,7 +43,7 @@ const char *builtin_path(struct memories_call *call, json_object *request, json_
 
 const char *builtin_archive(json_object *request, json_object *service)
 {
-    if (!service_is_gateway(service))
+    if (!service_has_gateway_image(service))
         return BUILTIN_IMAGE ".tar";
     const char *architecture = architecture_for(request, service);
     bool uses_nodes_lego = architecture_has(architecture, GATEWAY_SLIM_IMAGE ".tar") &&
@@ -53,7 +53,7 @@ const char *builtin_archive(json_object *request, json_object *service)
 
 const char *builtin_package(json_object *service)
 {
-    return service_is_gateway(service) ? GATEWAY_PROGRAM : BUILTIN_IMAGE;
+    return service_has_gateway_image(service) ? GATEWAY_PROGRAM : BUILTIN_IMAGE;
 }
 
 static int pin_text(json_object *result, json_object *service, const char *key, const char *value)

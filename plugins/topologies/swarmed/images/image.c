@@ -76,7 +76,7 @@ static int32_t fail_on_archive(struct swarm *swarm, json_object *service, const 
                            why);
     const char *hint = builtin
                            ? plugin_format(swarm->call, "install it (apt-get install %s)%s", builtin_package(service),
-                                           service_is_gateway(service) ? "" : ", or name another image")
+                                           service_has_gateway_image(service) ? "" : ", or name another image")
                            : "make it with `docker save`, and give its absolute path";
     return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, path, hint,
                        "the archive of service %s's image can't be used: %s", json_get_string(service, "name"), why);
@@ -143,13 +143,13 @@ int image_pin(json_object *document, const char *service, const char *id)
 static bool is_of_server(json_object *service)
 {
     return image_is_archive(service) && !json_get(service, "image_archive") &&
-           (server_has_service(json_get_string(service, "name")) || service_is_gateway(service));
+           (server_has_service(json_get_string(service, "name")) || service_has_gateway_image(service));
 }
 
 int image_pin_archive(struct memories_call *call, json_object *request, json_object *service, json_object *result)
 {
     const char *path = own_archive(request, service), *why;
-    bool is_pinned = service_is_gateway(service) || server_is_planned(json_get_object(request, "spec"));
+    bool is_pinned = service_has_gateway_image(service) || server_is_planned(json_get_object(request, "spec"));
     if (is_of_server(service) && is_pinned && find_archive(call, request, service, &path))
         return MEMORIES_NO_MEMORY;
     const char *id = path ? pinned_id(request, service) : NULL;
@@ -317,7 +317,9 @@ int32_t image_of(struct swarm *swarm, json_object *service, const char **image)
     const char *path, *pinned = pinned_id(swarm->spec, service);
     int32_t code = find_archive(swarm->call, swarm->request, service, &path);
     if (!code && is_of_server(service)) {
-        const char **chosen = service_is_gateway(service) ? &swarm->gateway_image : &swarm->builtin_image;
+        const char **chosen = service_is_route(service)     ? &swarm->route_image
+                              : service_is_gateway(service) ? &swarm->gateway_image
+                                                            : &swarm->builtin_image;
         code = *chosen ? MEMORIES_OK : choose_builtin(swarm, service, path, chosen);
         *image = *chosen;
         return code;

@@ -274,7 +274,7 @@ int32_t swarmed_plan(struct memories_call *call, const char *request)
         return code;
     spec_require_isolation(&spec);
     add_nodes(&wish);
-    if ((code = plan_gateway(&spec, wish.managers, wish.engine_port)))
+    if ((code = plan_gateway(&spec, wish.managers, wish.engine_port)) || (code = plan_route(&spec, wish.managers)))
         return code;
     add_swarm(&wish);
     add_scaling(&wish);

@@ -18,6 +18,9 @@ bool server_has_service(const char *name);
 
 /* plan_gateway.c: after the network and the nodes: adds the load balancer and its gateways, if they are wanted. */
 int32_t plan_gateway(struct spec *spec, int managers, int engine_port);
+/* After the other services: adds the gateways by which they reach a used deployment, if that has a route. */
+#define ROUTE_PORT 5432
+int32_t plan_route(struct spec *spec, int managers);
 /* For one of a service's `ports`: whether the gateways have it, in place of the nodes of its tasks. */
 bool plan_port_is_balanced(const struct spec *spec, json_object *port);
 

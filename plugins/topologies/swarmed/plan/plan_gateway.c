@@ -1,5 +1,5 @@
 /*
- * plan_gateway.c - a load balancer and sites: the gateways as a service of the spec
+ * plan_gateway.c - the gateways as services of the spec: for a load balancer and sites, and for `uses`
  *
  * The gateways publish the balancer's ports on the members, and find a service's tasks by its name. So a port that the
  * balancer or a site takes moves from the `ports` of its service to its `balanced_ports`, which no node publishes.
@@ -16,6 +16,7 @@
 /* Clouds limit the members of a balancer. These reach the tasks of all nodes. */
 #define WORKERS_WITH_GATEWAY_MAX 20
 #define FILES_DIRECTORY "/gateway/"
+#define ROUTE_FILE FILES_DIRECTORY "route.json"
 
 /* ---- The services' ports ---- */
 
@@ -179,5 +180,35 @@ int32_t plan_gateway(struct spec *spec, int managers, int engine_port)
         move_ports(spec, json_at(services, i));
     add_gateway(spec, &plan, ports);
     add_members(spec, managers);
+    return MEMORIES_OK;
+}
+
+/* ---- The route to a used deployment ---- */
+
+/* A service of its own: it is needed before the others, and its connections have to outlive a change of the sites. Its
+ * health check keeps a task out of DNS until it listens. Workers come and go, so they only help a single manager. */
+int32_t plan_route(struct spec *spec, int managers)
+{
+    json_object *route = json_get(json_get(spec->request, "used"), "route");
+    json_object *services = json_get_array(spec->document, "services");
+    if (!route || !json_count(json_get(spec->config, "services")))
+        return MEMORIES_OK;
+    if (json_find(services, "name", GATEWAY_ROUTE_HOST))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.services", "give the service another name",
+                           "the name " GATEWAY_ROUTE_HOST " belongs to the gateways of config.uses");
+    json_object *service = json_add_new_object(services);
+    spec->failed |= json_set_string(service, "name", GATEWAY_ROUTE_HOST) || json_set_bool(service, "is_route", true) ||
+                    json_set_string(service, "image", BUILTIN_IMAGE) || json_set_string(service, "mode", "global");
+    if (managers > 1)
+        spec->failed |= json_set_string(json_set_new_object(service, "placement"), "role", "manager");
+    SPEC_ADD_WORDS(spec, json_set_new_array(service, "command"), SERVER_PROGRAM, "--ingress", ROUTE_FILE, "--listen",
+                   "0.0.0.0");
+    SPEC_ADD_WORDS(spec, json_set_new_array(json_set_new_object(service, "health"), "command"), SERVER_PROGRAM,
+                   "--ingress", ROUTE_FILE, "--check");
+    spec->failed |= json_set_int(route, "port", ROUTE_PORT);
+    const char *text = json_object_to_json_string_ext(route, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
+    if (!text || !(text = plugin_format(spec->call, "{\"routes\":[%s]}", text)))
+        return plugin_no_memory(spec->call);
+    add_config(spec, service, &(struct balancer_file){ .path = ROUTE_FILE, .content = text });
     return MEMORIES_OK;
 }

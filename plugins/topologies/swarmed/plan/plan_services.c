@@ -4,6 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/product/gateway.h"
 #include "plugins/common/used.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"
@@ -273,6 +274,7 @@ int32_t plan_services(struct spec *spec, int managers, int workers, int engine_p
     };
     if (!services.list)
         return plugin_no_memory(spec->call);
+    used_lead_to(spec, GATEWAY_ROUTE_HOST, ROUTE_PORT);
     int32_t code = add_all_asked(&services, asked);
     return code ? code : plan_server(spec, managers + workers);
 }

@@ -163,7 +163,7 @@ int64_t definition_delay_ms(const struct swarm *swarm, json_object *service)
 static int add_update(struct swarm *swarm, json_object *spec, json_object *service)
 {
     bool exclusive = json_get(service, "ports") || json_get(service, "volumes") ||
-                     (service_is_global(service) && !json_get(service, "balanced_ports"));
+                     (service_is_global(service) && !json_get(service, "balanced_ports") && !service_is_route(service));
     int64_t delay_ms = api_is_paced(swarm, service) ? NOTES_MS : definition_delay_ms(swarm, service);
     json_object *update = json_set_new_object(spec, "UpdateConfig");
     int failed = json_set_int(update, "Parallelism", 1);

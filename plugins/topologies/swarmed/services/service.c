@@ -368,6 +368,19 @@ static int32_t put_database_first(struct swarm *swarm, struct change *changes, s
     return code;
 }
 
+/* Many programs end if they can't reach their database at the start, and that would fail the update. */
+static int32_t put_route_first(struct swarm *swarm, struct change *changes, size_t *count)
+{
+    if (!*count || !service_is_route(service_of_spec(swarm, GATEWAY_ROUTE_HOST)))
+        return MEMORIES_OK;
+    if (!find_change(changes, *count, GATEWAY_ROUTE_HOST))
+        return service_await(swarm, GATEWAY_ROUTE_HOST);
+    for (size_t i = *count; i-- > 0;)
+        if (!json_says(changes[i].spec, "Name", GATEWAY_ROUTE_HOST))
+            drop_change(changes, count, &changes[i]);
+    return MEMORIES_OK;
+}
+
 /* After a backup only those come back that it has removed. */
 static void keep_stopped(const struct swarm *swarm, struct change *changes, size_t *count)
 {
@@ -415,7 +428,9 @@ static int32_t apply(struct swarm *swarm, bool is_gateways_turn)
     keep_stopped(swarm, changes, &count);
     if (!code)
         code = put_off(swarm, changes, &count, is_gateways_turn);
-    if (!code)
+    if (!code && !json_get(swarm->request, "stopped"))
+        code = put_route_first(swarm, changes, &count);
+    if (!code && !swarm->waiting)
         code = put_database_first(swarm, changes, &count);
     if (!code && count && !swarm->waiting)
         code = make_changes(swarm, changes, count);

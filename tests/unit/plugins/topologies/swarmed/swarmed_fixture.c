@@ -17,7 +17,7 @@
 
 const struct memories_topology_ops *swarmed;
 int swarmed_elapsed_ms, swarmed_waiting_ms;
-const char *swarmed_reason, *swarmed_certificate;
+const char *swarmed_reason, *swarmed_certificate, *swarmed_used;
 int swarmed_revision;
 
 static char directory[] = "/tmp/memories-swarmed.XXXXXX";
@@ -39,6 +39,7 @@ void swarmed_set_up(void)
     swarmed_reason = "deploy";
     swarmed_certificate = "pem";
     swarmed_revision = 0;
+    swarmed_used = NULL;
 }
 
 void swarmed_tear_down(void)
@@ -135,6 +136,7 @@ static json_object *planned(size_t managers, size_t workers, const char *config)
              managers, workers, *config ? "," : "", config);
     AUTO_JSON json_object *document = parse_quoted(text);
     ck_assert(!swarmed_revision || !json_set_int(document, "revision", swarmed_revision));
+    ck_assert(!swarmed_used || !json_set(document, "used", parse_quoted(swarmed_used)));
     struct memories_call *planning = fake_call_new();
     int32_t code = swarmed->plan(planning, json_object_to_json_string(document));
     const struct memories_error_detail *error = fake_call_error(planning);

@@ -35,6 +35,8 @@ extern const char *swarmed_reason;
 extern const char *swarmed_certificate;
 /* That which the plans from now on are asked for; 0: the latest. */
 extern int swarmed_revision;
+/* Their `used`, as JSON with ' for "; NULL: none. */
+extern const char *swarmed_used;
 
 typedef int32_t swarmed_slot(struct memories_call *call, const char *request);
 extern const struct memories_topology_ops *swarmed;

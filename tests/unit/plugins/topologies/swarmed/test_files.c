@@ -203,6 +203,42 @@ START_TEST(arguments_leave_the_entry_point_alone)
 }
 END_TEST
 
+/* ---- The route to a used deployment ---- */
+
+#define USED(target) \
+    "{'environment':{'DB':'memories-route-host:memories-route-port'},'files':[],'route':{'targets':['" target "']}}"
+#define USER "'services':[{'name':'web','image':'web:1'}]"
+
+START_TEST(a_route_runs_before_its_users_and_changes_without_them)
+{
+    swarmed_open_formed(1, 1, USER);
+    swarmed_used = USED("10.0.0.2:6543");
+    ck_assert_ptr_nonnull(strstr(changes_of(USER), "create memories-route\nupdate web\n"));
+    ck_assert(json_has_string(json_get(container_of("web"), "Env"), "DB=memories-route:5432"));
+    ck_assert_str_eq(json_get_string(container_of("memories-route"), "Image"), swarmed_image(GATEWAY_DIGIT));
+    ck_assert(
+        json_says(json_get(json_get(fake_service("memories-route"), "Spec"), "UpdateConfig"), "Order", "start-first"));
+    ck_assert_str_eq(changes_of(USER), "");
+    swarmed_used = USED("10.0.0.3:6543");
+    const char *changes = changes_of(USER);
+    ck_assert(strstr(changes, "update memories-route\n") && !strstr(changes, "update web"));
+    swarmed_used = "{'environment':{'DB':'10.0.0.2:6543'},'files':[]}";
+    ck_assert_ptr_nonnull(strstr(changes_of(USER), "remove memories-route"));
+}
+END_TEST
+
+START_TEST(a_route_is_on_the_managers_if_there_are_several_and_publishes_nothing)
+{
+    swarmed_used = USED("10.0.0.2:6543");
+    swarmed_open((size_t)_i, 1, USER);
+    json_object *route = json_find(json_get(swarmed_spec(), "services"), "name", "memories-route");
+    ck_assert_pstr_eq(json_get_string(json_get(route, "placement"), "role"), _i > 1 ? "manager" : NULL);
+    ck_assert_ptr_null(json_get(route, "ports"));
+    ck_assert_str_eq(json_get_string(json_at(json_get(route, "files"), 0), "content"),
+                     "{\"routes\":[{\"targets\":[\"10.0.0.2:6543\"],\"port\":5432}]}");
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("swarmed files");
@@ -220,6 +256,8 @@ int main(void)
     tcase_add_test(tests, a_wrong_login_is_refused_unless_it_has_only_expired);
     tcase_add_test(tests, environment_is_the_same_as_env);
     tcase_add_test(tests, arguments_leave_the_entry_point_alone);
+    tcase_add_test(tests, a_route_runs_before_its_users_and_changes_without_them);
+    tcase_add_loop_test(tests, a_route_is_on_the_managers_if_there_are_several_and_publishes_nothing, 1, 4);
     suite_add_tcase(suite, tests);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
