@@ -21,7 +21,8 @@ ci_packages='clang abigail-tools doxygen libjansson-dev xz-utils systemd-contain
     python3-owslib python3-gdal python3-numpy rclone python3-pip python3-wheel zsh fish pebble python3-django python3-gunicorn
     python3-psycopg2 python3-venv patroni python3-etcd nginx podman'
 all_packages='python3-azure python3-botocore awscli qemu-user-static chromium chromium-driver chromium-headless-shell libnss3-tools
-    debhelper cloud-guest-utils fdisk xfsprogs'
+    debhelper cloud-guest-utils fdisk xfsprogs postgresql-postgis postgresql-postgis-scripts python3-psycopg python3-sqlalchemy
+    python3-asyncpg ruby-activerecord ruby-pg default-jdk-headless libpostgresql-jdbc-java'
 
 results=$build/results.txt # as scripts/pool.py writes it
 record_durations() {

@@ -3,7 +3,7 @@
 #
 # They are npm's packages in tests/end_to_end/server/clients/package-lock.json, promtool, SeaweedFS, Azurite and a newer
 # PostgreSQL. What can't be installed is no failure: the tests that need it are skipped. They look in
-# $MEMORIES_CLIENTS_DIR, or else in clients/ beside their build. --all adds llama-server; and gcloud and moto_server
+# $MEMORIES_CLIENTS_DIR, or else in clients/ beside their build. --all adds llama-server and node-postgres; and gcloud and moto_server
 # unless they are installed, in DIRECTORY/bin, which belongs in PATH.
 set -eu
 all=
@@ -70,6 +70,8 @@ install_postgresql() (
 } &
 (mkdir -p azurite && cd azurite && install_npm_packages buckets/azurite) >azurite.log 2>&1 ||
     echo "Azurite is not installed; it needs Node.js 20 and npm. See $PWD/azurite.log"
+[ -z "$all" ] || (mkdir -p drivers && cd drivers && install_npm_packages postgres/drivers) >drivers.log 2>&1 ||
+    echo "node-postgres is not installed; it needs Node.js and npm. See $PWD/drivers.log"
 install_npm_packages server/clients >npm.log 2>&1 ||
     echo "The MCP SDKs, OpenAI's client and the OpenAPI validator are not installed; they need Node.js 20 and npm. See $PWD/npm.log"
 install_promtool >promtool.log 2>&1 || echo "promtool is not installed; apt-get update may help. See $PWD/promtool.log"

@@ -15,3 +15,6 @@ plain_tests += %D%/full_disk.sh %D%/import.sh %D%/settings.sh %D%/upgrade.sh
 EXTRA_DIST += tests/end_to_end/lib/uses.sh
 plain_tests += %D%/applications.sh %D%/users.sh
 system_tests += %D%/uses_cloud.sh %D%/uses_ssh.sh %D%/uses_swarm.sh
+system_tests += %D%/drivers.sh
+EXTRA_DIST += %D%/drivers/Ask.java %D%/drivers/ask.js %D%/drivers/ask.py %D%/drivers/ask.rb %D%/drivers/package.json \
+	%D%/drivers/package-lock.json
