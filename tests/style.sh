@@ -67,7 +67,7 @@ upward_includes() {
         "$(foreign_includes operations "operations|core|$base|node/memories_server\.py\.c")"
     rule "plugins use neither the core nor a program" "$(foreign_includes plugins "plugins|sdk/kit|$base" | grep -vE '^plugins/(providers/ssh|topologies/postgres)/')"
     rule "the provider ssh uses only installed headers and its own" "$(foreign_includes plugins/providers/ssh '[a-z_]*\.h')"
-    rule "the topology postgres uses only installed headers and its own" "$(foreign_includes plugins/topologies/postgres '[a-z_]*\.h')"
+    rule "the topology postgres uses only installed headers and its own" "$(foreign_includes plugins/topologies/postgres '[a-z_]*\.h|plugins/common/postgresql')"
     rule "consensus and postgres know the same signs of damage to etcd" \
         "$(sed -sn '/^  "etcd": /,/]/ { s/],$/]/; p; }' plugins/topologies/*/*.json | sort | uniq -u)"
     rule "the kit uses no plugin" "$(foreign_includes sdk/kit "sdk/kit|$base")"
