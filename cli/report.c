@@ -250,20 +250,16 @@ static void print_value(FILE *out, json_object *value)
 
 void print_unchecked_addresses(json_object *json)
 {
-    json_object *checks = json_get_array(json, "address_checks");
-    for (size_t i = 0; i < json_count(checks); i++)
-        if (!json_says(json_at(checks, i), "result", "failed"))
-            print_field("Address Check", json_get_string(json_at(checks, i), "message"));
+    json_each(json_get_array(json, "address_checks"), check)
+        if (!json_says(check, "result", "failed"))
+            print_field("Address Check", json_get_string(check, "message"));
 }
 
 void print_dns_records(json_object *json)
 {
-    json_object *records = json_get_array(json, "dns_records");
-    for (size_t i = 0; i < json_count(records); i++) {
-        json_object *record = json_at(records, i);
+    json_each(json_get_array(json, "dns_records"), record)
         text_format_line(stdout, "DNS Record: ", "%s %s %s", json_get_string(record, "name"),
                          json_get_string(record, "type"), json_get_string(record, "value"));
-    }
 }
 
 void print_check(json_object *check, const char *tail)

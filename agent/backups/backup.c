@@ -199,10 +199,8 @@ static void tell_what_to_keep(struct visit *visit, json_object *files)
 {
     if (json_object_equal(files, json_get(visit->state, "keep_too")))
         return;
-    for (size_t i = 0; i < json_count(files); i++) {
-        json_object *file = json_object_array_get_idx(files, i);
+    json_each(files, file)
         visit_remark(visit, "keep a copy of %s too: %s", json_get_string(file, "path"), json_get_string(file, "why"));
-    }
     json_set(visit->state, "keep_too", json_ref(files));
 }
 
@@ -210,11 +208,9 @@ static void tell_what_to_keep(struct visit *visit, json_object *files)
 static bool was_disturbed(const struct visit *visit)
 {
     AUTO_JSON json_object *records = document_take(memories_records(visit->context, NULL));
-    for (size_t i = 0; i < json_count(records); i++) {
-        json_object *record = json_object_array_get_idx(records, i);
+    json_each(records, record)
         if (json_says(record, "id", visit->id))
             return json_get(record, "holder") || !json_says(record, "goal", "running");
-    }
     return records != NULL;
 }
 

@@ -62,9 +62,8 @@ static bool delete_all(memories_context *context, memories_error **error)
 {
     memories_context_set_busy_timeout(context, BUSY_TIMEOUT_S);
     AUTO_JSON json_object *records = document_take(memories_records(context, error));
-    for (size_t i = 0; !*error && i < json_count(records); i++)
-        memories_deployment_free(
-            memories_delete(context, json_get_string(json_object_array_get_idx(records, i), "id"), 0, error));
+    json_each_while(records, record, !*error)
+        memories_deployment_free(memories_delete(context, json_get_string(record, "id"), 0, error));
     return records && !*error;
 }
 

@@ -121,11 +121,9 @@ static bool read_url(struct reading *reading, memories_context *context, char **
     AUTO_JSON json_object *objects = document_take(memories_backups_list(context, reading->directory, &error));
     if (error)
         *why = text_of_error(error);
-    for (size_t i = 0; i < json_count(objects); i++) {
-        json_object *object = json_at(objects, i);
+    json_each(objects, object)
         if (!add_file(reading, json_get_string(object, "name"), json_get_int(object, "bytes", 0)))
             return false;
-    }
     return objects != NULL;
 }
 

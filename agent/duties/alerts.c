@@ -27,8 +27,7 @@ static char *key_of(json_object *alert)
 static json_object *group_by_key(json_object *alerts)
 {
     AUTO_JSON json_object *groups = json_object_new_object();
-    for (size_t i = 0; i < json_count(alerts); i++) {
-        json_object *alert = json_object_array_get_idx(alerts, i);
+    json_each(alerts, alert) {
         AUTO_FREE char *key = key_of(alert);
         if (!key || json_add(json_ensure_array(groups, key), json_ref(alert)))
             return NULL;
@@ -50,8 +49,8 @@ static void tell(struct visit *visit, const char *key, json_object *rules, json_
     size_t others = json_count(raised) / json_count(rules);
     others -= others > 0;
     struct subject subject = visit_subject(visit);
-    for (size_t i = 0; i < json_count(rules); i++) {
-        subject.addresses = json_get_array(json_object_array_get_idx(rules, i), "notify");
+    json_each(rules, rule) {
+        subject.addresses = json_get_array(rule, "notify");
         if (others)
             incident_begin(subject, key, "%s; so it was on %zu more node%s", message, others, others > 1 ? "s" : "");
         else

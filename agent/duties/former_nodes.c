@@ -26,8 +26,7 @@ static json_object *discover(const struct visit *visit)
 
 static const char *running_address(json_object *resources, json_object *abandoned)
 {
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *node = json_at(resources, i);
+    json_each(resources, node) {
         const char *address = json_get_string(json_get(node, "outputs"), "private_address");
         if (address && json_has_string(abandoned, address) && !json_says(node, "state", "stopped"))
             return address;

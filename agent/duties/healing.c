@@ -119,8 +119,8 @@ static bool note_losses(const struct visit *visit, const struct triage *triage, 
 {
     json_object *losses = json_get_array(plan, "data_loss");
     AUTO_JSON json_object *holders = json_object_new_object();
-    for (size_t i = 0; i < json_count(losses); i++)
-        json_set_bool(holders, json_get_string(json_object_array_get_idx(losses, i), "node"), true);
+    json_each(losses, loss)
+        json_set_bool(holders, json_get_string(loss, "node"), true);
     for (size_t i = 0; i < triage->count; i++)
         if (json_get(holders, triage->patients[i].name))
             history_note_only_copy(&triage->patients[i], visit->now_ms);

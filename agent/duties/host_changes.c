@@ -8,8 +8,7 @@ void host_changes_run(struct visit *visit)
     bool runs = visit_has_goal(visit, "running");
     AUTO_JSON json_object *kept = json_object_new_object();
     json_object *changes = runs ? json_get_array(visit->status, "host_changes") : NULL;
-    for (size_t i = 0; i < json_count(changes); i++) {
-        json_object *change = json_at(changes, i);
+    json_each(changes, change) {
         AUTO_FREE char *key =
             text_format(PREFIX "%s/%s", json_get_string(change, "node"), json_get_string(change, "kind"));
         if (!key || json_set_bool(kept, key, true))

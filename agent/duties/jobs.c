@@ -31,8 +31,7 @@ void jobs_run(struct visit *visit)
     if ((runs && !visit->status) || !kept)
         return;
     json_object *jobs = runs ? json_get_array(visit->status, "jobs") : NULL;
-    for (size_t i = 0; i < json_count(jobs); i++) {
-        json_object *job = json_at(jobs, i);
+    json_each(jobs, job) {
         AUTO_FREE char *key = text_format(PREFIX "%s", json_get_string(job, "name"));
         if (!key || json_set_bool(kept, key, true))
             return;

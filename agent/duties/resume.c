@@ -53,9 +53,9 @@ static bool note_failure(struct visit *visit)
     AUTO_JSON json_object *events =
         document_take(memories_audit_last(visit->context, visit->id, EVENTS_SEARCHED, NULL));
     json_object *error = NULL;
-    for (size_t i = 0; i < json_count(events); i++)
-        if (json_says(json_object_array_get_idx(events, i), "event", "failed"))
-            error = json_get(json_object_array_get_idx(events, i), "detail");
+    json_each(events, event)
+        if (json_says(event, "event", "failed"))
+            error = json_get(event, "detail");
     const char *message = json_get_string(error, "message"), *cause = json_get_string(error, "cause");
     AUTO_FREE char *text =
         text_format("%s%s%s", message ? message : "its events tell why", cause ? ": " : "", cause ? cause : "");

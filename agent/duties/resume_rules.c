@@ -6,12 +6,9 @@
 
 bool resume_finds_unwell_node(json_object *status)
 {
-    json_object *members = json_get_array(status, "members");
-    for (size_t i = 0; i < json_count(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i);
+    json_each(json_get_array(status, "members"), member)
         if (!json_get_bool(member, "healthy", true) && !json_says(member, "state", "planned"))
             return true;
-    }
     return false;
 }
 

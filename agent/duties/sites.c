@@ -34,12 +34,12 @@ void sites_run(struct visit *visit)
     for (size_t i = 0; i < json_count(told); i++)
         if (json_add_all(sites, json_get_array(json_at(told, i), "by_name")))
             return;
-    for (size_t i = 0; i < json_count(sites); i++) {
-        AUTO_FREE char *key = text_format(PREFIX "%s", json_get_string(json_at(sites, i), "name"));
+    json_each(sites, site) {
+        AUTO_FREE char *key = text_format(PREFIX "%s", json_get_string(site, "name"));
         if (!key || json_set_bool(kept, key, true) ||
             json_take_members(waiting, json_get(visit->state, "waiting"), (const char *const[]){ key, NULL }))
             return;
-        judge_site(visit, json_at(sites, i), key, waiting);
+        judge_site(visit, site, key, waiting);
     }
     incidents_dismiss(visit_subject(visit), PREFIX, kept,
                       runs ? "the site was removed" : "the deployment is no longer meant to run");

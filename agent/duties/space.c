@@ -8,8 +8,7 @@ void space_run(struct visit *visit)
 {
     json_object *disks = json_get_array(visit->status, "space");
     bool runs = visit_has_goal(visit, "running"), is_over = disks || !runs;
-    for (size_t i = 0; i < json_count(disks); i++) {
-        json_object *disk = json_at(disks, i);
+    json_each(disks, disk) {
         const char *node = json_get_string(disk, "node"), *path = json_get_string(disk, "path");
         if (json_get(disk, "low"))
             json_set_bool(json_ensure_object(json_ensure_object(visit->state, "low"), node), path, true);

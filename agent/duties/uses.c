@@ -15,10 +15,9 @@ void uses_run(struct visit *visit)
     AUTO_JSON json_object *kept = json_object_new_object();
     if ((runs && !visit->status) || !kept)
         return;
-    json_object *others = json_get_array(visit->status, "uses");
-    for (size_t i = 0; i < json_count(others); i++) {
-        const char *warning = json_get_string(json_at(others, i), "warning");
-        AUTO_FREE char *key = text_format(PREFIX "%s", json_get_string(json_at(others, i), "name"));
+    json_each(json_get_array(visit->status, "uses"), other) {
+        const char *warning = json_get_string(other, "warning");
+        AUTO_FREE char *key = text_format(PREFIX "%s", json_get_string(other, "name"));
         if (!key || json_set_bool(kept, key, true))
             return;
         if (warning)

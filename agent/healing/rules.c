@@ -138,8 +138,8 @@ static bool examine_all(struct triage *triage, json_object *state, json_object *
     triage->patients = calloc(json_count(members) + 1, sizeof *triage->patients);
     if (!nodes || !triage->patients)
         return false;
-    for (size_t i = 0; i < json_count(members); i++)
-        if (!examine(triage, json_object_array_get_idx(members, i), json_get(state, "nodes"), nodes, look_ms))
+    json_each(members, member)
+        if (!examine(triage, member, json_get(state, "nodes"), nodes, look_ms))
             return false;
     if (json_object_object_length(nodes))
         return !json_set_int(state, "looked_ms", now_ms) && !json_set(state, "nodes", STEAL(nodes));

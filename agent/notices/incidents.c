@@ -262,9 +262,8 @@ static json_object *routes_in_use(void)
     AUTO_JSON json_object *used = outbox_heads(book.outbox);
     json_object_object_foreach(book.open, name, incident) {
         (void)name;
-        json_object *routes = json_get_array(incident, "routes");
-        for (size_t i = 0; i < json_count(routes); i++)
-            if (json_set_bool(used, json_string_at(routes, i), true))
+        json_each_string(json_get_array(incident, "routes"), route)
+            if (json_set_bool(used, route, true))
                 return NULL;
     }
     return STEAL(used);

@@ -65,13 +65,11 @@ void outbox_add(json_object *outbox, json_object *notice)
 json_object *outbox_heads(json_object *outbox)
 {
     AUTO_JSON json_object *heads = json_object_new_object();
-    for (size_t i = 0; i < json_count(outbox); i++) {
-        json_object *notice = json_object_array_get_idx(outbox, i), *routes = json_get_array(notice, "routes");
-        for (size_t k = 0; k < json_count(routes); k++) {
-            const char *route = json_string_at(routes, k);
+    json_each(outbox, notice) {
+        json_object *routes = json_get_array(notice, "routes");
+        json_each_string(routes, route)
             if (!json_get(heads, route) && json_set(heads, route, json_ref(notice)))
                 return NULL;
-        }
     }
     return STEAL(heads);
 }

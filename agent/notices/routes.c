@@ -89,12 +89,10 @@ static bool reaches(const struct routes *routes, json_object *array, const char 
 {
     const char *url, *other_url;
     routes_find_url(routes, route, &url);
-    for (size_t i = 0; i < json_count(array); i++) {
-        const char *other = json_string_at(array, i);
+    json_each_string(array, other)
         if (strcmp(other, route) == 0 ||
             (url && (!routes_find_url(routes, other, &other_url) || (other_url && strcmp(url, other_url) == 0))))
             return true;
-    }
     return false;
 }
 
@@ -107,8 +105,8 @@ static void add(const struct routes *routes, json_object *array, const char *pre
 
 static void add_addresses(const struct routes *routes, json_object *array, json_object *addresses)
 {
-    for (size_t i = 0; i < json_count(addresses); i++)
-        add(routes, array, MAIL_PREFIX, json_string_at(addresses, i));
+    json_each_string(addresses, address)
+        add(routes, array, MAIL_PREFIX, address);
 }
 
 static void add_deployment(const struct routes *routes, json_object *array, const char *id)

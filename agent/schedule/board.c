@@ -82,8 +82,7 @@ json_object *board_read(const char *id)
     pthread_mutex_lock(&lock);
     AUTO_JSON json_object *records = json_tokener_parse(all_records ? all_records : "[]");
     int failed = !entries || !records;
-    for (size_t i = 0; !failed && i < json_count(records); i++) {
-        json_object *entry = json_object_array_get_idx(records, i);
+    json_each_while(records, entry, !failed) {
         const char *own_id = json_get_string(entry, "id");
         if (!id || strcmp(id, own_id) == 0)
             failed = complete(entry, json_get(visits, own_id)) || json_add(entries, json_ref(entry));

@@ -157,8 +157,7 @@ static void show_incidents(const struct visit *visit)
     AUTO_JSON json_object *incidents = incidents_list();
     char *texts[MEMORIES_WARNINGS_MAX + 1] = { NULL };
     size_t count = 0;
-    for (size_t i = 0; i < json_count(incidents) && count < MEMORIES_WARNINGS_MAX; i++) {
-        json_object *incident = json_object_array_get_idx(incidents, i);
+    json_each_while(incidents, incident, count < MEMORIES_WARNINGS_MAX) {
         if (json_get(incident, "deployment_id") && !json_says(incident, "deployment_id", visit->id))
             continue;
         texts[count] =

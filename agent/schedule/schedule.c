@@ -123,11 +123,9 @@ static bool use_records(struct schedule *schedule, json_object *by_id)
 static void remove_orphans(const struct settings *settings, json_object *by_id)
 {
     AUTO_JSON json_object *ids = saved_ids(settings);
-    for (size_t i = 0; i < json_count(ids); i++) {
-        const char *id = json_string_at(ids, i);
+    json_each_string(ids, id)
         if (!json_get(by_id, id))
             saved_remove(settings, id);
-    }
 }
 
 /* Returns whether there were any. */

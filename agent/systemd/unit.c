@@ -120,8 +120,8 @@ static void add_service_section(struct writer *writer, const struct unit *unit, 
     add(writer, "\nExecStart=", json_string_at(command, 0), &as_word);
     for (size_t i = 1; i < json_count(command); i++)
         add(writer, " ", json_string_at(command, i), &as_argument);
-    for (size_t i = 0; i < json_count(variables); i++)
-        add(writer, "\nEnvironment=", json_string_at(variables, i), &as_word);
+    json_each_string(variables, variable)
+        add(writer, "\nEnvironment=", variable, &as_word);
     add(writer, "\nEnvironmentFile=-", unit->environment_path, &as_pattern);
     buffer_add(&writer->text, "\nRestart=always\n"
                               "RestartSec=5\n"

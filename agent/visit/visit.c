@@ -68,9 +68,8 @@ bool visit_lacks_room(const struct visit *visit)
 
 bool visit_is_undisturbed(const struct visit *visit)
 {
-    json_object *members = json_get_array(visit->status, "members");
-    for (size_t i = 0; i < json_count(members); i++)
-        if (!json_get_bool(json_object_array_get_idx(members, i), "healthy", false))
+    json_each(json_get_array(visit->status, "members"), member)
+        if (!json_get_bool(member, "healthy", false))
             return false;
     json_each_member(json_get(visit->status, "data"), name, set) {
         if (json_get(set, "lost"))

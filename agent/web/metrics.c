@@ -74,10 +74,8 @@ static int64_t seconds_of(int64_t ms)
 static int64_t count_incidents(json_object *incidents, const char *id)
 {
     int64_t count = 0;
-    for (size_t i = 0; i < json_count(incidents); i++) {
-        json_object *incident = json_object_array_get_idx(incidents, i);
+    json_each(incidents, incident)
         count += id ? json_says(incident, "deployment_id", id) : !json_get(incident, "deployment_id");
-    }
     return count;
 }
 
@@ -166,9 +164,8 @@ static void add_attempts(const struct family *family, struct buffer *text, json_
 static void add_each(const struct family *family, struct buffer *text, json_object *entry, const char *array,
                      const char *label)
 {
-    json_object *elements = json_get_array(json_get(entry, "seen"), array);
-    for (size_t i = 0; i < json_count(elements); i++) {
-        json_object *element = json_object_array_get_idx(elements, i), *value = json_get(element, family->key);
+    json_each(json_get_array(json_get(entry, "seen"), array), element) {
+        json_object *value = json_get(element, family->key);
         if (!value)
             continue;
         begin_sample(family, text, entry);
@@ -192,9 +189,7 @@ static void add_services(const struct family *family, struct buffer *text, json_
 /* With a key its time; without, whether all is well. */
 static void add_sites(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
-    json_object *sites = json_get_array(json_get(entry, "seen"), "sites");
-    for (size_t i = 0; i < json_count(sites); i++) {
-        json_object *site = json_at(sites, i);
+    json_each(json_get_array(json_get(entry, "seen"), "sites"), site) {
         int64_t value =
             family->key ? clock_time_parse(json_get_string(site, family->key)) : json_says(site, "status", "valid");
         if (value < 0)
@@ -251,8 +246,8 @@ void metrics_write(struct buffer *text, json_object *entries, json_object *incid
               (int64_t)contexts_count_lent(CONTEXT_FOR_LOGS));
     for (const struct family *family = families; family < families + ARRAY_COUNT(families); family++) {
         add_heading(text, family->name, family->help);
-        for (size_t i = 0; i < json_count(entries); i++)
-            family->add(family, text, json_object_array_get_idx(entries, i), incidents);
+        json_each(entries, entry)
+            family->add(family, text, entry, incidents);
     }
 }
 

@@ -12,8 +12,8 @@
 static int count_members(json_object *entry, json_object *members)
 {
     int64_t healthy = 0;
-    for (size_t i = 0; i < json_count(members); i++)
-        healthy += json_get_bool(json_object_array_get_idx(members, i), "healthy", false);
+    json_each(members, member)
+        healthy += json_get_bool(member, "healthy", false);
     return json_set_int(entry, "member_count", (int64_t)json_count(members)) ||
            json_set_int(entry, "healthy_count", healthy);
 }
@@ -42,8 +42,8 @@ json_object *overview_read(const char *id, struct problem *problem)
     }
     AUTO_JSON json_object *entries = board_read(id);
     int failed = !entries;
-    for (size_t i = 0; !failed && i < json_count(entries); i++)
-        failed = overview_judge(json_object_array_get_idx(entries, i));
+    json_each_while(entries, entry, !failed)
+        failed = overview_judge(entry);
     if (!failed)
         return STEAL(entries);
     problem_no_memory(problem);
@@ -83,8 +83,7 @@ static int answer_all(struct request *request)
     json_object *entries = access_check_page(request) ? NULL : overview_read(NULL, &request->problem);
     if (!entries)
         return request->problem.status;
-    for (size_t i = 0; i < json_count(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each(entries, entry) {
         json_set_string(entry, "message", json_get_string(json_get(entry, "seen"), "message"));
         json_object_object_del(entry, "seen");
     }

@@ -109,10 +109,10 @@ static int read_arguments(struct program *program, char **text)
 static json_object *find_columns(json_object *rows)
 {
     AUTO_JSON json_object *columns = json_object_new_object();
-    for (size_t i = 0; i < json_count(rows); i++) {
-        if (!json_first_entry(json_at(rows, i)))
+    json_each(rows, row) {
+        if (!json_first_entry(row))
             return NULL;
-        json_each_member(json_at(rows, i), key, value) {
+        json_each_member(row, key, value) {
             AUTO_FREE char *heading = strdup(key);
             for (char *at = heading; at && *at; at++)
                 *at = (char)(*at == '_' ? ' ' : toupper((unsigned char)*at));
@@ -131,9 +131,9 @@ static int print_rows(const struct program *program, json_object *rows, json_obj
         *next++ = json_object_get_string(heading);
     }
     struct table *table = table_new(headings);
-    for (size_t i = 0; table && i < json_count(rows); i++) {
+    json_each_while(rows, row, table) {
         json_each_member(columns, key, title) {
-            table_add(table, json_object_get_string(json_get(json_at(rows, i), key)));
+            table_add(table, json_object_get_string(json_get(row, key)));
         }
     }
     return print_table(program, table, -1);

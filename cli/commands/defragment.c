@@ -20,10 +20,10 @@ static int print_result(struct program *program, json_object *result)
     print_other_fields(result, (const char *const[]){ "deployment_id", "members", NULL });
     json_object *members = json_get_array(result, "members");
     struct table *table = table_new((const char *const[]){ "NODE", "BEFORE", "AFTER", NULL });
-    for (size_t i = 0; i < json_count(members); i++) {
-        table_add(table, json_get_string(json_at(members, i), "name"));
-        add_size(table, json_at(members, i), "before_bytes");
-        add_size(table, json_at(members, i), "after_bytes");
+    json_each(members, member) {
+        table_add(table, json_get_string(member, "name"));
+        add_size(table, member, "before_bytes");
+        add_size(table, member, "after_bytes");
     }
     return print_table(program, table, -1);
 }

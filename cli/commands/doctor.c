@@ -13,10 +13,9 @@ static int print_report(const struct program *program, json_object *report)
 {
     if (program_has(program, OPTION_JSON))
         return print_json_object(program, report);
-    json_object *checks = json_get_array(report, "checks");
-    for (size_t i = 0; i < json_count(checks); i++) {
-        const char *hint = json_get_string(json_at(checks, i), "hint");
-        print_check(json_at(checks, i), "");
+    json_each(json_get_array(report, "checks"), check) {
+        const char *hint = json_get_string(check, "hint");
+        print_check(check, "");
         if (hint)
             text_put_line(stdout, "  ", hint);
     }

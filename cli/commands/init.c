@@ -99,12 +99,9 @@ static json_object *of_compose(struct project *project, memories_context *contex
     memories_free(text);
     project_say(project, file,
                 "its images run in a swarm; to deploy the code of this directory instead, write a Procfile");
-    json_object *notes = json_get(answer, "notes");
-    for (size_t i = 0; i < json_count(notes); i++) {
-        json_object *note = json_at(notes, i);
+    json_each(json_get(answer, "notes"), note)
         project_say(project, file, "%s: %s; %s", json_get_string(note, "key"), json_get_string(note, "text"),
                     json_get_string(note, "hint"));
-    }
     return json_get(answer, "configuration");
 }
 
@@ -219,10 +216,8 @@ static int print_result(const struct program *program, struct project *project)
             return report_no_memory(program);
         return print_json_object(program, result);
     }
-    for (size_t i = 0; i < json_count(project->guesses); i++) {
-        json_object *one = json_at(project->guesses, i);
+    json_each(project->guesses, one)
         print_field(json_get_string(one, "file"), json_get_string(one, "text"));
-    }
     json_each_member(project->files, name, content)
         printf("Wrote %s\n", name);
     fflush(stdout);

@@ -224,10 +224,9 @@ static void finish_sources(struct printer *printer, bool complete)
 static void learn_nodes(struct printer *printer, memories_context *context, const char *id)
 {
     AUTO_JSON json_object *deployment = document_of_deployment(context, id);
-    json_object *resources = json_get_array(deployment, "resources");
-    for (size_t i = 0; i < json_count(resources); i++)
-        if (json_get_string(json_at(resources, i), "node"))
-            source_of(printer, json_get_string(json_at(resources, i), "node"));
+    json_each(json_get_array(deployment, "resources"), resource)
+        if (json_get_string(resource, "node"))
+            source_of(printer, json_get_string(resource, "node"));
 }
 
 static int print_by_log(struct printer *printer, memories_error **error)

@@ -153,9 +153,8 @@ static int print_details(const struct program *program, const memories_deploymen
     if (json_get_string(json_object_object_get(json, "holder"), "reason"))
         print_holder(json);
     print_field("Rolled Back", json_get_string(json, "rolled_back"));
-    json_object *gateways = json_get_array(json, "gateway_addresses");
-    for (size_t i = 0; i < json_count(gateways); i++)
-        print_field("Gateway", json_string_at(gateways, i));
+    json_each_string(json_get_array(json, "gateway_addresses"), gateway)
+        print_field("Gateway", gateway);
     print_dns_records(json);
     print_field("Access", json_get_string(json, "access"));
     printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
@@ -273,11 +272,9 @@ static void print_balancer(json_object *balancer)
 {
     json_object *ports = json_get_array(balancer, "ports");
     print_field("Load Balancer", json_get_string(balancer, "address"));
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *endpoints = json_get_array(json_at(ports, i), "endpoints");
-        for (size_t k = 0; k < json_count(endpoints); k++)
-            print_field("Endpoint", json_string_at(endpoints, k));
-    }
+    json_each(ports, port)
+        json_each_string(json_get_array(port, "endpoints"), endpoint)
+            print_field("Endpoint", endpoint);
 }
 
 static int print_gateways(const struct program *program, json_object *members)
@@ -306,9 +303,9 @@ static int print_rows(const struct program *program, json_object *rows, const ch
 {
     const int droppable[] = { columns[0][3] ? 3 : -1, -1 };
     struct table *table = table_new(columns[0]);
-    for (size_t i = 0; i < json_count(rows); i++)
+    json_each(rows, row)
         for (const char *const *key = columns[1]; *key; key++)
-            table_add(table, json_get_string(json_at(rows, i), *key));
+            table_add(table, json_get_string(row, *key));
     table_may_drop(table, droppable);
     putchar('\n');
     return print_table(program, table, 1);
@@ -319,8 +316,8 @@ static int print_jobs(const struct program *program, json_object *jobs)
     static const char *const headings[] = { "JOB", "STATE", "LAST RESULT", "LAST START", "NEXT START", NULL };
     static const int droppable[] = { 3, -1 };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_count(jobs); i++) {
-        json_object *job = json_at(jobs, i), *last = json_get(job, "last");
+    json_each(jobs, job) {
+        json_object *last = json_get(job, "last");
         const char *since = json_get_string(job, "running_since");
         table_add(table, json_get_string(job, "name"));
         table_add(table, json_get_string(job, "state"));

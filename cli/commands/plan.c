@@ -293,10 +293,10 @@ static int print_calls(struct program *program, json_object *plan)
     if (program_has(program, OPTION_JSON))
         return print_json_object(program, estimate);
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_count(calls); i++) {
-        const char *count = json_object_get_string(json_get(json_at(calls, i), "count"));
-        table_add(table, json_get_string(json_at(calls, i), "step"));
-        table_add(table, json_get_string(json_at(calls, i), "action"));
+    json_each(calls, call) {
+        const char *count = json_object_get_string(json_get(call, "count"));
+        table_add(table, json_get_string(call, "step"));
+        table_add(table, json_get_string(call, "action"));
         table_add(table, count ? count : "-");
     }
     if (table_print(table, -1))

@@ -36,9 +36,9 @@ static int print_plugins(struct program *program, json_object *plugins)
         return EXIT_OK;
     }
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_count(plugins); i++)
+    json_each(plugins, plugin)
         for (const char *const *key = keys; *key; key++)
-            table_add(table, json_get_string(json_at(plugins, i), *key));
+            table_add(table, json_get_string(plugin, *key));
     table_may_fold(table);
     int code = print_table(program, table, 4);
     print_refusals(plugins);

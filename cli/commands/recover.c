@@ -18,8 +18,7 @@
 static char *nodes_text(json_object *resources)
 {
     struct buffer text = { 0 };
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each(resources, resource) {
         const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
         if (node || (node = text_after(json_get_string(resource, "key"), "node/")))
             buffer_printf(&text, "%s%s %s", text.length ? ", " : "", node, state ? state : "-");

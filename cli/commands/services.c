@@ -29,8 +29,7 @@ static struct table *tabulate(json_object *services, size_t addresses_shown, siz
     static const char *const headings[] = { "NAME",      "REPLICAS", "RUNNING", "STATUS",
                                             "ADDRESSES", "NODES",    "MESSAGE", NULL };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_object_array_get_idx(services, i);
+    json_each(services, service) {
         AUTO_JSON json_object *busy = json_name_set(json_get_array(service, "tasks"), "node");
         AUTO_JSON json_object *nodes = json_keys(busy);
         table_add(table, json_get_string(service, "name"));

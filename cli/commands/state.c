@@ -50,8 +50,7 @@ static int print_state(struct program *program, json_object *state)
     if (!json_count(deployments))
         return EXIT_OK;
     struct table *table = table_new((const char *const[]){ "ID", "NAME", "STATE", NULL });
-    for (size_t i = 0; table && i < json_count(deployments); i++) {
-        json_object *deployment = json_at(deployments, i);
+    json_each_while(deployments, deployment, table) {
         table_add(table, json_get_string(deployment, "id"));
         table_add(table, json_get_string(deployment, "name"));
         table_add(table, json_get_bool(deployment, "shared", false) ? "shared" : "this machine");

@@ -91,8 +91,8 @@ static void print_offer(json_object *offer)
     if (stages) {
         if (has_work(offer))
             fputs("Each stage of the trial makes a deployment, and removes it before the next one begins.\n", stream);
-        for (size_t i = 0; i < json_count(stages); i++)
-            print_planned_stage(stream, json_at(stages, i));
+        json_each(stages, stage)
+            print_planned_stage(stream, stage);
     } else {
         fputs("A trial makes the deployment ", stream);
         text_put(stream, json_get_string(offer, "name"));
@@ -128,12 +128,11 @@ static int confirm(struct program *program, json_object *offer)
 
 static void print_steps(json_object *found)
 {
-    json_object *steps = json_get_array(found, "steps");
-    for (size_t i = 0; i < json_count(steps); i++) {
+    json_each(json_get_array(found, "steps"), step) {
         char took[40];
-        snprintf(took, sizeof took, " (%.1f s)", (double)json_get_int(json_at(steps, i), "ms", 0) / 1000);
-        print_check(json_at(steps, i), took);
-        print_advice(stdout, json_get(json_at(steps, i), "error"));
+        snprintf(took, sizeof took, " (%.1f s)", (double)json_get_int(step, "ms", 0) / 1000);
+        print_check(step, took);
+        print_advice(stdout, json_get(step, "error"));
     }
 }
 

@@ -93,26 +93,23 @@ static void offer_deployments(memories_context *context, const char *prefix, con
 static void offer_plugins(memories_context *context, const char *prefix, const char *typed, const char *kind)
 {
     AUTO_JSON json_object *list = document_take(memories_plugins(context, NULL));
-    for (size_t i = 0; i < json_count(list); i++)
-        if (json_says(json_at(list, i), "kind", kind) && json_says(json_at(list, i), "status", "ok"))
-            offer(prefix, typed, json_get_string(json_at(list, i), "name"), kind);
+    json_each(list, element)
+        if (json_says(element, "kind", kind) && json_says(element, "status", "ok"))
+            offer(prefix, typed, json_get_string(element, "name"), kind);
 }
 
 static void offer_nodes(memories_context *context, const char *id, const char *prefix, const char *typed)
 {
     AUTO_JSON json_object *deployment = document_of_deployment(context, id);
-    json_object *resources = json_get_array(deployment, "resources");
-    for (size_t i = 0; i < json_count(resources); i++)
-        offer(prefix, typed, json_get_string(json_at(resources, i), "node"),
-              json_get_string(json_at(resources, i), "state"));
+    json_each(json_get_array(deployment, "resources"), resource)
+        offer(prefix, typed, json_get_string(resource, "node"), json_get_string(resource, "state"));
 }
 
 static void offer_services(memories_context *context, const char *id, const char *prefix, const char *typed)
 {
     AUTO_JSON json_object *deployment = document_of_deployment(context, id);
-    json_object *names = json_get_array(deployment, "service_names");
-    for (size_t i = 0; i < json_count(names); i++)
-        offer(prefix, typed, json_string_at(names, i), NULL);
+    json_each_string(json_get_array(deployment, "service_names"), name)
+        offer(prefix, typed, name, NULL);
 }
 
 static void offer_jobs(memories_context *context, const char *id, const char *prefix, const char *typed)

@@ -88,9 +88,8 @@ static void add_keys(struct search *search, json_object *root, json_object *sche
 
 static void add_values(struct search *search, json_object *schema)
 {
-    json_object *choices = json_get_array(schema, "enum");
-    for (size_t i = 0; i < json_count(choices); i++)
-        add_word(search, json_string_at(choices, i), "", NULL);
+    json_each_string(json_get_array(schema, "enum"), choice)
+        add_word(search, choice, "", NULL);
     if (!allows_type(schema, "boolean"))
         return;
     add_word(search, "true", "", NULL);
@@ -131,9 +130,9 @@ static memories_config *open_named(const struct program *program, memories_conte
 static void search_all_topologies(struct search *search, memories_context *context, const char *provider)
 {
     AUTO_JSON json_object *plugins = document_take(memories_plugins(context, NULL));
-    for (size_t i = 0; i < json_count(plugins); i++) {
-        const char *name = json_get_string(json_at(plugins, i), "name");
-        if (name && json_says(json_at(plugins, i), "kind", "topology"))
+    json_each(plugins, plugin) {
+        const char *name = json_get_string(plugin, "name");
+        if (name && json_says(plugin, "kind", "topology"))
             search_schema(search, context, name, provider);
     }
 }
@@ -197,11 +196,8 @@ static bool is_given(const struct action_word *word, const char *key)
 static void add_nodes(struct search *search, memories_context *context, const char *id)
 {
     AUTO_JSON json_object *json = document_of_deployment(context, id);
-    json_object *resources = json_get(json, "resources");
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each(json_get(json, "resources"), resource)
         add_word(search, json_get_string(resource, "node"), "", json_get_string(resource, "state"));
-    }
 }
 
 /* A secret does not belong on the command line: its key is offered only behind --secret. */

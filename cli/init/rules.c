@@ -97,8 +97,8 @@ static bool apply_rule(struct project *project, json_object *rule)
     for (size_t i = 0; i < (each ? json_count(matches) : 1); i++) {
         project->no_memory |= json_set_all(project->variables, json_at(matches, i)) != 0;
         bool holds = !only || rules_hold(project, only);
-        for (size_t j = 0; holds && j < json_count(conditions); j++)
-            holds = rules_hold(project, json_string_at(conditions, j));
+        json_each_string_while(conditions, condition, holds)
+            holds = rules_hold(project, condition);
         json_each_member(holds ? rule : NULL, effect, value)
             apply_effect(project, effect, value);
         has_held |= holds;
@@ -108,8 +108,8 @@ static bool apply_rule(struct project *project, json_object *rule)
 
 static void apply_list(struct project *project, json_object *rules, bool only_first)
 {
-    for (size_t i = 0; i < json_count(rules) && !project->problem; i++)
-        if (apply_rule(project, json_at(rules, i)) && only_first)
+    json_each_while(rules, rule, !project->problem)
+        if (apply_rule(project, rule) && only_first)
             return;
 }
 

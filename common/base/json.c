@@ -77,32 +77,32 @@ const char *json_string_at(json_object *array, size_t index)
 
 json_object *json_find(json_object *array, const char *key, const char *text)
 {
-    for (size_t i = 0; i < json_count(array); i++)
-        if (json_says(json_at(array, i), key, text))
-            return json_at(array, i);
+    json_each(array, element)
+        if (json_says(element, key, text))
+            return element;
     return NULL;
 }
 
 bool json_has(json_object *array, json_object *value)
 {
-    for (size_t i = 0; i < json_count(array); i++)
-        if (json_equal(json_at(array, i), value))
+    json_each(array, element)
+        if (json_equal(element, value))
             return true;
     return false;
 }
 
 bool json_has_string(json_object *array, const char *string)
 {
-    for (size_t i = 0; i < json_count(array); i++)
-        if (text_equals(json_string_at(array, i), string))
+    json_each_string(array, element)
+        if (text_equals(element, string))
             return true;
     return false;
 }
 
 bool json_has_strings(json_object *array, json_object *strings)
 {
-    for (size_t i = 0; i < json_count(strings); i++)
-        if (!json_has_string(array, json_string_at(strings, i)))
+    json_each_string(strings, string)
+        if (!json_has_string(array, string))
             return false;
     return true;
 }
@@ -168,8 +168,8 @@ int json_add_string(json_object *array, const char *value)
 int json_add_all(json_object *array, json_object *elements)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(elements); i++)
-        failed = json_add(array, json_ref(json_object_array_get_idx(elements, i)));
+    json_each_while(elements, element, !failed)
+        failed = json_add(array, json_ref(element));
     return failed;
 }
 
@@ -273,8 +273,7 @@ json_object *json_keys(json_object *object)
 json_object *json_index(json_object *array, const char *member)
 {
     AUTO_JSON json_object *index = json_object_new_object();
-    for (size_t i = 0; i < json_count(array); i++) {
-        json_object *element = json_object_array_get_idx(array, i);
+    json_each(array, element) {
         const char *value = json_get_string(element, member);
         if (value && json_set(index, value, json_ref(element)))
             return NULL;

@@ -32,6 +32,24 @@ int json_add_missing(json_object *array, json_object *elements);
          (key = lh_entry_k(at_##key), value = lh_entry_v(at_##key), at_##key = lh_entry_next(at_##key), true);)
 struct lh_entry *json_first_entry(json_object *object);
 
+/* Loops over an array, with each element as from json_at or json_string_at in a variable of the loop. `array` is
+ * evaluated once, and may be NULL or grow meanwhile. `condition` is tested before each element. */
+#define json_each(array, element) json_each_while(array, element, true)
+#define json_each_string(array, text) json_each_string_while(array, text, true)
+#define json_each_while(array, element, condition) JSON_LOOP(array, json_object *, element, json_at, condition)
+#define json_each_string_while(array, text, condition) JSON_LOOP(array, const char *, text, json_string_at, condition)
+
+struct json_loop {
+    json_object *elements;
+    size_t next;
+};
+
+/* A `for` declares variables of one type only. The outer one runs at most once, so `break` works as usual. */
+#define JSON_LOOP(array, type, name, read, condition)                                                \
+    for (struct json_loop at_##name = { (array), 0 }; at_##name.elements; at_##name.elements = NULL) \
+        for (type name; (condition) && at_##name.next < json_count(at_##name.elements) &&            \
+                        (name = read(at_##name.elements, at_##name.next++), true);)
+
 /* ---- New references. NULL without memory. ---- */
 
 /* A number with as few digits as needed to read the same value again: 0.1, not 0.10000000000000001. */

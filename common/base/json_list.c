@@ -5,48 +5,48 @@
 
 bool json_has_int(json_object *array, int64_t number)
 {
-    for (size_t i = 0; i < json_count(array); i++)
-        if (json_object_get_int64(json_at(array, i)) == number)
+    json_each(array, element)
+        if (json_object_get_int64(element) == number)
             return true;
     return false;
 }
 
 bool json_has_int_below(json_object *array, int64_t limit)
 {
-    for (size_t i = 0; i < json_count(array); i++)
-        if (json_object_get_int64(json_at(array, i)) < limit)
+    json_each(array, element)
+        if (json_object_get_int64(element) < limit)
             return true;
     return false;
 }
 
 json_object *json_find_true(json_object *array, const char *key)
 {
-    for (size_t i = 0; i < json_count(array); i++)
-        if (json_get_bool(json_at(array, i), key, false))
-            return json_at(array, i);
+    json_each(array, element)
+        if (json_get_bool(element, key, false))
+            return element;
     return NULL;
 }
 
 json_object *json_find_having(json_object *array, const char *key)
 {
-    for (size_t i = 0; i < json_count(array); i++)
-        if (json_get(json_at(array, i), key))
-            return json_at(array, i);
+    json_each(array, element)
+        if (json_get(element, key))
+            return element;
     return NULL;
 }
 
 json_object *json_find_int(json_object *array, const char *key, int64_t number)
 {
-    for (size_t i = 0; i < json_count(array); i++)
-        if (json_get_int(json_at(array, i), key, 0) == number)
-            return json_at(array, i);
+    json_each(array, element)
+        if (json_get_int(element, key, 0) == number)
+            return element;
     return NULL;
 }
 
 int json_add_missing(json_object *array, json_object *elements)
 {
-    for (size_t i = 0; i < json_count(elements); i++)
-        if (!json_has(array, json_at(elements, i)) && json_add(array, json_ref(json_at(elements, i))))
+    json_each(elements, element)
+        if (!json_has(array, element) && json_add(array, json_ref(element)))
             return MEMORIES_NO_MEMORY;
     return array ? 0 : MEMORIES_NO_MEMORY;
 }

@@ -13,9 +13,9 @@ struct majority {
 static inline struct majority majority_count(json_object *members)
 {
     struct majority majority = { 0 };
-    for (size_t i = 0; i < json_count(members); i++) {
-        majority.voters += json_get(json_at(members, i), "voting") != NULL;
-        majority.voting += json_get_bool(json_at(members, i), "voting", false);
+    json_each(members, member) {
+        majority.voters += json_get(member, "voting") != NULL;
+        majority.voting += json_get_bool(member, "voting", false);
     }
     return majority;
 }

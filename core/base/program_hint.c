@@ -94,8 +94,7 @@ static struct option option_of(const char *name)
 /* implied: an option that needs no words unless it has a value, or NULL. */
 static void append_options(struct buffer *text, json_object *given, const char *implied, const char *separator)
 {
-    for (size_t i = 0; i < json_count(given); i++) {
-        json_object *one = json_object_array_get_idx(given, i);
+    json_each(given, one) {
         const struct option option = option_of(json_get_string(one, "name"));
         const char *value = json_get_string(one, "value");
         if (!option.words || (implied && !value && !strcmp(option.name, implied)))
@@ -117,8 +116,8 @@ static void append_call(struct buffer *text, json_object *part, const char *verb
         buffer_printf(text, "memories_state_%s", verb + strlen("state "));
     else
         buffer_printf(text, "memories_%s", verb);
-    for (size_t i = 0; i < json_count(arguments); i++)
-        buffer_printf(text, " %s", json_string_at(arguments, i));
+    json_each_string(arguments, argument)
+        buffer_printf(text, " %s", argument);
     append_options(text, json_get(part, "options"), function.option, " with ");
 }
 
@@ -139,7 +138,7 @@ char *memories_error_program_hint(const memories_error *error)
     const char *hint = memories_error_hint(error);
     AUTO_JSON json_object *parts = hint ? hint_parts(hint) : NULL;
     struct buffer text = { 0 };
-    for (size_t i = 0; i < json_count(parts); i++)
-        append_part(&text, json_object_array_get_idx(parts, i));
+    json_each(parts, part)
+        append_part(&text, part);
     return parts ? buffer_take(&text) : NULL;
 }

@@ -289,8 +289,7 @@ static int adopt_others(struct adoption *adoption)
 static json_object *by_key(json_object *discovered, memories_error **error)
 {
     AUTO_JSON json_object *found = json_object_new_object();
-    for (size_t i = 0; i < json_count(discovered); i++) {
-        json_object *resource = json_object_array_get_idx(discovered, i);
+    json_each(discovered, resource) {
         const char *key = json_get_string(resource, "key"), *state = json_get_string(resource, "state");
         if (!key || !state || !json_get_string(resource, "type") || !strcmp(state, "absent") ||
             json_get_bool(resource, "replaced", false))

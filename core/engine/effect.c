@@ -12,9 +12,7 @@
 /* Whether a list of the type has this path, or that of an object around it. */
 static bool is_listed(json_object *type, const char *list, const char *path)
 {
-    json_object *entries = json_get_array(type, list);
-    for (size_t i = 0; i < json_count(entries); i++) {
-        const char *entry = json_string_at(entries, i);
+    json_each_string(json_get_array(type, list), entry) {
         size_t length = strlen(entry);
         if (!strncmp(path, entry, length) && (!path[length] || path[length] == '.'))
             return true;

@@ -299,8 +299,7 @@ static json_object *touchable(const struct engine *engine, json_object *resource
 static json_object *needed_by(json_object *recorded, json_object *keys)
 {
     AUTO_JSON json_object *needed = json_object_new_object();
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each(recorded, resource) {
         json_object *depends_on = json_get_array(resource, "depends_on");
         for (size_t k = 0; json_get(keys, json_get_string(resource, "key")) && k < json_count(depends_on); k++)
             if (json_set_bool(needed, json_string_at(depends_on, k), true))
@@ -317,8 +316,7 @@ static json_object *touchable_recorded(const struct engine *engine, json_object 
     AUTO_JSON json_object *candidates = touchable(engine, recorded, keys);
     AUTO_JSON json_object *needed = needed_by(recorded, keys), *wanted = json_index(desired, "key");
     AUTO_JSON json_object *left = candidates && needed && wanted ? json_object_new_array() : NULL;
-    for (size_t i = 0; left && i < json_count(candidates); i++) {
-        json_object *resource = json_object_array_get_idx(candidates, i);
+    json_each_while(candidates, resource, left) {
         const char *key = json_get_string(resource, "key");
         if ((json_get(wanted, key) || !json_get(needed, key)) && json_add(left, json_ref(resource)))
             return NULL;
@@ -373,8 +371,7 @@ static json_object *look_first(struct engine *engine, json_object *desired, bool
     AUTO_JSON json_object *seen =
         engine->is_seen ? store_resource_list(engine->store, engine->deployment, error) : NULL;
     bool settled = seen;
-    for (size_t i = 0; settled && i < json_count(seen); i++) {
-        json_object *resource = json_object_array_get_idx(seen, i);
+    json_each_while(seen, resource, settled) {
         const char *state = json_get_string(resource, "state");
         settled = !json_get_string(resource, "doubt") && strcmp(state, "pending") && strcmp(state, "planned");
     }

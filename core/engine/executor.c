@@ -566,8 +566,8 @@ int executor_init(struct executor *executor, struct engine *engine, size_t count
     pthread_mutex_init(&executor->lock, NULL);
     condition_init(&executor->completion);
     int failed = !executor->tasks || !executor->outputs || !executor->inputs;
-    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
-        json_object *resource = json_at(recorded, i), *outputs = json_get_object(resource, "outputs");
+    json_each_while(recorded, resource, !failed) {
+        json_object *outputs = json_get_object(resource, "outputs");
         const char *key = json_get_string(resource, "key");
         failed = json_set(executor->inputs, key, json_ref(json_get(resource, "inputs"))) ||
                  (outputs && json_set(executor->outputs, key, json_ref(outputs)));

@@ -28,8 +28,8 @@ static json_object *graph_index(json_object *resources, memories_error **error)
 int graph_each_key(json_object *array, reference_fn *found, void *user_data)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(array); i++)
-        failed = found(json_string_at(array, i), user_data);
+    json_each_string_while(array, element, !failed)
+        failed = found(element, user_data);
     return failed;
 }
 

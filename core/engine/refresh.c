@@ -333,11 +333,9 @@ static int pass_over_forgotten(struct refresh *refresh, size_t at)
 static json_object *without_absent(json_object *resources)
 {
     AUTO_JSON json_object *left = json_object_new_array();
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource)
         if (strcmp(json_get_string(resource, "state"), "absent") != 0 && json_add(left, json_ref(resource)))
             return NULL;
-    }
     return STEAL(left);
 }
 

@@ -75,10 +75,8 @@ int engine_switch_rest(struct engine *engine, bool stopped, memories_error **err
     AUTO_JSON json_object *rest = json_object_new_array();
     if (!recorded)
         return MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each(recorded, resource)
         if (is_to_switch(engine, resource, stopped) && json_add(rest, json_ref(resource)))
             return error_no_memory(error);
-    }
     return run_on_each(engine, rest, stopped ? OPERATION_STOP : OPERATION_START, stopped, error);
 }

@@ -196,8 +196,7 @@ json_object *store_audit_after(struct store *store, const char *deployment, int6
                                       "SELECT at_ms, event, actor, detail, sequence FROM audit"
                                       " WHERE deployment = ?1 AND sequence > ?2 ORDER BY sequence",
                                       deployment, *after, numbered_audit_row, error);
-    for (size_t i = 0; i < json_count(trail); i++) {
-        json_object *entry = json_object_array_get_idx(trail, i);
+    json_each(trail, entry) {
         *after = json_get_int(entry, "sequence", *after);
         json_object_object_del(entry, "sequence");
     }
@@ -211,11 +210,9 @@ json_object *store_generation_map(struct store *store, const char *deployment, m
                                             " WHERE deployment = ?1 AND operation = 'create' GROUP BY key",
                                             deployment, plain_row, error);
     AUTO_JSON json_object *map = rows ? json_object_new_object() : NULL;
-    for (size_t i = 0; i < json_count(rows); i++) {
-        json_object *row = json_object_array_get_idx(rows, i);
+    json_each(rows, row)
         if (json_set_int(map, json_get_string(row, "key"), json_get_int(row, "generation", 0)))
             return error_null(error);
-    }
     return STEAL(map);
 }
 
@@ -458,10 +455,10 @@ static int end_doubts(struct store *store, const char *deployment, int64_t fence
         error);
     if (!statement)
         return MEMORIES_FAILED;
-    for (size_t i = 0; !failed && i < json_count(doubts); i++) {
+    json_each_while(doubts, doubt, !failed) {
         sqlite3_bind_int64(statement, 1, store_now_ms(store));
         bind_text(statement, 2, deployment);
-        bind_text(statement, 3, json_get_string(json_object_array_get_idx(doubts, i), "token"));
+        bind_text(statement, 3, json_get_string(doubt, "token"));
         failed = statement_run(store, statement, "write the journal", error);
     }
     return failed;

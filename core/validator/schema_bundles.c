@@ -23,8 +23,7 @@ static json_object *merge(json_object *places)
     AUTO_JSON json_object *merged = json_object_new_array();
     AUTO_JSON json_object *seen = json_object_new_object();
     int failed = !merged;
-    for (size_t i = 0; !failed && i < json_count(places); i++) {
-        json_object *place = json_object_array_get_idx(places, i);
+    json_each_while(places, place, !failed) {
         const char *path = json_get_string(place, "path");
         if (!json_get(seen, path))
             failed = json_set(seen, path, json_ref(place)) || json_add(merged, json_ref(place));

@@ -163,8 +163,7 @@ static void check_member(struct checker *checker, const struct node *node, json_
 
 static void check_required(struct checker *checker, const struct node *node, json_object *object)
 {
-    for (size_t i = 0; i < json_count(node->required); i++) {
-        const char *name = json_string_at(node->required, i);
+    json_each_string(node->required, name) {
         if (json_object_object_get_ex(object, name, NULL) || !checker_wants_message(checker))
             continue;
         struct buffer message = { 0 };
@@ -177,11 +176,9 @@ static void check_required(struct checker *checker, const struct node *node, jso
 static void check_dependent(struct checker *checker, const struct node *node, json_object *object)
 {
     json_each_member(node->dependent_required, key, needed) {
-        for (size_t i = 0; json_object_object_get_ex(object, key, NULL) && i < json_count(needed); i++) {
-            const char *name = json_string_at(needed, i);
+        json_each_string_while(needed, name, json_object_object_get_ex(object, key, NULL))
             if (!json_object_object_get_ex(object, name, NULL))
                 checker_report(checker, object, "the key `%s` is missing, which `%s` needs", name, key);
-        }
     }
 }
 

@@ -68,7 +68,7 @@ json_object *schema_redact(const struct schema *schema, json_object *value)
 {
     AUTO_JSON json_object *copy = json_copy(value);
     AUTO_JSON json_object *secrets = copy ? find(schema, copy) : NULL;
-    for (size_t i = 0; i < json_count(secrets); i++)
-        hide(json_object_array_get_idx(secrets, i));
+    json_each(secrets, secret)
+        hide(secret);
     return secrets ? STEAL(copy) : NULL;
 }

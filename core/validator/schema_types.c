@@ -16,8 +16,8 @@ static bool has_type(const struct node *node, json_type type)
         [json_type_string] = TYPE_STRING,
     };
     bool is_a_choice = !node->choices;
-    for (size_t i = 0; i < json_count(node->choices); i++)
-        is_a_choice |= json_object_is_type(json_object_array_get_idx(node->choices, i), type);
+    json_each(node->choices, choice)
+        is_a_choice |= json_object_is_type(choice, type);
     return is_a_choice && (!node->types || (node->types & bits[type])) &&
            (!node->has_constant || json_object_is_type(node->constant, type));
 }

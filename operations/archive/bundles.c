@@ -137,8 +137,8 @@ int backup_bundles_write(struct backup_writer *writer, json_object *header, cons
     json_object *list = json_get_array(header, "bundles");
     struct writing writing = { writer, state_dir, cancel, false };
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(list); i++)
-        failed = write_bundle(&writing, json_get_string(json_object_array_get_idx(list, i), "digest"), error);
+    json_each_while(list, element, !failed)
+        failed = write_bundle(&writing, json_get_string(element, "digest"), error);
     *is_damaged = writing.is_damaged;
     return failed;
 }
@@ -189,8 +189,7 @@ int backup_bundles_read(const struct backup_file *file, const char *digest, stru
     json_object *list = json_get_array(file->header, "bundles");
     struct reading reading = { { .fd = file->fd, .name = file->name, .end = file->bundles_at, .cancel = cancel },
                                intake };
-    for (size_t i = 0; i < json_count(list); i++) {
-        json_object *bundle = json_object_array_get_idx(list, i);
+    json_each(list, bundle) {
         const char *listed = json_get_string(bundle, "digest");
         reading.part.at = reading.part.end;
         reading.part.end += (uint64_t)json_get_int(bundle, "bytes", 0);

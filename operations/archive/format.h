@@ -42,10 +42,9 @@ static inline char backup_format(json_object *header, bool is_sealed)
 /* How many bytes lie between this header and the data. UINT64_MAX, which no file has, if the header is wrong. */
 static inline uint64_t backup_bundle_bytes(json_object *header)
 {
-    json_object *bundles = json_get(header, "bundles");
     int64_t sum = 0;
-    for (size_t i = 0; i < json_count(bundles); i++) {
-        int64_t bytes = json_get_int(json_object_array_get_idx(bundles, i), "bytes", -1);
+    json_each(json_get(header, "bundles"), bundle) {
+        int64_t bytes = json_get_int(bundle, "bytes", -1);
         if (bytes < 0 || __builtin_add_overflow(sum, bytes, &sum))
             return UINT64_MAX;
     }

@@ -104,9 +104,8 @@ static int write_data(struct session *session, struct backup_output *output, mem
     }
     if (!failed)
         failed = read_from_node(session, output, &problem);
-    json_object *warnings = json_get_array(output->told, "warnings");
-    for (size_t i = 0; i < json_count(warnings); i++)
-        backup_output_warn(output, "%s", json_string_at(warnings, i));
+    json_each_string(json_get_array(output->told, "warnings"), warning)
+        backup_output_warn(output, "%s", warning);
     return failed ? explain(session, writer, problem, error) : backup_writer_check(writer, error);
 }
 

@@ -103,11 +103,11 @@ static json_object *list_configured(const struct session *session)
     AUTO_JSON json_object *names = json_object_new_object();
     if (json_set_bool(names, "./.memories-released", true)) /* of node/updater/release.py */
         return NULL;
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i), *shipment = shipment_of(node);
+    json_each(nodes, node) {
+        json_object *shipment = shipment_of(node);
         json_object *files = json_get_array(shipment ? shipment : json_get_object(node, "bootstrap"), "files");
-        for (size_t k = 0; k < json_count(files); k++) {
-            const char *path = json_get_string(json_object_array_get_idx(files, k), "path");
+        json_each(files, file) {
+            const char *path = json_get_string(file, "path");
             if (!path || strncmp(path, directory, strlen(directory)) != 0)
                 continue;
             AUTO_FREE char *name = text_format("./%s", path + strlen(directory));

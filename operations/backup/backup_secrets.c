@@ -194,8 +194,7 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
     AUTO_JSON json_object *names = names_of(values);
     json_object *secrets = json_get_object(whole, "secrets");
     failed = !names;
-    for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_string_at(names, i);
+    json_each_string(names, name) {
         json_object *value = json_get(values, name), *saved = json_get(secrets, name);
         bool is_given = config->secrets && json_object_object_get_ex(config->secrets, name, NULL);
         if (is_given && saved && !json_equal(saved, value))

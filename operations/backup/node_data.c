@@ -50,16 +50,16 @@ json_object *node_data_paths(struct session *session, const char *suffix, memori
     AUTO_JSON json_object *directories = json_object_new_object(), *paths = json_object_new_object();
     json_object *nodes = record_nodes(session->record);
     int failed = !resources || !paths;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        const char *node = json_get_string(json_at(resources, i), "node");
-        const char *directory = json_get_string(json_get(json_at(resources, i), "outputs"), "data_directory");
+    json_each_while(resources, resource, !failed) {
+        const char *node = json_get_string(resource, "node");
+        const char *directory = json_get_string(json_get(resource, "outputs"), "data_directory");
         failed = node && directory && json_set_string(directories, node, directory);
     }
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *data = json_get_array(json_at(nodes, i), "data");
         const char *name = json_get_string(json_at(nodes, i), "name"), *directory = json_get_string(directories, name);
-        for (size_t k = 0; !failed && k < json_count(data); k++) {
-            const char *place = json_string_at(data, k), *below = text_after(place, "%d");
+        json_each_string_while(data, place, !failed) {
+            const char *below = text_after(place, "%d");
             AUTO_FREE char *path = directory && below ? text_format("%s%s%s", directory, below, suffix) : NULL;
             failed = !path || json_set_string(json_ensure_object(paths, name), place, path);
         }
@@ -96,8 +96,8 @@ int node_data_sync(struct session *session, memories_error **error)
     AUTO_JSON json_object *resources = session_recorded(session, error);
     int failed = resources ? 0 : MEMORIES_FAILED;
     dev_t synced = 0; /* the nodes share one file system, as a rule */
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *outputs = json_get_object(json_object_array_get_idx(resources, i), "outputs");
+    json_each_while(resources, resource, !failed) {
+        json_object *outputs = json_get_object(resource, "outputs");
         const char *directory = json_get_string(outputs, "data_directory");
         /* its parent, because it may belong to the node's own user */
         AUTO_FREE char *copy = directory ? strdup(directory) : NULL;
@@ -145,12 +145,9 @@ static const char *describe(const char *step)
 /* Adds the places of the data as the script needs them: "etcd" for "%d/etcd", and "." for "%d". */
 static int add_places(json_object *words, json_object *node)
 {
-    json_object *data = json_get_array(node, "data");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(data); i++) {
-        const char *place = json_string_at(data, i);
+    json_each_string_while(json_get_array(node, "data"), place, !failed)
         failed = json_add_string(words, !strncmp(place, "%d/", 3) && place[3] ? place + 3 : ".");
-    }
     return failed;
 }
 
@@ -158,10 +155,9 @@ static int add_places(json_object *words, json_object *node)
 static int add_start_period(struct session *session, json_object *words, json_object *node)
 {
     json_object *health = json_get_object(record_spec(session->record), "health");
-    json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
     int64_t delay_ms = 0;
-    for (size_t i = 0; i < json_count(services); i++) {
-        int64_t its_ms = json_get_int(json_object_array_get_idx(services, i), "start_delay_ms", 0);
+    json_each(json_get_array(json_get_object(node, "bootstrap"), "services"), service) {
+        int64_t its_ms = json_get_int(service, "start_delay_ms", 0);
         delay_ms = its_ms > delay_ms ? its_ms : delay_ms;
     }
     AUTO_FREE char *text =
@@ -250,12 +246,12 @@ int node_data_receive(struct session *session, json_object *node, int file, memo
 int node_data_pause(struct session *session, struct way_back **way, memories_error **error)
 {
     json_object *holder = NULL, *nodes = record_nodes(session->record);
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        if (!json_count(json_get_array(json_at(nodes, i), "data")))
+    json_each(nodes, node) {
+        if (!json_count(json_get_array(node, "data")))
             continue;
         if (holder)
             return error_set(error, MEMORIES_UNSUPPORTED, "the data of %s are on more than one node", session->id);
-        holder = json_at(nodes, i);
+        holder = node;
     }
     return holder ? take_step(session, holder, &(struct step){ .name = "pause", .way = way }, error) : 0;
 }
@@ -346,13 +342,10 @@ static bool is_unfinished(const memories_error *problem)
 static int for_nodes(struct session *session, const struct retries *retries, json_object *left_out,
                      memories_error **error)
 {
-    json_object *nodes = record_nodes(session->record);
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each_while(record_nodes(session->record), node, !failed)
         if (json_count(json_get_array(node, "data")) && !json_get(left_out, json_get_string(node, "name")))
             failed = retry(session, node, retries, error);
-    }
     return failed;
 }
 

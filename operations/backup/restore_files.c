@@ -59,16 +59,15 @@ static json_object *make_targets(struct session *session, const char *directory,
     json_object *nodes = record_nodes(session->record);
     AUTO_JSON json_object *targets = json_object_new_object();
     int failed = !targets;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i), *data = json_get_array(node, "data");
+    json_each_while(nodes, node, !failed) {
+        json_object *data = json_get_array(node, "data");
         const char *name = json_get_string(node, "name");
         json_object *places = json_object_new_object();
         AUTO_FREE char *own = text_format("%s/%s", directory, name);
         failed = json_set(targets, name, places) || !own;
         if (!failed && directory_make(own, 0700, error))
             return NULL;
-        for (size_t k = 0; !failed && k < json_count(data); k++) {
-            const char *place = json_string_at(data, k);
+        json_each_string_while(data, place, !failed) {
             AUTO_FREE char *path = text_format("%s%s", own, place + 2);
             failed = !path || json_set_string(places, place, path);
         }
@@ -105,14 +104,11 @@ static int send_directory(struct session *session, json_object *node, const char
 
 static int send_all(struct session *session, const char *staged, const char *directory, memories_error **error)
 {
-    json_object *nodes = record_nodes(session->record);
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each_while(record_nodes(session->record), node, !failed)
         if (json_count(json_get_array(node, "data")))
             failed =
                 directory ? send_directory(session, node, directory, error) : send_file(session, node, staged, error);
-    }
     return failed;
 }
 

@@ -50,8 +50,8 @@ static int note_bundles(json_object *state, const memories_backup_file *source)
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
     json_object *bundles = backup_source_read(source, &file, NULL) ? NULL : json_get_array(file.header, "bundles");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(bundles); i++)
-        failed = json_add(json_ensure_array(state, "bundles"), json_ref(json_get(json_at(bundles, i), "digest")));
+    json_each_while(bundles, bundle, !failed)
+        failed = json_add(json_ensure_array(state, "bundles"), json_ref(json_get(bundle, "digest")));
     return failed;
 }
 

@@ -116,8 +116,7 @@ int certificates_date(const struct plugin *provider, struct secrets *secrets, js
     struct dating dating = { secrets, known, secrets_revocations_number(secrets), false };
     json_object *types = json_get_object(provider->description, "resource_types");
     int failed = known ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && provider->ops.provider.update && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, !failed && provider->ops.provider.update) {
         json_object *inputs = json_get_object(resource, "inputs");
         json_object *type = json_get_object(types, json_get_string(resource, "type"));
         if (!inputs || !json_get_string(resource, "node"))
@@ -190,8 +189,8 @@ bool certificates_are_changeable(const struct plugin *provider, json_object *res
     json_object *types = json_get_object(provider->description, "resource_types");
     if (!provider->ops.provider.update)
         return false;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i), *inputs = json_get_object(resource, "inputs");
+    json_each(resources, resource) {
+        json_object *inputs = json_get_object(resource, "inputs");
         json_object *type = json_get_object(types, json_get_string(resource, "type"));
         json_object *fixed = json_get_array(type, "replace_on");
         for (size_t k = 0; k < json_count(fixed); k++)
@@ -203,8 +202,8 @@ bool certificates_are_changeable(const struct plugin *provider, json_object *res
 
 bool certificates_are_used(json_object *resources)
 {
-    for (size_t i = 0; i < json_count(resources); i++)
-        if (each_certificate(json_get(json_object_array_get_idx(resources, i), "inputs"), refuse_any, NULL))
+    json_each(resources, resource)
+        if (each_certificate(json_get(resource, "inputs"), refuse_any, NULL))
             return true;
     return false;
 }
@@ -240,8 +239,8 @@ int64_t certificates_end_ms(const struct secrets *secrets, json_object *resource
     AUTO_JSON json_object *seen = json_object_new_object();
     struct search search = { secrets, seen, INT64_MAX };
     struct dates client;
-    for (size_t i = 0; i < json_count(resources); i++)
-        each_certificate(json_get(json_object_array_get_idx(resources, i), "inputs"), find_end, &search);
+    json_each(resources, resource)
+        each_certificate(json_get(resource, "inputs"), find_end, &search);
     bool has_any = search.end_ms != INT64_MAX;
     if (has_any && secrets_dates(secrets, "secret:client/certificate", &client) && client.until_ms < search.end_ms)
         search.end_ms = client.until_ms;

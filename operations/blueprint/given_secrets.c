@@ -68,8 +68,7 @@ int given_secrets_warn(struct blueprint *blueprint, json_object *given)
 {
     AUTO_JSON json_object *found = find_all(blueprint->config);
     int failed = !found;
-    for (size_t i = 0; !failed && i < json_count(found); i++) {
-        json_object *entry = json_object_array_get_idx(found, i);
+    json_each_while(found, entry, !failed) {
         const char *name = secret_name(json_get_string(entry, "text"));
         if (!name || json_get(blueprint->secrets, name) || json_get(given, name))
             continue;
@@ -84,11 +83,10 @@ int given_secrets_warn(struct blueprint *blueprint, json_object *given)
 /* is_new: one that is on record or in a backup may have expired, which must not hold up other changes. */
 static int check_for_sites(json_object *spec, json_object *entry, const char *pem, bool is_new, memories_error **error)
 {
-    json_object *sites = sites_in(spec);
     const char *lacking = NULL;
-    for (size_t i = 0; !lacking && i < json_count(sites); i++)
-        if (json_says(json_at(sites, i), "certificate", json_get_string(entry, "text")))
-            lacking = gateway_site_lacks(pem, json_get(json_at(sites, i), "names"));
+    json_each_while(sites_in(spec), site, !lacking)
+        if (json_says(site, "certificate", json_get_string(entry, "text")))
+            lacking = gateway_site_lacks(pem, json_get(site, "names"));
     int64_t until_ms = gateway_site_dates(pem).until_ms;
     if (!lacking && !(is_new && until_ms <= clock_true_ms()))
         return 0;
@@ -107,8 +105,7 @@ int given_secrets_check(const struct blueprint *blueprint, json_object *given, m
     AUTO_JSON json_object *found = find_all(blueprint->config);
     if (!found)
         return error_no_memory(error);
-    for (size_t i = 0; i < json_count(found); i++) {
-        json_object *entry = json_object_array_get_idx(found, i);
+    json_each(found, entry) {
         const char *text = json_get_string(entry, "text"), *name = secret_name(text);
         if (!json_get_bool(entry, "is_certificate", false) || (given && name && !json_get(given, name)))
             continue;
@@ -136,8 +133,7 @@ int given_secrets_report(json_object *record, json_object *status, memories_erro
 {
     AUTO_JSON json_object *found = find_all(record_config(record));
     int failed = !found;
-    for (size_t i = 0; !failed && i < json_count(found); i++) {
-        json_object *entry = json_object_array_get_idx(found, i);
+    json_each_while(found, entry, !failed) {
         const char *text = json_get_string(entry, "text"), *name = secret_name(text);
         const char *pem = name ? secret_values_get(record_spec(record), record_secrets(record), name) : text;
         const struct dates dates = gateway_site_dates(json_get_bool(entry, "is_certificate", false) ? pem : NULL);

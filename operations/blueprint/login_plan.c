@@ -39,8 +39,8 @@ int login_plan_decide(const struct plugin *provider, struct blueprint *blueprint
 static int open_port(json_object *spec, json_object *asked)
 {
     json_object *rules = json_get_array(json_get(json_get(spec, "network"), "firewall"), "rules");
-    for (size_t i = 0; i < json_count(rules); i++)
-        if (json_has_string(json_get_array(json_at(rules, i), "ports"), SSH_PORT))
+    json_each(rules, rule)
+        if (json_has_string(json_get_array(rule, "ports"), SSH_PORT))
             return 0;
     if (!rules || json_find(rules, "name", SSH_RULE))
         return 0;
@@ -62,8 +62,8 @@ int login_plan_complete(struct blueprint *blueprint)
         return 0;
     int failed = !login_is_planned(spec) &&
                  (open_port(spec, json_get_array(network, "operators")) || json_set_bool(spec, LOGIN_KEY, true));
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *login = json_set_new_object(json_get(json_at(nodes, i), "bootstrap"), "login");
+    json_each_while(nodes, node, !failed) {
+        json_object *login = json_set_new_object(json_get(node, "bootstrap"), "login");
         failed = json_set_string(login, "user", LOGIN_USER) || json_set_string(login, "secret", SECRET_LOGIN);
     }
     return failed;

@@ -75,11 +75,11 @@ json_object *secret_values_settle(json_object *texts, json_object *given, json_o
     AUTO_JSON json_object *values = recorded ? json_copy(recorded) : json_object_new_object();
     AUTO_JSON json_object *used = json_object_new_object();
     int failed = values && used ? 0 : error_no_memory(error);
-    for (size_t i = 0; !failed && i < json_count(texts); i++) {
-        const char *name = secret_name(json_string_at(texts, i));
+    json_each_string_while(texts, text, !failed) {
+        const char *name = secret_name(text);
         if (name && json_set_bool(used, name, true))
             failed = error_no_memory(error);
-        for (struct secret_insert insert = { .end = json_string_at(texts, i) }; secret_next_insert(&insert);)
+        for (struct secret_insert insert = { .end = text }; secret_next_insert(&insert);)
             if (*insert.name && json_set_bool(used, insert.name, true))
                 failed = error_no_memory(error);
     }

@@ -10,9 +10,8 @@
 
 static int add_warnings(struct blueprint *blueprint)
 {
-    json_object *warnings = json_get_array(blueprint->spec, "warnings");
-    for (size_t i = 0; i < json_count(warnings); i++)
-        if (notes_add(blueprint->notes, NULL, json_object_get_string(json_object_array_get_idx(warnings, i))))
+    json_each_string(json_get_array(blueprint->spec, "warnings"), warning)
+        if (notes_add(blueprint->notes, NULL, warning))
             return MEMORIES_NO_MEMORY;
     return 0;
 }
@@ -52,10 +51,8 @@ static int note_balancer(const struct plugin *provider, struct blueprint *bluepr
 /* Nobody wants to hear of a hundred bytes a second. */
 static int note_disk_alerts(struct blueprint *blueprint)
 {
-    json_object *alerts = json_get_array(json_get(blueprint->spec, "monitoring"), "alerts");
-    for (size_t i = 0; i < json_count(alerts); i++)
-        if (json_says(json_at(alerts, i), "type", "disk") &&
-            json_object_get_double(json_get(json_at(alerts, i), "threshold")) <= 100)
+    json_each(json_get_array(json_get(blueprint->spec, "monitoring"), "alerts"), alert)
+        if (json_says(alert, "type", "disk") && json_object_get_double(json_get(alert, "threshold")) <= 100)
             return notes_warn(blueprint->notes, "config.monitoring.alerts",
                               "`type: disk` watches disk traffic, in bytes a second, and its threshold looks like a "
                               "percentage; for how full a disk is, write `type: space`");
@@ -86,8 +83,7 @@ int warnings_of_choices(struct blueprint *blueprint)
     AUTO_JSON json_object *kept = json_object_new_object();
     json_object *nodes = json_get_array(blueprint->spec, "nodes");
     int failed = !earlier || !kept;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each_while(nodes, node, !failed) {
         const char *name = json_get_string(node, "name");
         failed = add_kept(kept, json_get_object(json_get(earlier, name), "machine"), json_get_object(node, "machine"),
                           json_get(json_get_object(blueprint->choices, "nodes"), name));

@@ -52,8 +52,8 @@ static json_object *describe(struct session *session, json_object *before)
     AUTO_JSON json_object *detail = session_shown_config(session, record_config(session->record));
     AUTO_JSON json_object *lines = detail ? config_changes(session, before, session->record, false, NULL) : NULL;
     json_object *keys = json_count(lines) ? json_set_new_array(detail, "changed_keys") : NULL;
-    for (size_t i = 0; keys && i < json_count(lines); i++)
-        json_add_string(keys, json_get_string(json_object_array_get_idx(lines, i), "input"));
+    json_each_while(lines, line, keys)
+        json_add_string(keys, json_get_string(line, "input"));
     return STEAL(detail);
 }
 

@@ -17,9 +17,8 @@ static bool can_ask(struct session *session)
 static bool adds_nodes(const struct session *session, json_object *spec)
 {
     json_object *present = choice_nodes(record_choices(session->record));
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (!json_get(present, json_get_string(json_object_array_get_idx(nodes, i), "name")))
+    json_each(json_get_array(spec, "nodes"), node)
+        if (!json_get(present, json_get_string(node, "name")))
             return true;
     return false;
 }

@@ -43,8 +43,8 @@ static void judge_clear(struct judge *judge)
 static int add_names(json_object *names, json_object *list)
 {
     int failed = !names;
-    for (size_t i = 0; !failed && i < json_count(list); i++)
-        failed = json_add_missing(names, json_get_array(json_at(list, i), "names"));
+    json_each_while(list, element, !failed)
+        failed = json_add_missing(names, json_get_array(element, "names"));
     return failed;
 }
 
@@ -54,8 +54,7 @@ static int find_holders(struct judge *judge)
     AUTO_JSON json_object *by_node = static_ips_holders(record_choices(record));
     int failed =
         !by_node || !(judge->holders = json_object_new_object()) || !(judge->addresses = json_object_new_array());
-    for (size_t i = 0; !failed && i < json_count(judge->recorded); i++) {
-        json_object *resource = json_at(judge->recorded, i);
+    json_each_while(judge->recorded, resource, !failed) {
         const char *key = json_get_string(resource, "key");
         if (session_type_is(judge->session, resource, "is_balancer") || json_find(kept, "key", key))
             failed = json_set(judge->holders, key, NULL);
@@ -147,8 +146,7 @@ static int ask_dns(struct judge *judge, json_object *entry, const char *address)
     json_object *names = json_set_new_array(entry, "names");
     bool is_certain = false;
     int failed = !names;
-    for (size_t i = 0; !failed && i < json_count(judge->names); i++) {
-        const char *name = json_string_at(judge->names, i);
+    json_each_string_while(judge->names, name, !failed) {
         enum dns_verdict verdict = dns_points_at(&judge->dns, name, address, judge->addresses);
         is_certain |= verdict == DNS_THERE;
         failed = verdict != DNS_ELSEWHERE && json_add_string(names, name);
@@ -227,7 +225,7 @@ int named_addresses_note(struct session *session, struct blueprint *blueprint, m
     AUTO_JSON json_object *recorded = session_recorded(session, error);
     AUTO_JSON json_object *lines = kept_advice(session, blueprint->spec, blueprint->choices, recorded);
     int failed = !recorded || !lines;
-    for (size_t i = 0; !failed && i < json_count(lines); i++)
-        failed = notes_warn(blueprint->notes, "config.network", json_string_at(lines, i));
+    json_each_string_while(lines, line, !failed)
+        failed = notes_warn(blueprint->notes, "config.network", line);
     return failed ? error_no_memory(error) : 0;
 }

@@ -23,8 +23,7 @@ static bool leaves_node_down(struct session *session, const memories_error *prob
 {
     bool may_pass = memories_error_retryable(problem) && memories_error_code(problem) != MEMORIES_CAPACITY;
     AUTO_JSON json_object *resources = may_pass ? NULL : session_refresh(session, NULL);
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         const char *state = json_get_string(resource, "state"), *doubt = json_get_string(resource, "doubt");
         bool is_down = json_get_string(resource, "node") && (!strcmp(state, "stopped") || !strcmp(state, "broken"));
         if (is_down && (!in_update || (doubt && !strcmp(doubt, "update"))))

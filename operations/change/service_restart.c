@@ -38,8 +38,8 @@ static int require_entry(struct session *session, json_object *nodes, memories_e
     if (!provider->ops.provider.enter || !json_get_bool(provider->description, "restarts_services", false))
         return refuse(session, "provider", provider, error);
     int failed = exec_check(session, error);
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        const struct node_command command = { .node = json_string_at(nodes, i),
+    json_each_string_while(nodes, node, !failed) {
+        const struct node_command command = { .node = node,
                                               .words = (const char *const[]){ "true", NULL },
                                               .doing = "run a program" };
         failed = node_command_run(session, &command, error);

@@ -17,11 +17,9 @@ int successors_weigh(struct session *session, json_object *names, const char *su
     int failed = session_release_check(session, spec, names, survivor, false, losses, error);
     if (!failed)
         failed = copies_weigh(session, spec, names, false, &risk, error);
-    for (size_t i = 0; !failed && i < json_count(risk.losses); i++) {
-        json_object *loss = json_at(risk.losses, i);
+    json_each_while(risk.losses, loss, !failed)
         if (!json_find(losses, "node", json_get_string(loss, "node")) && json_add(losses, json_ref(loss)))
             return error_no_memory(error);
-    }
     return failed ? failed : copies_add_doubts(session, names, losses, error);
 }
 
@@ -30,8 +28,7 @@ static int add_ailing(struct session *session, json_object *recorded, json_objec
                       memories_error **error)
 {
     AUTO_JSON json_object *status = NULL;
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *machine = json_at(recorded, i);
+    json_each(recorded, machine) {
         const char *node = json_get_string(machine, "node");
         if (!node || !json_get(kept, node) || !session_type_is(session, machine, "is_node") ||
             !json_says(machine, "state", "ready"))
@@ -69,9 +66,8 @@ static int give_up_ailing(struct session *session, json_object *recorded, json_o
 /* Most deployments have none, and are spared a look at their provider. */
 static bool has_data_disks(const struct session *session)
 {
-    json_object *resources = record_resources(session->record);
-    for (size_t i = 0; i < json_count(resources); i++)
-        if (engine_data_disk_node(session->provider, json_at(resources, i)))
+    json_each(record_resources(session->record), resource)
+        if (engine_data_disk_node(session->provider, resource))
             return true;
     return false;
 }
@@ -87,11 +83,9 @@ json_object *successors_with_data(struct session *session, json_object *names, m
     AUTO_JSON json_object *disks = data_disks_sound(session, recorded);
     json_object *leaving = pending_get(session->record, PENDING_REPLACING);
     int failed = !kept || !disks;
-    for (size_t i = 0; i < json_count(names); i++) {
-        const char *node = json_string_at(names, i);
+    json_each_string(names, node)
         if (json_get(disks, node) && !json_has_string(leaving, node))
             failed |= json_set_bool(kept, node, true);
-    }
     if (failed)
         return error_null(error);
     bool has_others = session->topology->ops.topology.release;
@@ -150,8 +144,7 @@ int successors_put(struct session *session, json_object *nodes, json_object *cha
     if (!recorded)
         return MEMORIES_FAILED;
     int failed = !machines || json_set_all(machines, pending_get(session->record, PENDING_REBUILDING));
-    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
-        json_object *machine = json_at(recorded, i);
+    json_each_while(recorded, machine, !failed) {
         const char *node = json_get_string(machine, "node");
         if (!node || !json_get(nodes, node) || !session_type_is(session, machine, "is_node"))
             continue;

@@ -24,8 +24,7 @@ static json_object *request_of(struct session *session, json_object *wanted, mem
 static int complete_losses(json_object *losses, json_object *request)
 {
     AUTO_JSON json_object *nodes = json_index(json_get_array(request, "nodes"), "name");
-    for (size_t i = 0; i < json_count(losses); i++) {
-        json_object *loss = json_object_array_get_idx(losses, i);
+    json_each(losses, loss) {
         const char *node = json_get_string(loss, "node");
         if (json_set_string(loss, "key", node ? json_get_string(json_get(nodes, node), "key") : NULL) ||
             json_set_new(loss, "paths", json_object_new_array()) || json_set_bool(loss, "gone", false) ||
@@ -64,9 +63,9 @@ int update_check_refuse_losses(json_object *check, memories_error **error)
 {
     json_object *losses = json_get_array(check, "data_loss");
     json_object *first = NULL;
-    for (size_t i = 0; !first && i < json_count(losses); i++)
-        if (!json_get_bool(json_object_array_get_idx(losses, i), "intended", false))
-            first = json_object_array_get_idx(losses, i);
+    json_each_while(losses, loss, !first)
+        if (!json_get_bool(loss, "intended", false))
+            first = loss;
     if (!first)
         return 0;
     const char *hint = text_of(first, "hint");
@@ -79,12 +78,9 @@ int update_check_refuse_losses(json_object *check, memories_error **error)
 void update_check_say(struct session *session, json_object *check)
 {
     json_object *settings = json_get_array(check, "settings"), *losses = json_get_array(check, "data_loss");
-    for (size_t i = 0; i < json_count(settings); i++)
-        session_printf(session, MEMORIES_EVENT_PHASE, "change", "change %s",
-                       text_of(json_object_array_get_idx(settings, i), "text"));
-    for (size_t i = 0; i < json_count(losses); i++) {
-        json_object *loss = json_object_array_get_idx(losses, i);
+    json_each(settings, setting)
+        session_printf(session, MEMORIES_EVENT_PHASE, "change", "change %s", text_of(setting, "text"));
+    json_each(losses, loss)
         session_printf(session, MEMORIES_EVENT_WARNING, "left behind", "data are left behind on %s: %s",
                        text_of(loss, "node"), text_of(loss, "reason"));
-    }
 }

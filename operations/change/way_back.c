@@ -27,11 +27,9 @@ static int keep_later_secrets(json_object *release, json_object *record)
 
 static bool was_scaled_after(json_object *origins, int64_t number)
 {
-    for (size_t i = 0; i < json_count(origins); i++) {
-        json_object *origin = json_object_array_get_idx(origins, i);
+    json_each(origins, origin)
         if (json_get_int(origin, "number", 0) > number && json_get_bool(origin, "scaled", false))
             return true;
-    }
     return false;
 }
 

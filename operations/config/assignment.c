@@ -205,8 +205,8 @@ memories_config *config_on_top(const memories_config *config, json_object *recor
     json_object_put(copy->config);
     copy->config = recorded ? json_copy(recorded) : json_object_new_object();
     int failed = copy->config ? 0 : error_no_memory(error);
-    for (size_t i = 0; !failed && i < json_count(assignments); i++)
-        failed = memories_config_set(copy, json_string_at(assignments, i), error);
+    json_each_string_while(assignments, assignment, !failed)
+        failed = memories_config_set(copy, assignment, error);
     return failed ? NULL : STEAL(copy);
 }
 

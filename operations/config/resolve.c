@@ -55,8 +55,8 @@ json_object *config_resolve(json_object *config)
     int failed = (copy ? 0 : MEMORIES_NO_MEMORY) | resolve_cidr(network) | resolve_cidr(json_get(subnets, "public")) |
                  resolve_cidr(json_get(subnets, "private")) |
                  (json_get(network, "operators") ? resolve_sources(network, "operators") : 0);
-    for (size_t i = 0; i < json_count(rules); i++)
-        failed |= resolve_rule(json_object_array_get_idx(rules, i));
+    json_each(rules, rule)
+        failed |= resolve_rule(rule);
     if (!failed)
         return copy;
     json_object_put(copy);

@@ -107,8 +107,7 @@ static int write_object(yaml_emitter_t *yaml, json_object *object)
 /* Lists that contain no lists and mappings are written on one line: [a, b]. */
 static bool is_flat(json_object *array)
 {
-    for (size_t i = 0; i < json_count(array); i++) {
-        json_object *value = json_object_array_get_idx(array, i);
+    json_each(array, value) {
         bool has_lines = json_object_is_type(value, json_type_string) && strchr(json_object_get_string(value), '\n');
         if (has_lines || json_object_is_type(value, json_type_array) || json_object_is_type(value, json_type_object))
             return false;
@@ -121,8 +120,8 @@ static int write_array(yaml_emitter_t *yaml, json_object *array)
     yaml_event_t event;
     yaml_sequence_style_t style = is_flat(array) ? YAML_FLOW_SEQUENCE_STYLE : YAML_BLOCK_SEQUENCE_STYLE;
     int failed = emit(yaml, yaml_sequence_start_event_initialize(&event, NULL, NULL, 1, style), &event);
-    for (size_t i = 0; !failed && i < json_count(array); i++)
-        failed = write_value(yaml, json_object_array_get_idx(array, i));
+    json_each_while(array, element, !failed)
+        failed = write_value(yaml, element);
     return failed ? failed : emit(yaml, yaml_sequence_end_event_initialize(&event), &event);
 }
 

@@ -77,12 +77,10 @@ static json_object *find_openings(const struct admission_change *change, json_ob
     AUTO_JSON json_object *there = recorded ? json_index(recorded, "key") : NULL;
     if (recorded && !there)
         return NULL;
-    for (size_t i = 0; i < json_count(change->designed); i++) {
-        json_object *resource = json_object_array_get_idx(change->designed, i);
+    json_each(change->designed, resource)
         if (is_opening(change, resource, there) &&
             json_set(openings, json_get_string(resource, "key"), json_ref(resource)))
             return NULL;
-    }
     return STEAL(openings);
 }
 
@@ -93,8 +91,7 @@ static json_object *with_openings(json_object *resources, json_object *openings)
     AUTO_JSON json_object *wanted = json_object_new_array();
     AUTO_JSON json_object *present = json_index(resources, "key");
     int failed = !wanted || !present;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, !failed) {
         json_object *opening = json_get(openings, json_get_string(resource, "key"));
         failed = json_add(wanted, json_ref(opening ? opening : resource));
     }
@@ -119,13 +116,12 @@ static int renew_creation_inputs(json_object *resources, const struct admission_
 {
     AUTO_JSON json_object *designed = json_index(change->designed, "key");
     int failed = !designed;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each_while(resources, resource, !failed) {
         json_object *names = json_get(json_get(change->types, json_get_string(resource, "type")), "creation_only");
         json_object *inputs = json_get(json_get(designed, json_get_string(resource, "key")), "inputs");
-        for (size_t k = 0; !failed && k < json_count(names); k++) {
-            json_object *value = json_get(inputs, json_string_at(names, k));
-            failed = value && json_set(json_get(resource, "inputs"), json_string_at(names, k), json_ref(value));
+        json_each_string_while(names, name, !failed) {
+            json_object *value = json_get(inputs, name);
+            failed = value && json_set(json_get(resource, "inputs"), name, json_ref(value));
         }
     }
     return failed;
@@ -215,10 +211,10 @@ static json_object *with_firewalls(json_object *resources, const struct admissio
 {
     AUTO_JSON json_object *wanted = json_object_new_array(), *designed = json_index(change->designed, "key");
     int failed = !wanted || !designed;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        if (is_firewall(change->types, json_at(resources, i)))
+    json_each_while(resources, resource, !failed) {
+        if (is_firewall(change->types, resource))
             continue;
-        json_object *kept = json_copy(json_at(resources, i));
+        json_object *kept = json_copy(resource);
         json_object *needed = json_get(json_get(designed, json_get_string(kept, "key")), "depends_on");
         failed = json_add(wanted, kept) || (needed && json_set(kept, "depends_on", json_ref(needed)));
     }

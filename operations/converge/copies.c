@@ -58,8 +58,8 @@ static json_object *find_leaving(struct session *session, json_object *spec, jso
     AUTO_JSON json_object *wanted = json_index(json_get_array(spec, "nodes"), "name");
     AUTO_JSON json_object *leaving = json_object_new_object();
     int failed = !resources || !wanted || !leaving;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        const char *node = json_get_string(json_at(resources, i), "node");
+    json_each(resources, resource) {
+        const char *node = json_get_string(resource, "node");
         failed |= node && !json_get(wanted, node) ? json_set_bool(leaving, node, false) : 0;
     }
     for (size_t i = 0; i < json_count(replaced); i++)
@@ -90,14 +90,12 @@ static int weigh_set(const struct session *session, const char *name, json_objec
     if (json_count(copies) == 1 && !json_get_bool(leaving, json_get_string(json_at(copies, 0), "node"), false))
         return 0;
     size_t staying = 0, holding = 0;
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy) {
         staying += !json_get(leaving, json_get_string(copy, "node")) && !json_get_bool(copy, "backup_only", false);
         holding += lineage_kind_of(set, copy) != COPY_NONE;
     }
     int failed = 0;
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy) {
         const char *node = json_get_string(copy, "node");
         if (json_get(leaving, node) && (!staying || !lineage_can_spare(set, copies, copy, leaving)))
             failed |= add_loss(session, risk->losses, node, name, json_count(copies) > 1 && holding) |
@@ -110,8 +108,7 @@ static int weigh_set(const struct session *session, const char *name, json_objec
 static json_object *find_survivor(json_object *set, json_object *leaving)
 {
     json_object *copies = json_get_array(set, "copies"), *best = lineage_best(set, copies);
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy) {
         bool may_have = copy == best || (lineage_kind_of(set, copy) == COPY_UNKNOWN && json_count(copies) > 1);
         if (may_have && !json_get(leaving, json_get_string(copy, "node")) && !json_get_bool(copy, "backup_only", false))
             return copy;
@@ -187,8 +184,7 @@ int copies_weigh(struct session *session, json_object *spec, json_object *replac
 
 int copies_require_consent(json_object *losses, const char *otherwise, memories_error **error)
 {
-    for (size_t i = 0; i < json_count(losses); i++) {
-        json_object *loss = json_at(losses, i);
+    json_each(losses, loss) {
         const char *own = json_get_string(loss, "rescue"), *rescue = own ? own : otherwise;
         if (!rescue)
             continue;
@@ -219,8 +215,7 @@ int copies_add_doubts(struct session *session, json_object *replaced, json_objec
     AUTO_JSON json_object *resources = session_refresh(session, error);
     AUTO_JSON json_object *holders = resources ? replacement_holders(session, replaced) : NULL;
     int failed = !holders;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each_while(resources, resource, !failed) {
         const char *node = json_get_string(resource, "node");
         if (!json_has_string(holders, node) || !session_type_is(session, resource, "is_node") ||
             json_says(resource, "state", "lost") || json_find(losses, "node", node))
@@ -255,13 +250,12 @@ static int add_damaged(json_object *status, json_object *names)
     AUTO_JSON json_object *damaged = json_object_new_array();
     json_object *programs = json_get_array(status, "programs");
     int failed = damaged ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < json_count(programs); i++)
-        if (json_get_bool(json_at(programs, i), "damaged", false))
-            failed |= add_once(damaged, json_get_string(json_at(programs, i), "node"));
+    json_each(programs, program)
+        if (json_get_bool(program, "damaged", false))
+            failed |= add_once(damaged, json_get_string(program, "node"));
     json_each_member(json_get_object(status, "data"), name, set) {
-        json_object *nodes = json_get_array(set, "damaged");
-        for (size_t i = 0; i < json_count(nodes); i++)
-            failed |= add_once(damaged, json_string_at(nodes, i));
+        json_each_string(json_get_array(set, "damaged"), node)
+            failed |= add_once(damaged, node);
     }
     bool are_few = 2 * json_count(damaged) < json_count(json_get_array(status, "members"));
     for (size_t i = 0; are_few && i < json_count(damaged); i++)

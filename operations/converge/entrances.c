@@ -21,8 +21,8 @@ static int add_records(json_object *records, const char *name, json_object *host
 {
     if (json_find(records, "name", name) || json_has_string(hosts, name))
         return 0;
-    for (size_t i = 0; i < json_count(hosts); i++) {
-        const char *host = json_string_at(hosts, i), *type = record_type(host);
+    json_each_string(hosts, host) {
+        const char *type = record_type(host);
         bool is_one_of_many = !strcmp(type, "CNAME") && json_count(hosts) > 1;
         AUTO_FREE char *value = text_format("%s%s", is_one_of_many ? "the address of " : "", host);
         json_object *entry = json_add_new_object(records);
@@ -36,24 +36,20 @@ static int add_records(json_object *records, const char *name, json_object *host
 json_object *entrances_dns_records(json_object *sites, json_object *hosts)
 {
     AUTO_JSON json_object *records = json_object_new_array();
-    for (size_t i = 0; i < json_count(sites); i++) {
-        json_object *names = json_get_array(json_at(sites, i), "names");
-        for (size_t k = 0; k < json_count(names); k++)
-            if (add_records(records, json_string_at(names, k), hosts))
+    json_each(sites, site)
+        json_each_string(json_get_array(site, "names"), name)
+            if (add_records(records, name, hosts))
                 return NULL;
-    }
     return STEAL(records);
 }
 
 static void warn_of_records(struct session *session, const char *verb, json_object *records, json_object *except)
 {
-    for (size_t i = 0; i < json_count(records); i++) {
-        json_object *entry = json_at(records, i);
+    json_each(records, entry)
         if (!json_has(except, entry))
             session_printf(session, MEMORIES_EVENT_WARNING, "balance", "%s the DNS record: %s %s %s", verb,
                            json_get_string(entry, "name"), json_get_string(entry, "type"),
                            json_get_string(entry, "value"));
-    }
 }
 
 /* Gateways at a host's own ports answer in both families, so its second address gets records too. */

@@ -50,9 +50,9 @@ static bool counts(const struct cluster *cluster, json_object *member)
 static struct cluster count_members(json_object *members)
 {
     struct cluster cluster = { .votes = majority_count(members) };
-    for (size_t i = 0; i < json_count(members); i++) {
-        cluster.work.voters += counts(&cluster, json_at(members, i));
-        cluster.work.voting += counts(&cluster, json_at(members, i)) && works(json_at(members, i));
+    json_each(members, member) {
+        cluster.work.voters += counts(&cluster, member);
+        cluster.work.voting += counts(&cluster, member) && works(member);
     }
     return cluster;
 }
@@ -84,8 +84,7 @@ json_object *gate_choose(const struct gate *gate, json_object *members, bool is_
     bool is_electing = may_be_electing(&cluster, is_settled);
     size_t room = gate->at_once ? gate->at_once : SIZE_MAX, voting = 0, working = 0;
     for (int rank = 0; by_name && rank < RANKS; rank++) {
-        for (size_t i = 0; room && i < json_count(gate->waiting); i++) {
-            const char *name = json_string_at(gate->waiting, i);
+        json_each_string_while(gate->waiting, name, room) {
             json_object *member = json_get(by_name, name);
             bool is_working = counts(&cluster, member) && works(member);
             bool may_be_elected = is_electing && counts(&cluster, member) && answers(member);
@@ -134,8 +133,7 @@ static int64_t hope_ms(const struct gate *gate, json_object *member)
 static json_object *find_missed(const struct gate *gate, json_object *members, const struct cluster *cluster)
 {
     json_object *missed = NULL;
-    for (size_t i = 0; i < json_count(members); i++) {
-        json_object *member = json_at(members, i);
+    json_each(members, member) {
         bool is_missed = counts(cluster, member) && (!works(member) || (cluster->votes.voters && !votes(member)));
         if (is_missed && (!missed || hope_ms(gate, member) > hope_ms(gate, missed)))
             missed = member;

@@ -37,9 +37,9 @@ static int find_blocked(struct session *session, json_object *request, json_obje
     json_object *nodes = json_get(request, "nodes");
     const char *name = json_get_string(from, "name");
     AUTO_JSON json_object *resources = session_recorded(session, NULL), *addresses = json_object_new_array();
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *address = output_of(json_at(nodes, i), "private_address");
-        if (address && json_at(nodes, i) != from && json_add_string(addresses, address))
+    json_each(nodes, node) {
+        const char *address = output_of(node, "private_address");
+        if (address && node != from && json_add_string(addresses, address))
             return 0;
     }
     AUTO_JSON json_object *closed = reach_ask(session, resources, name, addresses, json_get(peers, "ports"));

@@ -63,8 +63,7 @@ static bool is_stray(json_object *awaited, json_object *socket)
 struct port_finding port_find_fault(json_object *awaited, const char *address, json_object *listeners, bool is_silent)
 {
     json_object *sockets = json_get(listeners, "sockets"), *misplaced = NULL, *stray = NULL;
-    for (size_t i = 0; i < json_count(sockets); i++) {
-        json_object *socket = json_at(sockets, i);
+    json_each(sockets, socket) {
         if (!json_has(json_get_array(awaited, "ports"), json_get(socket, "port"))) {
             if (is_stray(awaited, socket) && (!stray || (is_loopback(stray) && !is_loopback(socket))))
                 stray = socket;
@@ -134,9 +133,9 @@ static int give_up(const struct port_watch *watch, const struct session *session
 static const char *address_of(json_object *resources, const char *node)
 {
     const char *address = NULL;
-    for (size_t i = 0; !address && i < json_count(resources); i++)
-        if (json_says(json_at(resources, i), "node", node) && json_says(json_at(resources, i), "state", "ready"))
-            address = json_get_string(json_get(json_at(resources, i), "outputs"), "address");
+    json_each_while(resources, resource, !address)
+        if (json_says(resource, "node", node) && json_says(resource, "state", "ready"))
+            address = json_get_string(json_get(resource, "outputs"), "address");
     return address;
 }
 
@@ -144,8 +143,8 @@ bool ports_are_closed(struct session *session, const char *address, json_object 
 {
     AUTO_JSON json_object *endpoints = json_object_new_array();
     __attribute__((cleanup(http_responses_free))) struct http_responses responses = { 0 };
-    for (size_t i = 0; i < json_count(ports); i++) {
-        AUTO_FREE char *endpoint = balancer_endpoint(NULL, address, json_object_get_int(json_at(ports, i)));
+    json_each(ports, port) {
+        AUTO_FREE char *endpoint = balancer_endpoint(NULL, address, json_object_get_int(port));
         if (!endpoint || json_add_string(endpoints, endpoint))
             return false;
     }
@@ -224,8 +223,7 @@ int port_refuse_taken(struct session *session, json_object *resources, json_obje
 {
     const char *node = json_get_string(awaited, "node"), *address = address_of(resources, node);
     AUTO_JSON json_object *listeners = address ? listeners_ask(session, resources, node) : NULL;
-    for (size_t i = 0; i < json_count(json_get(listeners, "sockets")); i++) {
-        json_object *socket = json_at(json_get(listeners, "sockets"), i);
+    json_each(json_get(listeners, "sockets"), socket) {
         int port = (int)json_get_int(socket, "port", 0);
         if (json_get_string(socket, "service") || !json_has(json_get(awaited, "ports"), json_get(socket, "port")) ||
             !is_for_clients(socket, address, true))

@@ -15,9 +15,8 @@
 /* Adds {name: data} of the nodes that hold data. */
 static int add_data(json_object *by_node, json_object *spec)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i), *data = json_get_array(node, "data");
+    json_each(json_get_array(spec, "nodes"), node) {
+        json_object *data = json_get_array(node, "data");
         if (json_count(data) && json_set(by_node, json_get_string(node, "name"), json_ref(data)))
             return MEMORIES_NO_MEMORY;
     }
@@ -231,8 +230,7 @@ int replacement_refuse(struct session *session, json_object *losses, memories_er
 
 void replacement_say(struct session *session, json_object *losses)
 {
-    for (size_t i = 0; i < json_count(losses); i++) {
-        json_object *loss = json_object_array_get_idx(losses, i);
+    json_each(losses, loss) {
         const char *reason = json_get_string(loss, "reason");
         bool lacks_subject = reason && (text_after(reason, "is ") || text_after(reason, "has "));
         session_printf(session, MEMORIES_EVENT_WARNING, "loss", "what %s stores is deleted: %s%s",

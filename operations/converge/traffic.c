@@ -125,11 +125,9 @@ static int tell_gateway(struct session *session, json_object *entry, const char 
 static int end_drains(struct session *session, json_object *entries, memories_error **error)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && receiver_port(session) && i < json_count(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each_while(entries, entry, !failed && receiver_port(session))
         if (json_says(entry, "gateway", "draining") || json_says(entry, "gateway", "drained"))
             failed = tell_gateway(session, entry, "serve", NULL, error);
-    }
     return failed;
 }
 
@@ -138,12 +136,10 @@ static int end_drains(struct session *session, json_object *entries, memories_er
 /* A gateway is older than its membership if the balancer was replaced. */
 static bool has_just_joined(const struct session *session, json_object *resources, json_object *entry)
 {
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource)
         if (session_type_is(session, resource, "is_member") &&
             json_says(json_get(resource, "inputs"), "node", json_get_string(entry, "node")))
             return clock_now_ms() - json_get_int(json_get(resource, "outputs"), "created_ms", 0) < drain_ms(session);
-    }
     return false;
 }
 
@@ -180,8 +176,7 @@ static int await_member(json_object **answer, void *user_data, memories_error **
     int failed = entries ? end_drains(session, entries, error) : MEMORIES_FAILED;
     if (failed)
         return failed;
-    for (size_t i = 0; i < json_count(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each(entries, entry) {
         if (gets_requests(wait, resources, entry))
             return answer_with(answer, NULL, 0, error);
         if (json_says(entry, "health", "initial") && json_says(entry, "gateway", "serving"))
@@ -206,8 +201,7 @@ static int await_drained(json_object **answer, void *user_data, memories_error *
     bool are_done = true;
     if (!entries)
         return MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each(entries, entry) {
         bool is_done = json_says(entry, "gateway", "down");
         int failed = is_done ? 0 : tell_gateway(wait->session, entry, "drain", &is_done, error);
         if (failed)
@@ -225,8 +219,7 @@ static json_object *find_gateways(struct session *session, json_object *nodes, m
     if (!names || !found)
         return error_null(error);
     AUTO_JSON json_object *entries = ask_gateways(session, names, error);
-    for (size_t i = 0; i < json_count(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each(entries, entry) {
         const char *node = json_get_string(entry, "node"), *message = json_get_string(entry, "message");
         bool answers = !json_says(entry, "gateway", "down");
         if (answers && json_add_string(found, node))
@@ -359,11 +352,9 @@ static int give_up(struct session *session, const char *fault, json_object **ans
 
 static bool are_all_up(const struct session *session, json_object *entries)
 {
-    for (size_t i = 0; i < json_count(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each(entries, entry)
         if (json_says(entry, "gateway", "waiting") || (json_get(entry, "address") && gateway_is_down(session, entry)))
             return false;
-    }
     return true;
 }
 
@@ -376,8 +367,8 @@ static int await_programs(json_object **answer, void *user_data, memories_error 
     int failed = entries ? end_drains(session, entries, error) : MEMORIES_FAILED;
     if (failed)
         return failed;
-    for (size_t i = 0; !fault && i < json_count(entries); i++)
-        fault = gateway_fault(json_object_array_get_idx(entries, i));
+    json_each_while(entries, entry, !fault)
+        fault = gateway_fault(entry);
     if (fault && waited_ms(wait) > fault_patience_ms(session))
         return give_up(session, fault, answer, error);
     if (!fault && waited_ms(wait) < LISTEN_MS && !are_all_up(session, entries))

@@ -29,11 +29,9 @@ static bool is_setup(json_object *program)
 
 static bool is_being_set_up(json_object *seen)
 {
-    for (size_t i = 0; i < json_count(seen); i++) {
-        json_object *program = json_object_array_get_idx(seen, i);
+    json_each(seen, program)
         if (is_setup(program))
             return !program_is_finished(program) || !json_get(program, "started_ms");
-    }
     return false;
 }
 
@@ -60,11 +58,9 @@ static int lower_uptime(json_object *program)
 static int add_counting(json_object *programs, json_object *seen, bool is_awaited)
 {
     bool is_early = is_being_set_up(seen);
-    for (size_t i = 0; i < json_count(seen); i++) {
-        json_object *program = json_object_array_get_idx(seen, i);
+    json_each(seen, program)
         if (lower_uptime(program) || (counts(program, is_early, is_awaited) && json_add(programs, json_ref(program))))
             return MEMORIES_NO_MEMORY;
-    }
     return 0;
 }
 
@@ -108,15 +104,12 @@ static bool may_pass(struct units_watch *watch, struct session *session, const m
 /* The name of a service of the node's bootstrap that systemd has not started yet, or NULL. */
 static const char *find_unstarted(json_object *node, json_object *programs)
 {
-    json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *name = json_get(json_object_array_get_idx(services, i), "name");
+    json_each(json_get_array(json_get_object(node, "bootstrap"), "services"), service) {
+        json_object *name = json_get(service, "name");
         bool is_started = false;
-        for (size_t k = 0; !is_started && k < json_count(programs); k++) {
-            json_object *program = json_object_array_get_idx(programs, k);
+        json_each_while(programs, program, !is_started)
             is_started = json_equal(json_get(program, "node"), json_get(node, "name")) &&
                          json_equal(json_get(program, "name"), name) && json_get(program, "started_ms");
-        }
         if (!is_started)
             return json_object_get_string(name);
     }
@@ -128,8 +121,7 @@ static const char *find_unstarted(json_object *node, json_object *programs)
 static int ask_all(struct session *session, json_object *resources, json_object *nodes, json_object *programs,
                    char **pending, memories_error **error)
 {
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each(nodes, node) {
         const char *name = json_get_string(node, "name");
         if (!json_count(json_get_array(json_get_object(node, "bootstrap"), "services")))
             continue;
@@ -178,13 +170,12 @@ int units_watch_add_unhealthy(struct session *session, json_object *resources, j
 {
     AUTO_JSON json_object *status =
         exec_check(session, NULL) ? NULL : session_topology_status(session, resources, NULL, NULL);
-    json_object *members = json_get_array(status, "members");
     const char *node = NULL;
     bool has_healthy = false;
-    for (size_t i = 0; i < json_count(members); i++) {
-        bool is_healthy = json_get_bool(json_at(members, i), "healthy", false);
+    json_each(json_get_array(status, "members"), member) {
+        bool is_healthy = json_get_bool(member, "healthy", false);
         has_healthy |= is_healthy;
-        node = node || is_healthy ? node : json_get_string(json_at(members, i), "name");
+        node = node || is_healthy ? node : json_get_string(member, "name");
     }
     AUTO_JSON json_object *seen = json_object_new_array();
     if (!seen || !node || !has_healthy || units_ask_node(session, resources, node, LAST_LINES, seen, NULL))

@@ -181,8 +181,7 @@ static int64_t count_endings(struct watch *watch, json_object *answer, json_obje
 static int refuse_late_endings(struct watch *watch, json_object *answer, json_object *programs, memories_error **error)
 {
     const char *awaited = json_get_string(json_get(answer, "awaited"), "service");
-    for (size_t i = 0; !json_get_bool(answer, "done", false) && i < json_count(programs); i++) {
-        json_object *program = json_at(programs, i);
+    json_each_while(programs, program, !json_get_bool(answer, "done", false)) {
         int64_t endings = json_says(program, "state", "running") ? count_endings(watch, answer, program) : 0;
         if (endings < 0)
             return error_no_memory(error);
@@ -210,8 +209,7 @@ static int refuse_late(const struct watch *watch, json_object *answer, json_obje
     json_object *late = NULL;
     if (allowed_ms <= 0 || clock_monotonic_ms() - watch->began_ms < allowed_ms)
         return 0;
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each(programs, program) {
         if (json_get_int(program, "up_ms", -1) >= allowed_ms)
             late = late ? late : program;
         else if (!program_is_finished(program))
@@ -250,8 +248,8 @@ static int refuse_never_done(struct watch *watch, json_object *answer, memories_
 static int64_t count_restarts(json_object *programs)
 {
     int64_t count = 0;
-    for (size_t i = 0; i < json_count(programs); i++)
-        count += json_get_int(json_object_array_get_idx(programs, i), "restarts", 0);
+    json_each(programs, program)
+        count += json_get_int(program, "restarts", 0);
     return count;
 }
 
@@ -259,8 +257,7 @@ static int64_t count_restarts(json_object *programs)
 static json_object *find_youngest(json_object *programs)
 {
     json_object *youngest = NULL;
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each(programs, program) {
         /* systemd has a moment in which a program has ended, and neither runs nor waits yet. */
         bool counts = json_get(program, "up_ms") || program_is_waiting(program) ||
                       (json_get(program, "exit") && !program_is_finished(program));
@@ -341,11 +338,10 @@ static int judge(struct watch *watch, json_object *answer, json_object *programs
         return watch_answers(watch, answer, error);
     if (refuse_ended(watch, programs, error) || refuse_late_endings(watch, answer, programs, error))
         return MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(programs); i++) /* first, since others may keep ending for want of it */
-        if (program_is_given_up(json_at(programs, i)))
-            return wait_or_give_up(watch, answer, json_at(programs, i), error);
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each(programs, program) /* first, since others may keep ending for want of it */
+        if (program_is_given_up(program))
+            return wait_or_give_up(watch, answer, program, error);
+    json_each(programs, program) {
         if (program_is_in_trouble(program))
             return wait_or_give_up(watch, answer, program, error);
         if (unsteady_ms(program, steady_ms) > left_ms) {
@@ -392,8 +388,7 @@ int watch_refuse_given_up(struct session *session, const char *message, json_obj
     AUTO_JSON json_object *programs = resources ? programs_ask(session, resources, 0, NULL) : NULL;
     if (programs && !service && units_are_used(session) && units_watch_add_unhealthy(session, resources, programs))
         return error_no_memory(error);
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_at(programs, i);
+    json_each(programs, program) {
         const char *node = json_get_string(program, "node");
         if (program_is_given_up(program) && node && (!message || names_is_in_text(node, message)) &&
             !json_has_string(leaving, node) && (!service || json_says(program, "name", service)))

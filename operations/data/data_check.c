@@ -40,10 +40,9 @@ bool data_check_is_emptied(const struct session *session, json_object *program)
 json_object *data_check_emptied_nodes(const struct session *session, json_object *status)
 {
     AUTO_JSON json_object *emptied = json_object_new_object();
-    json_object *programs = json_get_array(status, "programs");
-    for (size_t i = 0; i < json_count(programs); i++) {
-        const char *node = json_get_string(json_at(programs, i), "node");
-        if (node && data_check_is_emptied(session, json_at(programs, i)) && json_set_bool(emptied, node, true))
+    json_each(json_get_array(status, "programs"), program) {
+        const char *node = json_get_string(program, "node");
+        if (node && data_check_is_emptied(session, program) && json_set_bool(emptied, node, true))
             return NULL;
     }
     return STEAL(emptied);
@@ -54,8 +53,7 @@ static int add_nodes_in(const struct session *session, json_object *resources, c
 {
     AUTO_JSON json_object *disks = data_disks_sound(session, resources);
     int failed = nodes && disks ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each(resources, resource) {
         const char *node = json_get_string(resource, "node");
         if (node && !json_get(disks, node) && json_says(resource, "state", state) &&
             session_type_is(session, resource, "is_node"))
@@ -68,8 +66,7 @@ static int add_nodes_in(const struct session *session, json_object *resources, c
 static json_object *complete(json_object *told, json_object *bare, json_object *gone)
 {
     AUTO_JSON json_object *copies = json_object_new_array();
-    for (size_t i = 0; i < json_count(told); i++) {
-        json_object *copy = json_at(told, i);
+    json_each(told, copy) {
         const char *node = json_get_string(copy, "node");
         bool is_bare = node && json_get(bare, node) && !json_get_string(copy, "lineage");
         if (node && json_get(gone, node) && json_set_bool(copy, "needs_machine", true))

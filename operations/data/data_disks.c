@@ -18,8 +18,7 @@ static bool is_gone(json_object *resource)
 json_object *data_disks_sound(const struct session *session, json_object *recorded)
 {
     AUTO_JSON json_object *disks = json_object_new_object();
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *disk = json_at(recorded, i);
+    json_each(recorded, disk) {
         const char *node = engine_data_disk_node(session->provider, disk);
         bool is_sound = json_get(disk, "outputs") && !is_gone(disk) && !json_says(disk, "doubt", "delete");
         if (node && is_sound && json_set(disks, node, json_ref(disk)))
@@ -41,8 +40,7 @@ int data_disks_judge_status(const struct session *session, json_object *recorded
 {
     AUTO_JSON json_object *disks = data_disks_sound(session, recorded), *nodes = json_object_new_array();
     int failed = disks && nodes ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
-        json_object *machine = json_at(recorded, i);
+    json_each_while(recorded, machine, !failed) {
         const char *node = json_get_string(machine, "node");
         if (node && json_get(disks, node) && session_type_is(session, machine, "is_node"))
             failed = is_gone(machine) ? json_add_string(nodes, node) : judge_attachment(session, machine, status);
@@ -102,8 +100,7 @@ int data_disks_keep_sizes(struct session *session, struct blueprint *blueprint, 
     if (!resources)
         return MEMORIES_FAILED;
     int failed = by_key ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < json_count(blueprint->resources); i++) {
-        json_object *wanted = json_at(blueprint->resources, i);
+    json_each(blueprint->resources, wanted) {
         json_object *recorded = json_get(by_key, json_get_string(wanted, "key"));
         json_object *paths =
             json_get_array(engine_type_of(session->provider, json_get_string(wanted, "type")), "grows");
@@ -113,8 +110,8 @@ int data_disks_keep_sizes(struct session *session, struct blueprint *blueprint, 
             json_get(recorded, "outputs") && !json_get(recorded, "doubt") && !json_says(recorded, "state", "lost");
         if (!node || json_get(asked, node) || !is_certain)
             continue;
-        for (size_t k = 0; k < json_count(paths); k++)
-            failed |= keep_size(blueprint, node, wanted, recorded, json_string_at(paths, k));
+        json_each_string(paths, path)
+            failed |= keep_size(blueprint, node, wanted, recorded, path);
     }
     return failed ? error_no_memory(error) : 0;
 }

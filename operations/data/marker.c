@@ -132,10 +132,10 @@ static json_object *find_holder(json_object *nodes)
 {
     json_object *holder = NULL;
     size_t places = 0;
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        size_t count = json_count(json_get_array(json_at(nodes, i), "data"));
+    json_each(nodes, node) {
+        size_t count = json_count(json_get_array(node, "data"));
         places += count;
-        holder = count ? json_at(nodes, i) : holder;
+        holder = count ? node : holder;
     }
     return places == 1 ? holder : NULL;
 }
@@ -147,9 +147,9 @@ static struct lineage find(struct session *session, json_object *resources, json
     if (!json_get_bool(session->provider->description, "local_data", false))
         return may_log_in ? find_there(session, resources, node, may_create) : (struct lineage){ 0 };
     const char *directory = NULL, *below = text_after(json_string_at(json_get_array(holder, "data"), 0), "%d");
-    for (size_t i = 0; !directory && i < json_count(resources); i++)
-        if (json_says(json_at(resources, i), "node", node))
-            directory = json_get_string(json_get(json_at(resources, i), "outputs"), "data_directory");
+    json_each_while(resources, resource, !directory)
+        if (json_says(resource, "node", node))
+            directory = json_get_string(json_get(resource, "outputs"), "data_directory");
     AUTO_FREE char *path = directory && below ? text_format("%s%s", directory, below) : NULL;
     return path ? find_here(path, may_create) : (struct lineage){ 0 };
 }

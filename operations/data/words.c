@@ -23,9 +23,9 @@ static void add_nodes(struct buffer *text, json_object *nodes)
 static void add_lacking(struct buffer *text, json_object *set, enum copy_kind kind, const char *what)
 {
     json_object *copies = json_get_array(set, "copies"), *nodes = json_object_new_array();
-    for (size_t i = 0; i < json_count(copies); i++)
-        if (lineage_kind_of(set, json_at(copies, i)) == kind && !json_get(json_at(copies, i), "backup_only"))
-            text->failed |= json_add_string(nodes, json_get_string(json_at(copies, i), "node")) != 0;
+    json_each(copies, copy)
+        if (lineage_kind_of(set, copy) == kind && !json_get(copy, "backup_only"))
+            text->failed |= json_add_string(nodes, json_get_string(copy, "node")) != 0;
     if (json_count(nodes)) {
         buffer_add(text, ", ");
         add_nodes(text, nodes);
@@ -39,8 +39,7 @@ static void add_silent(struct buffer *text, const char *id, json_object *set)
 {
     json_object *copies = json_get_array(set, "copies"), *silent = NULL;
     size_t unknown = 0;
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy) {
         unknown += lineage_kind_of(set, copy) == COPY_UNKNOWN;
         if (!silent && lineage_kind_of(set, copy) == COPY_UNKNOWN && !json_get_bool(copy, "current", false))
             silent = copy;
@@ -65,8 +64,7 @@ static void add_commands(struct buffer *text, const char *id, json_object *set, 
 {
     json_object *copies = json_get_array(set, "copies"), *gone = NULL;
     size_t full = 0;
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy) {
         full += !json_get(copy, "backup_only");
         gone = json_get(copy, "needs_machine") && !json_get(copy, "backup_only") ? copy : gone;
     }

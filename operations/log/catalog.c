@@ -255,11 +255,11 @@ static bool read_key(json_object *json, struct catalog *catalog)
 bool catalog_from_json(json_object *json, struct catalog *catalog)
 {
     json_object *keys = json_get_array(json, "keys"), *logs = json_get_array(json, "logs");
-    for (size_t i = 0; i < json_count(keys); i++)
-        if (!read_key(json_at(keys, i), catalog))
+    json_each(keys, key)
+        if (!read_key(key, catalog))
             return false;
-    for (size_t i = 0; i < json_count(logs); i++)
-        if (!read_log(json_at(logs, i), catalog))
+    json_each(logs, log)
+        if (!read_log(log, catalog))
             return false;
     const char *dropped = json_get_string(json, "dropped");
     snprintf(catalog->dropped, sizeof catalog->dropped, "%s", dropped ? dropped : "");

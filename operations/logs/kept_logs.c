@@ -94,8 +94,7 @@ static void keep_units(struct session *session, struct collector *collector, con
     /* The error has such lines only if the nodes could be asked a moment ago. */
     bool can_ask = memories_error_output(problem);
     AUTO_JSON json_object *programs = can_ask ? programs_of_failed_units(session, problem, LINES_KEPT) : NULL;
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each(programs, program) {
         const char *lines = json_get_string(program, "last_lines");
         AUTO_FREE char *text = lines ? text_format("==> %s <==\n%s", json_get_string(program, "name"), lines) : NULL;
         if (text)

@@ -46,9 +46,7 @@ static int read_nodes(struct service_logs *services, memories_error **error)
     AUTO_JSON json_object *chosen = json_object_new_array();
     if (!request || !chosen)
         return request ? error_no_memory(error) : MEMORIES_FAILED;
-    json_object *nodes = json_get_array(request, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *one = json_object_array_get_idx(nodes, i);
+    json_each(json_get_array(request, "nodes"), one) {
         const char *wanted = services->wanted->node;
         if ((!wanted || !strcmp(json_get_string(one, "name"), wanted)) && json_add(chosen, json_ref(one)))
             return error_no_memory(error);

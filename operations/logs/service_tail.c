@@ -113,8 +113,8 @@ void service_tail_explain(struct session *session, memories_error **error)
 
 static bool are_healthy(json_object *members)
 {
-    for (size_t i = 0; i < json_count(members); i++)
-        if (!json_get_bool(json_object_array_get_idx(members, i), "healthy", true))
+    json_each(members, member)
+        if (!json_get_bool(member, "healthy", true))
             return false;
     return true;
 }

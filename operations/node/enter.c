@@ -90,9 +90,7 @@ static int choose_container(struct execution *execution, memories_error **error)
     if (!answer)
         return MEMORIES_FAILED;
     json_object *service = names_find(json_get_array(answer, "services"), execution->options->service), *task = NULL;
-    json_object *tasks = json_get_array(service, "tasks");
-    for (size_t i = 0; !task && i < json_count(tasks); i++) {
-        json_object *one = json_object_array_get_idx(tasks, i);
+    json_each_while(json_get_array(service, "tasks"), one, !task) {
         const char *node = json_get_string(one, "node");
         if (node && json_get_string(one, "container") &&
             (!execution->options->node || !strcmp(node, execution->options->node)))

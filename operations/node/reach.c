@@ -34,9 +34,9 @@ json_object *reach_ask(struct session *session, json_object *resources, const ch
                        json_object *ports)
 {
     AUTO_BUFFER struct buffer targets = { 0 }, output = { 0 };
-    for (size_t i = 0; i < json_count(addresses); i++)
-        for (size_t k = 0; k < json_count(ports); k++)
-            buffer_printf(&targets, "%s/%d ", json_string_at(addresses, i), json_object_get_int(json_at(ports, k)));
+    json_each_string(addresses, address)
+        json_each(ports, port)
+            buffer_printf(&targets, "%s/%d ", address, json_object_get_int(port));
     const char *const words[] = { "sh", "-c", script, "sh", targets.data, NULL };
     const struct node_command command = { .node = node,
                                           .resources = resources,

@@ -255,12 +255,10 @@ int receiver_offer(const struct receiver *receiver, json_object *settings, json_
     json_object *asked = json_get_array(*answer, "bundles"), *files = json_get_array(settings, "files");
     if (!failed)
         failed = send_if_asked(receiver, asked, json_get_string(settings, "directory"), sent, error);
-    for (size_t i = 0; !failed && i < json_count(files); i++)
-        failed =
-            send_if_asked(receiver, asked, json_get_string(json_object_array_get_idx(files, i), "source"), sent, error);
-    json_object *trees = json_get_array(settings, "trees");
-    for (size_t i = 0; !failed && i < json_count(trees); i++)
-        failed = send_if_asked(receiver, asked, json_string_at(trees, i), sent, error);
+    json_each_while(files, file, !failed)
+        failed = send_if_asked(receiver, asked, json_get_string(file, "source"), sent, error);
+    json_each_string_while(json_get_array(settings, "trees"), tree, !failed)
+        failed = send_if_asked(receiver, asked, tree, sent, error);
     return failed;
 }
 

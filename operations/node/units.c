@@ -115,8 +115,8 @@ static char *script_of(const struct session *session)
 
 enum exec_trust units_trust(const struct session *session, json_object *resources, const char *node)
 {
-    for (size_t i = 0; i < json_count(resources); i++)
-        if (json_says(json_at(resources, i), "node", node) && login_is_new_machine(session, json_at(resources, i)))
+    json_each(resources, resource)
+        if (json_says(resource, "node", node) && login_is_new_machine(session, resource))
             return EXEC_NEW_MACHINE;
     return login_is_new_machine(session, NULL) ? EXEC_NEW_MACHINE : EXEC_KNOWN_MACHINE;
 }
@@ -142,9 +142,9 @@ json_object *units_refresh(struct session *session, uint32_t lines, memories_err
 static const char *find_probe_output(json_object *resources, const char *node)
 {
     const char *output = NULL;
-    for (size_t i = 0; !output && i < json_count(resources); i++)
-        if (json_says(json_at(resources, i), "node", node))
-            output = json_get_string(json_at(resources, i), "probe_output");
+    json_each_while(resources, resource, !output)
+        if (json_says(resource, "node", node))
+            output = json_get_string(resource, "probe_output");
     return output;
 }
 
@@ -195,8 +195,7 @@ static json_object *find_unready(const struct session *session, json_object *res
 {
     bool probes = json_get_bool(session->provider->description, "read_probes", false);
     AUTO_JSON json_object *nodes = json_object_new_object();
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
         bool is_silent = probes && json_get_bool(resource, "unseen", false);
         if (node && (is_silent || !state || strcmp(state, "ready")) && json_set_bool(nodes, node, true))
@@ -225,12 +224,11 @@ static int add_unstarted(const struct session *session, const char *node, json_o
     if (json_count(told) != 1 || !json_says(json_find(told, "name", "bootstrap"), "state", "running"))
         return 0;
     json_object *bootstrap = json_get(json_find(record_nodes(session->record), "name", node), "bootstrap");
-    json_object *services = json_get_array(bootstrap, "services");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(services); i++) {
+    json_each_while(json_get_array(bootstrap, "services"), service, !failed) {
         json_object *program = json_object_new_object();
         failed = json_add(told, program) || json_set_string(program, "node", node) ||
-                 json_set_string(program, "name", json_get_string(json_at(services, i), "name")) ||
+                 json_set_string(program, "name", json_get_string(service, "name")) ||
                  json_set_string(program, "state", "waiting");
     }
     return failed;
@@ -245,8 +243,7 @@ json_object *units_ask(struct session *session, json_object *resources, json_obj
     AUTO_ERROR memories_error *problem = NULL;
     size_t asked = 0;
     /* After one failure no other node is asked: most likely each would take as long to fail. */
-    for (size_t i = 0; unready && !problem && asked < UNITS_NODES_MAX && i < json_count(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i);
+    json_each_while(members, member, unready && !problem && asked < UNITS_NODES_MAX) {
         const char *node = json_get_string(member, "name");
         bool is_healthy = json_get_bool(member, "healthy", true);
         if (!node || json_get(unready, node))

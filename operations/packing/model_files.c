@@ -107,9 +107,7 @@ static bool names_pooling(const char *path)
 
 int model_files_tell(const memories_context *context, json_object *request)
 {
-    json_object *models = models_of(json_get(request, "config"));
-    for (size_t i = 0; i < json_count(models); i++) {
-        json_object *model = json_object_array_get_idx(models, i);
+    json_each(models_of(json_get(request, "config")), model) {
         const char *file = json_get_string(model, "file"), *use = json_get_string(model, "use");
         if (!bundle_digest(file) || !use || strcmp(use, "embeddings"))
             continue;

@@ -271,8 +271,7 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
         failed = shared_fetch_bundles(context, config->config, error);
     if (!failed && private_files_learn(context->packing, config, record))
         failed = error_no_memory(error);
-    for (size_t i = 0; !failed && i < json_count(places); i++) {
-        json_object *place = json_object_array_get_idx(places, i);
+    json_each_while(places, place, !failed) {
         memories_error *problem = NULL;
         if (!replace_path(context->packing, config, place, &problem))
             continue;

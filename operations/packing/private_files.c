@@ -50,8 +50,8 @@ int private_files_learn(struct packing *packing, const memories_config *config, 
     int failed = !packing->secrets || add(packing, "passphrase", state_passphrase(packing->context)) ||
                  add(packing, "passphrase", config->backup_file ? config->backup_file->passphrase : NULL) ||
                  add(packing, "configuration", config->text);
-    for (size_t i = 0; i < json_count(others); i++)
-        failed |= add_all(packing, record_secrets(json_at(others, i)));
+    json_each(others, other)
+        failed |= add_all(packing, record_secrets(other));
     return failed || add_all(packing, record_secrets(record)) || add_all(packing, config->secrets);
 }
 

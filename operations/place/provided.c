@@ -158,8 +158,7 @@ static int take_page(const struct exchange *exchange, struct place_request *list
     if (!listing->now_ms) /* a later time would make the first page's objects look older than they were */
         listing->now_ms = now_ms;
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(objects); i++) {
-        json_object *object = json_at(objects, i);
+    json_each_while(objects, object, !failed) {
         const char *name = json_get_string(object, "name");
         int64_t bytes = json_get_int(object, "bytes", -1), modified_ms = json_get_int(object, "modified_ms", -1);
         if (!text_begins_with(name, listing->name))

@@ -25,9 +25,9 @@ static bool has_scheme(struct search *search, json_object *description)
     json_object *schemes = json_get_array(description, "schemes");
     if (json_has_string(schemes, search->scheme))
         return true;
-    for (size_t i = 0; i < json_count(schemes); i++)
-        if (json_string_at(schemes, i))
-            buffer_printf(&search->others, "%.32s://, ", json_string_at(schemes, i));
+    json_each_string(schemes, scheme)
+        if (scheme)
+            buffer_printf(&search->others, "%.32s://, ", scheme);
     return false;
 }
 

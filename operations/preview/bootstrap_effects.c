@@ -38,8 +38,7 @@ static int add_removed(json_object *lines, json_object *before, json_object *aft
     json_object *things = json_get_array(before, list);
     AUTO_JSON json_object *staying = json_index(json_get_array(after, list), member);
     int failed = staying ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(things); i++) {
-        json_object *thing = json_object_array_get_idx(things, i);
+    json_each_while(things, thing, !failed) {
         const char *name = json_get_string(thing, member);
         if (!name || json_get(staying, name) || json_get(thing, "secret"))
             continue;

@@ -103,8 +103,7 @@ static int explain_first_copy(json_object *line)
 int bundle_changes_add(memories_context *context, json_object *lines, bool *has_files)
 {
     *has_files = false;
-    for (size_t i = 0; i < json_count(lines); i++) {
-        json_object *line = json_object_array_get_idx(lines, i);
+    json_each(lines, line) {
         if (explain_first_copy(line))
             return MEMORIES_NO_MEMORY;
         AUTO_MANIFEST struct manifest old_loaded = { 0 }, new_loaded = { 0 };

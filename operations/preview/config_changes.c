@@ -76,9 +76,7 @@ bool config_changes_programs(json_object *before, json_object *after)
     AUTO_JSON json_object *old_spec = secret_values_put(record_spec(before), record_secrets(before));
     AUTO_JSON json_object *new_spec = secret_values_put(record_spec(after), record_secrets(after));
     AUTO_JSON json_object *old_nodes = json_index(json_get_array(old_spec, "nodes"), "name");
-    json_object *nodes = json_get_array(new_spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each(json_get_array(new_spec, "nodes"), node) {
         json_object *old_node = json_get(old_nodes, json_get_string(node, "name"));
         if (old_node && !json_equal(json_get(old_node, BOOTSTRAP), json_get(node, BOOTSTRAP)))
             return true;
@@ -120,11 +118,9 @@ static const char *last_key(const char *path)
 static bool repeats_key(json_object *line, json_object *keys)
 {
     const char *name = last_key(input_of(line));
-    for (size_t i = 0; i < json_count(keys); i++) {
-        json_object *key = json_object_array_get_idx(keys, i);
+    json_each(keys, key)
         if (!strcmp(last_key(input_of(key)), name) && json_equal(json_get(key, "after"), json_get(line, "after")))
             return true;
-    }
     return false;
 }
 
@@ -146,8 +142,7 @@ static int reword_effect(json_object *line, json_object *keys)
 static int relate_operation(json_object *lines, json_object *keys)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(lines); i++) {
-        json_object *line = json_object_array_get_idx(lines, i);
+    json_each_while(lines, line, !failed) {
         if (!rest_of(input_of(line), BOOTSTRAP))
             continue;
         if (json_get_bool(line, "effect", false))
@@ -161,11 +156,9 @@ static int relate_operation(json_object *lines, json_object *keys)
 static int mark_below(json_object *keys, const char *path)
 {
     int failed = path ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(keys); i++) {
-        json_object *key = json_object_array_get_idx(keys, i);
+    json_each_while(keys, key, !failed)
         if (rest_of(input_of(key), path))
             failed = json_set_bool(key, "repeated", true);
-    }
     return failed;
 }
 
@@ -179,8 +172,8 @@ static int relate_service(json_object *service, json_object *keys)
         return mark_below(keys, path);
     }
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(lines); i++) {
-        AUTO_FREE char *path = text_format("services[%s].%s", name, input_of(json_object_array_get_idx(lines, i)));
+    json_each_while(lines, line, !failed) {
+        AUTO_FREE char *path = text_format("services[%s].%s", name, input_of(line));
         failed = mark_below(keys, path);
     }
     return failed;
@@ -191,11 +184,11 @@ int config_changes_relate(json_object *details)
     json_object *keys = json_get_array(details, "config_changes"), *settings = json_get_array(details, "settings");
     json_object *operations = json_get_array(details, "operations"), *services = json_get_array(details, "services");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(operations); i++)
-        failed = relate_operation(json_get_array(json_object_array_get_idx(operations, i), "changes"), keys);
-    for (size_t i = 0; !failed && i < json_count(services); i++)
-        failed = relate_service(json_object_array_get_idx(services, i), keys);
-    for (size_t i = 0; !failed && i < json_count(settings); i++)
-        failed = mark_below(keys, input_of(json_object_array_get_idx(settings, i)));
+    json_each_while(operations, operation, !failed)
+        failed = relate_operation(json_get_array(operation, "changes"), keys);
+    json_each_while(services, service, !failed)
+        failed = relate_service(service, keys);
+    json_each_while(settings, setting, !failed)
+        failed = mark_below(keys, input_of(setting));
     return failed;
 }

@@ -107,8 +107,8 @@ static const char *naming_member(json_object *list)
     static const char *const members[] = { "name", "path", "key" };
     for (size_t m = 0; m < ARRAY_COUNT(members); m++) {
         size_t named = 0;
-        for (size_t i = 0; i < json_count(list); i++)
-            named += json_get_string(json_object_array_get_idx(list, i), members[m]) != NULL;
+        json_each(list, element)
+            named += json_get_string(element, members[m]) != NULL;
         if (named && named == json_count(list))
             return members[m];
     }
@@ -119,8 +119,7 @@ static const char *naming_member(json_object *list)
 static json_object *by_name(json_object *list, const char *member)
 {
     AUTO_JSON json_object *index = json_object_new_object();
-    for (size_t i = 0; i < json_count(list); i++) {
-        json_object *thing = json_object_array_get_idx(list, i);
+    json_each(list, thing) {
         const char *name = json_get_string(thing, member);
         if (!name || json_get(index, name) || json_set(index, name, json_ref(thing)))
             return NULL;

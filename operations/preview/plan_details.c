@@ -19,11 +19,9 @@
 json_object *plan_details_inputs(json_object *resources)
 {
     AUTO_JSON json_object *index = json_object_new_object();
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource)
         if (json_set(index, json_get_string(resource, "key"), json_ref(json_get(resource, "inputs"))))
             return NULL;
-    }
     return STEAL(index);
 }
 
@@ -37,8 +35,8 @@ static int add_changes(json_object *operations, json_object *provider, const str
     AUTO_JSON json_object *real_new = plan_details_inputs(after->resources);
     AUTO_JSON json_object *shown_new = plan_details_inputs(shown_after->resources);
     int failed = real_old && shown_old && real_new && shown_new ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(operations); i++) {
-        json_object *operation = json_object_array_get_idx(operations, i), *changes;
+    json_each_while(operations, operation, !failed) {
+        json_object *changes;
         const char *key = json_get_string(operation, "key"), *kind = json_get_string(operation, "operation");
         if ((strcmp(kind, "update") && strcmp(kind, "create")) || !json_get(real_old, key))
             continue;
@@ -208,12 +206,9 @@ static const char *text_at(json_object *changes, size_t index)
 /* They are few already, and must not crowd out the other changes. */
 static void say_files(struct session *session, json_object *line)
 {
-    json_object *files = json_get_array(json_get_object(line, "files"), "first");
-    for (size_t i = 0; i < json_count(files); i++) {
-        json_object *file = json_object_array_get_idx(files, i);
+    json_each(json_get_array(json_get_object(line, "files"), "first"), file)
         session_printf(session, MEMORIES_EVENT_PHASE, "change", "%s: %s %s", json_get_string(line, "input"),
                        json_get_string(file, "change"), json_get_string(file, "path"));
-    }
 }
 
 static void say_keys(struct saying *saying, json_object *keys)
@@ -265,13 +260,10 @@ void plan_details_say(struct session *session, const struct blueprint *blueprint
     AUTO_JSON json_object *details = is_shown ? plan_details(session, blueprint, &shown, recorded, NULL) : NULL;
     json_object *operations = json_get_array(details, "operations"), *services = json_get_array(details, "services");
     say_keys(&saying, json_get_array(details, "config_changes"));
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *operation = json_object_array_get_idx(operations, i);
+    json_each(operations, operation)
         say_changes(&saying, json_get_string(operation, "operation"), json_get_string(operation, "key"),
                     json_get_array(operation, "changes"));
-    }
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_object_array_get_idx(services, i);
+    json_each(services, service) {
         AUTO_FREE char *about = text_format("%s service", json_get_string(service, "change"));
         if (about)
             say_changes(&saying, about, json_get_string(service, "service"), json_get_array(service, "changes"));

@@ -45,8 +45,8 @@ static int estimate(struct session *session, const struct blueprint *blueprint, 
                                         session->instance, request, calls, error);
     json_object *lines = failed ? NULL : json_get_array(*calls, "calls");
     int64_t total = 0;
-    for (size_t i = 0; i < json_count(lines); i++)
-        total += json_get_int(json_object_array_get_idx(lines, i), "count", 0);
+    json_each(lines, line)
+        total += json_get_int(line, "count", 0);
     if (!failed && lines && json_set_int(*calls, "total", total))
         return error_no_memory(error);
     return failed;

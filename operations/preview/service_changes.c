@@ -52,11 +52,9 @@ static int add_name(const char *name, json_object *before, json_object *after, v
  * leaves the running ones alone. */
 static bool restarts(json_object *names)
 {
-    for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_string_at(names, i);
+    json_each_string(names, name)
         if (strcmp(name, "replicas") != 0 && strncmp(name, "registry.", strlen("registry.")) != 0)
             return true;
-    }
     return false;
 }
 
@@ -92,8 +90,7 @@ static int add_change(const char *name, json_object *before, json_object *after,
 static json_object *index_services(json_object *spec, json_object *pinned)
 {
     AUTO_JSON json_object *list = json_copy(json_get_array(spec, "services"));
-    for (size_t i = 0; i < json_count(list); i++) {
-        json_object *service = json_object_array_get_idx(list, i);
+    json_each(list, service) {
         const char *name = json_get_string(service, "name");
         json_object *members = name ? json_get_object(pinned, name) : NULL;
         if (!members)
@@ -131,9 +128,7 @@ static char *list_addresses(json_object *addresses)
 void service_changes_say_addresses(struct session *session, json_object *former_result)
 {
     AUTO_JSON json_object *former = json_index(json_get_array(former_result, "services"), "name");
-    json_object *services = json_get_array(record_result(session->record), "services");
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_object_array_get_idx(services, i);
+    json_each(json_get_array(record_result(session->record), "services"), service) {
         const char *name = json_get_string(service, "name");
         json_object *before = name ? json_get_array(json_get(former, name), "addresses") : NULL;
         json_object *after = json_get_array(service, "addresses");

@@ -50,11 +50,10 @@ static json_object *take_steps(struct session *session, json_object *order, json
 /* Replaces the advice to resume where that would not help: it starts no node while others run. */
 static void advise(const struct session *session, json_object *request, bool is_pending, memories_error **problem)
 {
-    json_object *nodes = json_get(request, "nodes");
     const char *down = NULL;
-    for (size_t i = 0; !down && i < json_count(nodes); i++)
-        if (!json_says(json_at(nodes, i), "state", "ready"))
-            down = json_get_string(json_at(nodes, i), "name");
+    json_each_while(json_get(request, "nodes"), node, !down)
+        if (!json_says(node, "state", "ready"))
+            down = json_get_string(node, "name");
     if (!down && is_pending)
         return;
     free(STEAL((*problem)->hint));

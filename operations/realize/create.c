@@ -110,8 +110,7 @@ int create_interrupted(struct session *session, memories_error **error)
                           *others = json_name_set(record_nodes(session->record), "name");
     if (!resources || !others)
         return resources ? error_no_memory(error) : MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each(resources, resource) {
         const char *node = json_get_string(resource, "node");
         bool is_off = json_says(resource, "state", "stopped") || json_says(resource, "state", "pending");
         if (node && (is_off || json_get_string(resource, "doubt")))

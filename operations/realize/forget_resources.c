@@ -74,12 +74,10 @@ static json_object *find_tried(const struct forgetting *work, memories_error **e
     struct session *session = work->session;
     AUTO_JSON json_object *lines = store_journal_from(session->store, session->id, work->sequence + 1, error);
     AUTO_JSON json_object *tried = json_object_new_object();
-    for (size_t i = 0; tried && i < json_count(lines); i++) {
-        json_object *line = json_at(lines, i);
+    json_each_while(lines, line, tried)
         if (json_says(line, "operation", "delete") &&
             json_set_new(tried, json_get_string(line, "key"), reason_of(line)))
             return error_null(error);
-    }
     return !lines ? NULL : tried ? STEAL(tried) : error_null(error);
 }
 

@@ -24,8 +24,7 @@ static json_object *find_nodes(struct session *session, bool stopped, const char
 {
     AUTO_JSON json_object *recorded = session_recorded(session, NULL);
     AUTO_JSON json_object *nodes = json_object_new_array();
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each(recorded, resource) {
         const char *node = json_get_string(resource, "node");
         if (node && can_forget(session, resource, stopped) && !strcmp(json_get_string(resource, "state"), state) &&
             (!known || json_equal(json_get(known, node), json_get(resource, "inputs"))) &&
@@ -40,10 +39,8 @@ static json_object *list_inputs(json_object *nodes)
 {
     AUTO_JSON json_object *inputs = json_object_new_object();
     int failed = !inputs;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *resource = json_object_array_get_idx(nodes, i);
+    json_each_while(nodes, resource, !failed)
         failed = json_set(inputs, json_get_string(resource, "node"), json_ref(json_get(resource, "inputs")));
-    }
     return failed ? NULL : STEAL(inputs);
 }
 
@@ -58,9 +55,7 @@ void forget_learn(struct session *session, bool stopped)
     AUTO_JSON json_object *status = recorded ? session_topology_status(session, recorded, NULL, NULL) : NULL;
     AUTO_JSON json_object *inputs = status ? list_inputs(nodes) : NULL;
     AUTO_JSON json_object *known = inputs ? json_object_new_object() : NULL;
-    json_object *members = json_get_array(status, "members");
-    for (size_t i = 0; known && i < json_count(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i);
+    json_each_while(json_get_array(status, "members"), member, known) {
         const char *name = json_get_string(member, "name");
         json_object *its_inputs = name && json_get_bool(member, "bootstrapped", false) ? json_get(inputs, name) : NULL;
         if (its_inputs && json_set(known, name, json_ref(its_inputs)))

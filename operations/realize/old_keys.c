@@ -78,8 +78,7 @@ json_object *old_keys_unaware_nodes(struct session *session, memories_error **er
     AUTO_JSON json_object *wanted = json_index(record_resources(session->record), "key");
     AUTO_JSON json_object *nodes = json_object_new_object();
     int failed = !wanted || !nodes;
-    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
-        json_object *present = json_object_array_get_idx(recorded, i);
+    json_each_while(recorded, present, !failed) {
         const char *node = json_get_string(present, "node"), *state = json_get_string(present, "state");
         int64_t number = certificates_list_number(json_get(wanted, json_get_string(present, "key")));
         if (node && state && !strcmp(state, "ready") && certificates_list_number(present) != number)

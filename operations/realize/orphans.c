@@ -50,12 +50,10 @@ static bool is_recorded(json_object *recorded, json_object *found)
 
 static json_object *doubt_about(json_object *doubts, json_object *found)
 {
-    for (size_t i = 0; i < json_count(doubts); i++) {
-        json_object *doubt = json_object_array_get_idx(doubts, i);
+    json_each(doubts, doubt)
         if (!strcmp(json_get_string(doubt, "key"), json_get_string(found, "key")) &&
             same_token(json_get_string(doubt, "token"), json_get_string(found, "token")))
             return doubt;
-    }
     return NULL;
 }
 
@@ -117,8 +115,7 @@ static int sort_out(struct search *search, json_object *resources)
 {
     AUTO_JSON json_object *known = json_index(search->recorded, "key");
     int failed = known ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *found = json_object_array_get_idx(resources, i);
+    json_each_while(resources, found, !failed) {
         const char *of = json_get_string(found, "deployment");
         if (!of || strcmp(of, search->session->id) != 0 || !is_whole(found))
             continue;
@@ -172,12 +169,11 @@ static int drop_remains(struct session *session, json_object *orphans, memories_
 {
     json_object *forgotten = pending_get(session->record, PENDING_FORGOTTEN);
     AUTO_JSON json_object *left = json_object_new_array();
-    for (size_t i = 0; i < json_count(forgotten); i++) {
-        json_object *entry = json_at(forgotten, i);
+    json_each(forgotten, entry) {
         bool is_found = false;
-        for (size_t k = 0; !is_found && k < json_count(orphans); k++)
-            is_found = json_says(entry, "type", json_get_string(json_at(orphans, k), "type")) &&
-                       same_outputs(json_get(entry, "outputs"), json_get(json_at(orphans, k), "outputs"));
+        json_each_while(orphans, orphan, !is_found)
+            is_found = json_says(entry, "type", json_get_string(orphan, "type")) &&
+                       same_outputs(json_get(entry, "outputs"), json_get(orphan, "outputs"));
         if (!is_found && json_add(left, json_ref(entry)))
             return error_no_memory(error);
     }
@@ -219,8 +215,7 @@ static int end_old_doubts(struct session *session, int64_t looked_at_ms, int64_t
     AUTO_JSON json_object *old = json_object_new_array();
     struct buffer text = { 0 };
     *left_ms = 0;
-    for (size_t i = 0; old && i < json_count(doubts); i++) {
-        json_object *doubt = json_object_array_get_idx(doubts, i);
+    json_each_while(doubts, doubt, old) {
         int64_t until_ms = json_get_int(doubt, "at_ms", 0) + session_consistent_after_ms(session);
         if (until_ms <= looked_at_ms && json_add(old, json_ref(doubt)))
             return error_no_memory(error);
@@ -248,10 +243,8 @@ static json_object *resource_called(json_object *recorded, json_object *wanted, 
 /* Adds to {key: true} everything that a resource depends on, directly or through others. */
 static int hold_below(json_object *held, json_object *recorded, json_object *wanted, json_object *resource)
 {
-    json_object *keys = json_get_array(resource, "depends_on");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(keys); i++) {
-        const char *key = json_string_at(keys, i);
+    json_each_string_while(json_get_array(resource, "depends_on"), key, !failed) {
         json_object *below = json_get(held, key) ? NULL : resource_called(recorded, wanted, key);
         if (below)
             failed = json_set_bool(held, key, true) || hold_below(held, recorded, wanted, below);
@@ -281,8 +274,8 @@ static json_object *held_by(json_object *doubts, json_object *recorded, json_obj
 {
     AUTO_JSON json_object *held = json_object_new_object();
     int failed = held ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(doubts); i++) {
-        const char *key = json_get_string(json_object_array_get_idx(doubts, i), "key");
+    json_each_while(doubts, doubt, !failed) {
+        const char *key = json_get_string(doubt, "key");
         json_object *resource = resource_called(recorded, wanted, key);
         failed = resource ? hold_below(held, recorded, wanted, resource) : hold_all_but_nodes(held, recorded);
         if (!failed && is_unseen(json_get(recorded, key)))
@@ -304,8 +297,8 @@ static int remove_certain(struct session *session, memories_error **error)
     if (!held)
         return error_no_memory(error);
     size_t others = 0;
-    for (size_t i = 0; i < json_count(resources); i++)
-        others += !json_get(held, json_get_string(json_object_array_get_idx(resources, i), "key"));
+    json_each(resources, resource)
+        others += !json_get(held, json_get_string(resource, "key"));
     if (!others)
         return 0;
     return session_run_engine_except(session, NULL, false, &(struct engine_exceptions){ .keys = held }, error);
@@ -466,8 +459,7 @@ static int retire_all(struct session *session, bool deletes, memories_error **er
         return MEMORIES_FAILED;
     json_object *found = json_get_array(answer, "resources");
     int failed = 0, count = 0;
-    for (size_t i = 0; !failed && i < json_count(found); i++) {
-        json_object *node = json_at(found, i);
+    json_each_while(found, node, !failed) {
         const char *address = json_get_string(json_get(node, "outputs"), "private_address");
         if (!address || !json_has_string(abandoned, address) || !json_says(node, "deployment", session->id) ||
             !json_get_string(node, "key") || !session_type_is(session, node, "is_node"))

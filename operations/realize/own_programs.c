@@ -61,12 +61,11 @@ int own_programs_pack(struct own_programs *programs, memories_context *context, 
     programs->packed = json_object_new_object();
     programs->of_nodes = json_object_new_object();
     int failed = programs->packed && programs->of_nodes ? 0 : error_no_memory(error);
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i), *shipment = shipment_of(node);
+    json_each_while(nodes, node, !failed) {
+        json_object *shipment = shipment_of(node);
         const char *name = json_get_string(node, "name");
-        json_object *files = json_get_array(shipment, "files");
-        for (size_t k = 0; !failed && k < json_count(files); k++) {
-            const char *program = json_get_string(json_at(files, k), "program");
+        json_each_while(json_get_array(shipment, "files"), file, !failed) {
+            const char *program = json_get_string(file, "program");
             failed = program ? pack_for_node(programs, context, choices, name, program, error) : 0;
         }
         if (!failed && json_get(shipment, "program"))
@@ -88,9 +87,7 @@ int own_programs_add(const struct own_programs *programs, const char *node, json
     const char *folder = json_get_string(shipment, "program");
     int failed = folder && json_set_string(shipment, "directory", json_get_string(of_node, folder));
     json_object_object_del(shipment, "program");
-    json_object *files = json_get_array(shipment, "files");
-    for (size_t i = 0; !failed && i < json_count(files); i++) {
-        json_object *file = json_at(files, i);
+    json_each_while(json_get_array(shipment, "files"), file, !failed) {
         const char *program = json_get_string(file, "program");
         failed = program && (json_set_string(file, "source", json_get_string(of_node, program)) ||
                              (!json_get(file, "mode") && json_set_string(file, "mode", "0755")));
@@ -116,8 +113,8 @@ bool own_programs_are_used(json_object *record)
     json_object *nodes = record_nodes(record);
     if (legacy_translate(record_spec(record))) /* no session has read this record */
         return true;
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (are_shipped(shipment_of(json_at(nodes, i))))
+    json_each(nodes, node)
+        if (are_shipped(shipment_of(node)))
             return true;
     return are_pinned(record_spec(record));
 }

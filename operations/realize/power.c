@@ -57,8 +57,7 @@ static int switch_machines(struct session *session, json_object *wanted, const s
     int failed = !desired || !keys || !known || json_add_all(desired, wanted);
     if (!recorded)
         return MEMORIES_FAILED;
-    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each_while(recorded, resource, !failed) {
         const char *key = json_get_string(resource, "key");
         bool is_switched = is_switchable(session, resource) && (!only || is_chosen(resource, only));
         if (!json_get(known, key))
@@ -98,8 +97,7 @@ static int refuse_switching(const struct session *session, json_object *machine,
 int power_require_switchable(struct session *session, json_object *nodes, memories_error **error)
 {
     AUTO_JSON json_object *recorded = session_refresh(session, error);
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each(recorded, resource) {
         if (is_chosen(resource, &(struct choice){ "node", nodes }) && engine_is_machine(session->provider, resource) &&
             !is_switchable(session, resource))
             return refuse_switching(session, resource, error);

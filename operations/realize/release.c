@@ -50,8 +50,7 @@ static bool is_leaving(json_object *leaving, const char *node)
 static json_object *present(json_object *recorded, json_object *leaving)
 {
     AUTO_JSON json_object *list = json_object_new_array();
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each(recorded, resource) {
         const char *node = json_get_string(resource, "node");
         bool is_gone = node && json_get(leaving, node) && !is_leaving(leaving, node);
         if (!is_gone && json_add(list, json_ref(resource)))
@@ -106,8 +105,7 @@ static bool goes_now(json_object *resource, json_object *leaving)
 static json_object *desired_without(const struct session *session, json_object *recorded, json_object *leaving)
 {
     AUTO_JSON json_object *kept = json_object_new_array(), *gone = json_object_new_object();
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each(recorded, resource) {
         const char *owner = engine_data_disk_node(session->provider, resource);
         bool goes = goes_now(resource, leaving) || depends_on_any(resource, gone) ||
                     (owner && json_get(leaving, owner) && !is_leaving(leaving, owner));
@@ -120,9 +118,7 @@ static json_object *desired_without(const struct session *session, json_object *
 /* Marks the nodes that the answer releases: {name: false}. Adds their number to *count. */
 static int note_released(json_object *answer, json_object *leaving, size_t *count, memories_error **error)
 {
-    json_object *released = json_get_array(answer, "released");
-    for (size_t i = 0; i < json_count(released); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(released, i));
+    json_each_string(json_get_array(answer, "released"), name) {
         if (!is_leaving(leaving, name))
             continue;
         if (json_set_bool(leaving, name, false))
@@ -136,21 +132,18 @@ static int note_released(json_object *answer, json_object *leaving, size_t *coun
 static json_object *find_going_now(json_object *recorded, json_object *leaving)
 {
     AUTO_JSON json_object *going = json_object_new_object();
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each(recorded, resource)
         if (goes_now(resource, leaving) && json_set_bool(going, json_get_string(resource, "node"), true))
             return NULL;
-    }
     return STEAL(going);
 }
 
 /* Deletes or gives up those of the nodes in `going` for which that was asked, with what depends on them. */
 static int forget_going(struct session *session, json_object *recorded, json_object *going, memories_error **error)
 {
-    json_object *names = session_forgetting(session);
     AUTO_JSON json_object *released = json_object_new_object();
-    for (size_t i = 0; i < json_count(names); i++)
-        if (json_get(going, json_string_at(names, i)) && json_set_bool(released, json_string_at(names, i), false))
+    json_each_string(session_forgetting(session), name)
+        if (json_get(going, name) && json_set_bool(released, name, false))
             return error_no_memory(error);
     AUTO_JSON json_object *remaining = released ? desired_without(session, recorded, released) : NULL;
     return remaining ? forget_others(session, remaining, error) : error_no_memory(error);
@@ -307,22 +300,18 @@ int session_release(struct session *session, memories_error **error)
 static int take_losses(json_object *answer, json_object *losses, memories_error **error)
 {
     json_object *told = losses ? json_get_array(answer, "data_loss") : NULL;
-    for (size_t i = 0; i < json_count(told); i++) {
-        json_object *loss = json_object_array_get_idx(told, i);
+    json_each(told, loss)
         if (json_get_string(loss, "node") && json_get_string(loss, "reason") && json_add(losses, json_ref(loss)))
             return error_no_memory(error);
-    }
     return 0;
 }
 
 static bool has_young_program(struct session *session)
 {
     AUTO_JSON json_object *programs = programs_ask_all(session, NULL);
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_at(programs, i);
+    json_each(programs, program)
         if (json_get_int(program, "up_ms", YOUNG_MS) < YOUNG_MS && !json_get_int(program, "short_runs", 0))
             return true;
-    }
     return false;
 }
 

@@ -19,10 +19,8 @@ static int note_done(struct session *session, json_object *done, memories_error 
     json_object *left = json_object_new_array(),
                 *nodes = json_get_array(pending_get(session->record, PENDING_RESTART), "nodes");
     int failed = json_set(restart, "nodes", left) || json_set_bool(restart, "begun", true);
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        const char *name = json_string_at(nodes, i);
+    json_each_string_while(nodes, name, !failed)
         failed = !json_get(done, name) && json_add_string(left, name);
-    }
     return failed ? error_no_memory(error) : session_set_pending(session, PENDING_RESTART, json_ref(restart), error);
 }
 
@@ -43,11 +41,9 @@ static json_object *find_left(const struct session *session, json_object *restar
     json_object *nodes = json_get_array(restart, "nodes");
     AUTO_JSON json_object *all = names_of_hosts(session->record, json_get_string(restart, "service"));
     AUTO_JSON json_object *left = all ? json_object_new_array() : NULL;
-    for (size_t i = 0; left && i < json_count(nodes); i++) {
-        const char *name = json_string_at(nodes, i);
+    json_each_string_while(nodes, name, left)
         if (json_has_string(all, name) && json_add_string(left, name))
             return NULL;
-    }
     return STEAL(left);
 }
 

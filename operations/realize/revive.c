@@ -23,9 +23,9 @@
 static json_object *find_halted(json_object *programs)
 {
     AUTO_JSON json_object *halted = json_object_new_object();
-    for (size_t i = 0; i < json_count(programs); i++) {
-        const char *node = json_get_string(json_at(programs, i), "node");
-        if (node && json_says(json_at(programs, i), "state", "halted") && json_set_bool(halted, node, true))
+    json_each(programs, program) {
+        const char *node = json_get_string(program, "node");
+        if (node && json_says(program, "state", "halted") && json_set_bool(halted, node, true))
             return NULL;
     }
     return STEAL(halted);
@@ -34,8 +34,8 @@ static json_object *find_halted(json_object *programs)
 /* After the start of a program, the whole needs time to work again. */
 static bool has_young(json_object *programs)
 {
-    for (size_t i = 0; i < json_count(programs); i++)
-        if (json_get_int(json_at(programs, i), "up_ms", SILENCE_MS) < SILENCE_MS)
+    json_each(programs, program)
+        if (json_get_int(program, "up_ms", SILENCE_MS) < SILENCE_MS)
             return true;
     return false;
 }
@@ -51,8 +51,7 @@ static json_object *find_silent(struct session *session, json_object *silent, me
     json_object *members = json_get_array(status, "members");
     if (!status)
         return NULL;
-    for (size_t i = 0; i < json_count(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i);
+    json_each(members, member) {
         const char *name = json_get_string(member, "name");
         bool is_silent = name && !json_get_bool(member, "healthy", true) && (!silent || json_get(silent, name)) &&
                          !json_says(member, "program", "waiting") && !json_get_bool(member, "needs_copy", false);
@@ -178,11 +177,9 @@ int session_revive(struct session *session, memories_error **error)
 static json_object *find_hung(json_object *resources)
 {
     AUTO_JSON json_object *keys = json_object_new_object();
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource)
         if (resource_hang(resource) && json_set_bool(keys, json_get_string(resource, "key"), true))
             return NULL;
-    }
     return STEAL(keys);
 }
 

@@ -162,8 +162,8 @@ static json_object *settings_of(const struct delivery *delivery, json_object *sh
     AUTO_JSON json_object *settings = json_copy(shipment);
     json_object *services = json_get_array(settings, "services");
     bool is_here = can_restart_services(provider) && json_get_bool(provider->description, "local_data", false);
-    for (size_t i = 0; is_here && i < json_count(services); i++)
-        if (json_set_string(json_object_array_get_idx(services, i), "restart", "never"))
+    json_each_while(services, service, is_here)
+        if (json_set_string(service, "restart", "never"))
             return NULL;
     if (prepares_versions(shipment) && add_occasion(settings, delivery->receiver.session))
         return NULL;
@@ -185,10 +185,8 @@ static int restart(struct session *session, const char *node, json_object *servi
         return restart_node(session, node, error);
     AUTO_ERROR memories_error *problem = NULL;
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(services); i++) {
-        const struct node_command command = { .node = node,
-                                              .restart = json_string_at(services, i),
-                                              .doing = "restart a service" };
+    json_each_string_while(services, service, !failed) {
+        const struct node_command command = { .node = node, .restart = service, .doing = "restart a service" };
         failed = node_command_run(session, &command, &problem);
     }
     if (failed == MEMORIES_TRANSIENT && login_has_own_key(session))
@@ -198,9 +196,8 @@ static int restart(struct session *session, const char *node, json_object *servi
 
 static void say_restarted(struct session *session, const char *node, json_object *services)
 {
-    for (size_t i = 0; i < json_count(services); i++)
-        session_printf(session, MEMORIES_EVENT_PHASE, "change", "start %s on %s with the new version",
-                       json_string_at(services, i), node);
+    json_each_string(services, service)
+        session_printf(session, MEMORIES_EVENT_PHASE, "change", "start %s on %s with the new version", service, node);
 }
 
 /* node: as topologies get it. */
@@ -260,11 +257,9 @@ static int deliver(struct delivery *delivery, json_object *node, json_object *sh
 static json_object *find_shipments(json_object *record)
 {
     AUTO_JSON json_object *names = json_object_new_object();
-    for (size_t i = 0; i < json_count(record_nodes(record)); i++) {
-        json_object *node = json_at(record_nodes(record), i);
+    json_each(record_nodes(record), node)
         if (shipment_of(node) && json_set_bool(names, json_get_string(node, "name"), true))
             return NULL;
-    }
     return STEAL(names);
 }
 
@@ -299,10 +294,8 @@ static int warn_of_failure(struct session *session, const char *node, memories_e
 static int64_t sum_generations(json_object *resources)
 {
     int64_t sum = 0;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource)
         sum += json_get(resource, "node") ? json_get_int(resource, "generation", 1) : 0;
-    }
     return sum;
 }
 
@@ -510,8 +503,7 @@ static json_object *find_changed(const struct session *session, json_object *res
     json_object *outworn = pending_get(session->record, PENDING_REBUILDING);
     AUTO_JSON json_object *wanted = json_index(record_resources(session->record), "key");
     AUTO_JSON json_object *names = wanted ? json_object_new_object() : NULL;
-    for (size_t i = 0; names && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each_while(resources, resource, names) {
         const char *key = json_get_string(resource, "key"), *node = json_get_string(resource, "node");
         bool stays = json_get_int(outworn, key, -1) != json_get_int(resource, "generation", 1);
         if (node && stays && !json_get(session->shipped_early, node) && json_says(resource, "state", "ready") &&
@@ -560,8 +552,8 @@ int ship_all(struct session *session, memories_error **error)
         return MEMORIES_FAILED;
     bool is_done = is_all_shipped(session, resources);
     json_object *nodes = pending_is_restoring(session->record, "check") ? record_nodes(session->record) : NULL;
-    for (size_t i = 0; is_done && i < json_count(nodes); i++) /* restored data may be those of another version */
-        is_done = !prepares_versions(shipment_of(json_at(nodes, i)));
+    json_each_while(nodes, node, is_done) /* restored data may be those of another version */
+        is_done = !prepares_versions(shipment_of(node));
     if (session->reason == FOR_HEAL && json_get(first_shipment(session->record), "build"))
         is_done = false; /* the node makes a build for a former system again */
     const struct shipping shipping = { .overlapped = names,

@@ -57,8 +57,7 @@ int switch_on_members(struct session *session, memories_error **error)
         return error_no_memory(error);
     if (!recorded)
         return MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each(recorded, resource) {
         const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
         is_off = is_off || (node && state && !json_get(left_off, node) && !strcmp(state, "stopped"));
     }

@@ -31,8 +31,7 @@ static bool must_change_nodes(struct session *session, json_object *resources)
 static size_t warn_of_unseen(struct session *session, json_object *resources)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *node = json_at(resources, i);
+    json_each(resources, node) {
         if (!session_type_is(session, node, "is_node") || !is_unseen(session, json_get_string(node, "key")))
             continue;
         count++;

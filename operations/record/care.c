@@ -103,8 +103,7 @@ json_object *care_alerts(json_object *spec)
     json_object *monitoring = json_get_object(spec, "monitoring");
     json_object *wishes = json_get_bool(monitoring, "enabled", true) ? json_get_array(monitoring, "alerts") : NULL;
     AUTO_JSON json_object *alerts = json_object_new_array();
-    for (size_t i = 0; i < json_count(wishes); i++) {
-        json_object *wish = json_object_array_get_idx(wishes, i);
+    json_each(wishes, wish) {
         AUTO_JSON json_object *alert = json_object_new_object();
         if (!json_get_string(wish, "type")) /* the spec is a plugin's word */
             continue;
@@ -122,11 +121,11 @@ static int put_alerts(json_object *care, json_object *spec, json_object *provide
     AUTO_JSON json_object *alerts = care_alerts(spec);
     bool needs_metrics = false;
     int failed = !alerts;
-    for (size_t i = 0; i < json_count(alerts); i++) {
-        bool is_space = json_says(json_at(alerts, i), "type", "space"); /* no provider gets these: a status has them */
+    json_each(alerts, alert) {
+        bool is_space = json_says(alert, "type", "space"); /* no provider gets these: a status has them */
         needs_metrics |= !own && !is_space;
         if (is_space || !text_equals(own, "told"))
-            failed |= json_add(json_ensure_array(care, "alerts"), json_ref(json_at(alerts, i)));
+            failed |= json_add(json_ensure_array(care, "alerts"), json_ref(alert));
     }
     return failed || (needs_metrics && json_set_bool(care, "alerts_need_metrics", true));
 }

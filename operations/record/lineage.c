@@ -55,14 +55,12 @@ bool lineage_is_damaged(json_object *set, json_object *copy)
 static json_object *find_undisputed(json_object *set, json_object *copies)
 {
     json_object *current = NULL;
-    for (size_t i = 0; !current && i < json_count(copies); i++)
-        if (is_current(json_at(copies, i)) && lineage_of(json_at(copies, i)))
-            current = json_at(copies, i);
-    for (size_t i = 0; current && !json_get(set, "given_up") && i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each_while(copies, copy, !current)
+        if (is_current(copy) && lineage_of(copy))
+            current = copy;
+    json_each_while(copies, copy, current && !json_get(set, "given_up"))
         if (lineage_kind_of(current, copy) != COPY_OWN && (lineage_of(copy) || !is_backup_only(copy)))
             return NULL;
-    }
     return current;
 }
 
@@ -79,8 +77,7 @@ struct tally {
 static struct tally count(json_object *set, json_object *copies)
 {
     struct tally tally = { .highest = NO_REVISION, .common = NO_REVISION };
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy) {
         enum copy_kind kind = lineage_kind_of(set, copy);
         bool lacks = kind == COPY_NONE || kind == COPY_OTHER;
         tally.full += !is_backup_only(copy);
@@ -101,11 +98,9 @@ static int note_damage(json_object *set, json_object *copies)
 {
     AUTO_JSON json_object *damaged = json_object_new_array();
     int failed = damaged ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy)
         if (json_get_bool(copy, "damaged", lineage_is_damaged(set, copy)) && lineage_kind_of(set, copy) != COPY_NONE)
             failed |= json_add_string(damaged, json_get_string(copy, "node"));
-    }
     json_object_object_del(set, "damaged");
     return failed || !json_count(damaged) ? failed : json_set(set, "damaged", STEAL(damaged));
 }
@@ -135,9 +130,9 @@ static int note_successor(json_object *set, json_object *copies)
         json_object_object_del(set, "relapses");
         return 0;
     }
-    for (size_t i = 0; !current && i < json_count(copies); i++)
-        if (is_current(json_at(copies, i)) && lineage_kind_of(set, json_at(copies, i)) != COPY_UNKNOWN)
-            current = json_at(copies, i);
+    json_each_while(copies, copy, !current)
+        if (is_current(copy) && lineage_kind_of(set, copy) != COPY_UNKNOWN)
+            current = copy;
     if (!current)
         return 0;
     bool relapses = known && (lineage_kind_of(known, current) != COPY_OWN || revision_of(current) < revision_of(known));
@@ -173,12 +168,10 @@ static bool is_sound(json_object *set, json_object *copy)
 json_object *lineage_best(json_object *set, json_object *copies)
 {
     json_object *best = NULL;
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy)
         if (lineage_kind_of(set, copy) == COPY_OWN && is_sound(set, copy) &&
             (!best || revision_of(copy) > revision_of(best)))
             best = copy;
-    }
     return best;
 }
 
@@ -198,10 +191,8 @@ bool lineage_can_spare(json_object *set, json_object *copies, json_object *copy,
 {
     if (lineage_kind_of(set, copy) == COPY_NONE)
         return true;
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *other = json_at(copies, i);
+    json_each(copies, other)
         if (!json_get(leaving, json_get_string(other, "node")) && stands_in_for(set, other, copy))
             return true;
-    }
     return false;
 }

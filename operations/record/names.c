@@ -19,8 +19,8 @@ json_object *names_find(json_object *array, const char *name)
 int names_add(json_object *names, json_object *services)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(services); i++) {
-        const char *name = json_get_string(json_object_array_get_idx(services, i), "name");
+    json_each_while(services, service, !failed) {
+        const char *name = json_get_string(service, "name");
         failed = name ? json_set_bool(names, name, true) : 0;
     }
     return failed;
@@ -28,10 +28,9 @@ int names_add(json_object *names, json_object *services)
 
 int names_add_programs(json_object *names, json_object *spec)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *bootstrap = json_get_object(json_object_array_get_idx(nodes, i), "bootstrap");
+    json_each_while(json_get_array(spec, "nodes"), node, !failed) {
+        json_object *bootstrap = json_get_object(node, "bootstrap");
         failed = names_add(names, json_get_array(bootstrap, "services"));
     }
     return failed;
@@ -48,9 +47,7 @@ json_object *names_of_services(json_object *spec)
 json_object *names_of_hosts(json_object *record, const char *service)
 {
     AUTO_JSON json_object *names = json_object_new_array();
-    json_object *nodes = record_nodes(record);
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each(record_nodes(record), node) {
         json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
         if ((!service || names_find(services, service)) && json_add_string(names, json_get_string(node, "name")))
             return NULL;

@@ -169,9 +169,9 @@ static int collect_releases(struct store *store, const char *id, json_object *di
 {
     AUTO_JSON json_object *origins = store_release_origins(store, id, error);
     int failed = origins ? 0 : MEMORIES_FAILED;
-    for (size_t i = 0; !failed && i < json_count(origins); i++) {
+    json_each_while(origins, origin, !failed) {
         AUTO_JSON json_object *release = NULL;
-        failed = store_release_find(store, id, json_get_int(json_at(origins, i), "number", 0), &release, error);
+        failed = store_release_find(store, id, json_get_int(origin, "number", 0), &release, error);
         if (!failed && bundle_collect(record_config(release), digests))
             failed = error_no_memory(error);
     }

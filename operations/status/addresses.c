@@ -22,8 +22,8 @@ static bool rule_has_port(json_object *rule, int port)
 {
     json_object *ranges = json_get_array(rule, "ports");
     bool has_it = !json_count(ranges);
-    for (size_t i = 0; !has_it && i < json_count(ranges); i++) {
-        int first, last, found = sscanf(json_string_at(ranges, i), "%d-%d", &first, &last);
+    json_each_string_while(ranges, range, !has_it) {
+        int first, last, found = sscanf(range, "%d-%d", &first, &last);
         has_it = found > 0 && port >= first && port <= (found == 2 ? last : first);
     }
     return has_it && (json_says(rule, "protocol", "tcp") || json_says(rule, "protocol", "all"));
@@ -34,8 +34,7 @@ static bool rules_admit(json_object *rules, int port, const char *cidr)
     struct address_block client, source;
     if (address_parse(cidr, &client))
         return false;
-    for (size_t i = 0; i < json_count(rules); i++) {
-        json_object *rule = json_at(rules, i);
+    json_each(rules, rule) {
         json_object *sources = rule_has_port(rule, port) ? json_get_array(rule, "source_ranges") : NULL;
         for (size_t k = 0; k < json_count(sources); k++)
             if (!address_parse(json_string_at(sources, k), &source) && address_contains(&source, &client))
@@ -53,8 +52,8 @@ static json_object *rules_of(const struct session *session)
 static bool is_behind_login(const struct session *session, int port)
 {
     json_object *names = json_get(json_get(record_spec(session->record), "operators"), "rules");
-    for (size_t i = 0; session->tunnels && i < json_count(names); i++)
-        if (rule_has_port(json_find(rules_of(session), "name", json_string_at(names, i)), port))
+    json_each_string_while(names, name, session->tunnels)
+        if (rule_has_port(json_find(rules_of(session), "name", name), port))
             return true;
     return false;
 }
@@ -65,8 +64,8 @@ static bool is_let_in(const struct session *session, int port)
     json_object *rules = rules_of(session);
     json_object *operators = session->tunnels ? NULL : json_get_array(record_choices(session->record), "operators");
     bool are_admitted = json_count(operators);
-    for (size_t i = 0; are_admitted && i < json_count(operators); i++)
-        are_admitted = rules_admit(rules, port, json_string_at(operators, i));
+    json_each_string_while(operators, operator, are_admitted)
+        are_admitted = rules_admit(rules, port, operator);
     return are_admitted || !rules || rules_admit(rules, port, "0.0.0.0/0");
 }
 
@@ -75,17 +74,17 @@ static bool is_let_in(const struct session *session, int port)
 /* Before that its name may not exist, and resolvers would remember the failed look-up. */
 static bool balancer_is_ready(const struct session *session, json_object *resources)
 {
-    for (size_t i = 0; i < json_count(resources); i++)
-        if (session_type_is(session, json_at(resources, i), "is_balancer"))
-            return json_says(json_at(resources, i), "state", "ready");
+    json_each(resources, resource)
+        if (session_type_is(session, resource, "is_balancer"))
+            return json_says(resource, "state", "ready");
     return false;
 }
 
 /* Whether the provider's way to a node is not that of clients, as behind a jump host. */
 static bool is_indirect(json_object *resources)
 {
-    for (size_t i = 0; i < json_count(resources); i++)
-        if (json_get_bool(json_get(json_at(resources, i), "outputs"), "indirect", false))
+    json_each(resources, resource)
+        if (json_get_bool(json_get(resource, "outputs"), "indirect", false))
             return true;
     return false;
 }
@@ -161,13 +160,11 @@ static const char *sampled_host(json_object *port, size_t index, size_t size)
 
 int addresses_begin(struct site_probe *probe, json_object *ports)
 {
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *port = json_at(ports, i);
+    json_each(ports, port)
         for (size_t k = 0, size = json_get(port, "site") ? sample_size(ports, port) : 0; k < size; k++)
             if (site_probe_add(probe, json_get_string(port, "site"), sampled_host(port, k, size),
                                (int)json_get_int(port, "port", 0), json_get(port, "second")))
                 return MEMORIES_NO_MEMORY;
-    }
     site_probe_start(probe);
     return 0;
 }
@@ -257,8 +254,7 @@ json_object *addresses_check(struct session *session, json_object *ports, struct
     struct site_probe *probe = begun ? begun : &own;
     if (!begun && addresses_begin(probe, ports))
         return error_null(error);
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *port = json_at(ports, i);
+    json_each(ports, port) {
         for (size_t k = 0, size = json_get(port, "site") ? 0 : sample_size(ports, port); k < size; k++) {
             AUTO_FREE char *endpoint =
                 balancer_endpoint(NULL, sampled_host(port, k, size), (int)json_get_int(port, "port", 0));
@@ -273,8 +269,7 @@ json_object *addresses_check(struct session *session, json_object *ports, struct
     const struct memories_http_response *connections = responses.items, *visits = site_probe_await(probe);
     if (probe->count && !visits)
         return atomic_load(session->environment.cancel) && session_cancelled(session, error) ? NULL : error_null(error);
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *port = json_at(ports, i);
+    json_each(ports, port) {
         const struct memories_http_response **next = json_get(port, "site") ? &visits : &connections;
         size_t size = sample_size(ports, port);
         if (json_count(json_get(port, "hosts")) && add_check(session, checks, port, *next, size))

@@ -46,8 +46,8 @@ int alerts_put(json_object *status, json_object *raised)
 int alerts_put_space(json_object *status, json_object *rules, json_object *disk)
 {
     int failed = 0;
-    for (size_t i = 0; i < json_count(rules); i++) {
-        json_object *rule = json_at(rules, i), *value = json_get(disk, "used_percent");
+    json_each(rules, rule) {
+        json_object *value = json_get(disk, "used_percent");
         if (json_says(rule, "type", "space") &&
             json_object_get_double(value) > json_object_get_double(json_get(rule, "threshold")))
             failed |= json_set_all(rule, disk) || json_set(rule, "value", json_ref(value)) ||

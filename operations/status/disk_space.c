@@ -87,8 +87,7 @@ static size_t ask_others(struct session *session, json_object *resources, json_o
     struct child children[CHILDREN_AT_ONCE];
     AUTO_FREE struct child_result *results = calloc(CHILDREN_AT_ONCE, sizeof *results);
     size_t count = 0;
-    for (size_t i = 0; results && count < CHILDREN_AT_ONCE && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each_while(resources, resource, results && count < CHILDREN_AT_ONCE) {
         nodes[count] = json_get_string(resource, "node");
         if (!nodes[count] || !is_seen_running(resource) || told_by(session, resource) ||
             age_ms(kept, resource) < AGAIN_MS(session))
@@ -178,13 +177,11 @@ int disk_space_report(struct session *session, json_object *resources, json_obje
     if (measures && !json_get_bool(session->provider->description, "local_data", false) &&
         ask_others(session, resources, kept))
         warnings_write(session->context->state_dir, name, file, NULL); /* or else the nodes are asked sooner */
-    for (size_t i = 0; measures && !failed && i < json_count(resources); i++) {
-        const char *node = json_get_string(json_at(resources, i), "node");
-        failed = node &&
-                 add_disks(json_ensure_array(status, "space"), node, output_of(session, json_at(resources, i), kept));
+    json_each_while(resources, resource, measures && !failed) {
+        const char *node = json_get_string(resource, "node");
+        failed = node && add_disks(json_ensure_array(status, "space"), node, output_of(session, resource, kept));
     }
-    for (size_t i = 0; i < json_count(json_get(status, "space")); i++) {
-        json_object *disk = json_at(json_get(status, "space"), i);
+    json_each(json_get(status, "space"), disk) {
         if (json_get(disk, "low"))
             failed |= json_add(json_ensure_array(by_path, json_get_string(disk, "path")), json_ref(disk));
         failed |= alerts_put_space(status, rules, disk);

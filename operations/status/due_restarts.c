@@ -13,8 +13,7 @@
 static json_object *find_due(json_object *programs, json_object *members)
 {
     AUTO_JSON json_object *nodes = json_object_new_object();
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each(programs, program) {
         const char *node = json_get_string(program, "node");
         bool is_due =
             json_get_string(program, "restart_due") && !json_get(json_find(members, "name", node), "outdated");

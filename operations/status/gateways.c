@@ -43,15 +43,15 @@ static json_object *list_entries(const struct session *session, json_object *nam
 {
     AUTO_JSON json_object *list = json_object_new_array();
     int failed = !list;
-    for (size_t i = 0; !failed && i < json_count(names); i++) {
+    json_each_while(names, name, !failed) {
         json_object *entry = json_object_new_object();
-        failed = json_add(list, entry) || json_set(entry, "node", json_ref(json_object_array_get_idx(names, i))) ||
-                 json_set(entry, "address", NULL) || json_set(entry, "health", NULL) ||
-                 json_set(entry, "reason", NULL) || json_set_string(entry, "gateway", "down");
+        failed = json_add(list, entry) || json_set(entry, "node", json_ref(name)) || json_set(entry, "address", NULL) ||
+                 json_set(entry, "health", NULL) || json_set(entry, "reason", NULL) ||
+                 json_set_string(entry, "gateway", "down");
     }
     AUTO_JSON json_object *by_node = failed ? NULL : json_index(list, "node");
-    for (size_t i = 0; by_node && !failed && i < json_count(resources); i++)
-        failed = take_resource(session, by_node, json_object_array_get_idx(resources, i));
+    json_each_while(resources, resource, by_node && !failed)
+        failed = take_resource(session, by_node, resource);
     return failed || !by_node ? NULL : STEAL(list);
 }
 
@@ -107,8 +107,8 @@ json_object *gateways_ask(struct session *session, json_object *names, json_obje
     size_t count = 0;
     if (!entries || !questions)
         return error_null(error);
-    for (size_t i = 0; i < json_count(entries); i++) {
-        const char *address = json_get_string(json_at(entries, i), "address");
+    json_each(entries, entry) {
+        const char *address = json_get_string(entry, "address");
         if (address && !(questions[count++] = make_question(&arena, address, port)))
             return error_null(error);
     }
@@ -130,8 +130,7 @@ char *gateway_fault(json_object *entry)
     json_object *routes = json_get_array(entry, "routes");
     if (message && !json_says(entry, "gateway", "down"))
         return text_format("the gateway of %s says: %s", node, message);
-    for (size_t i = 0; i < json_count(routes); i++) {
-        json_object *route = json_object_array_get_idx(routes, i);
+    json_each(routes, route) {
         if (!json_get_int(route, "targets", 0) || json_get_int(route, "working", 0))
             continue;
         const char *site = json_get_string(route, "site");
@@ -163,9 +162,9 @@ static int add_port(const struct session *session, json_object *list, json_objec
                json_set_string(entry, "endpoint", json_string_at(urls, 0));
     }
     json_object *endpoints = json_set_new_array(entry, "endpoints");
-    for (size_t i = 0; !failed && i < json_count(hosts); i++) {
-        AUTO_FREE char *endpoint = balancer_endpoint(json_get_string(port, "scheme"), json_string_at(hosts, i),
-                                                     balancer_entrance_port(session, port));
+    json_each_string_while(hosts, host, !failed) {
+        AUTO_FREE char *endpoint =
+            balancer_endpoint(json_get_string(port, "scheme"), host, balancer_entrance_port(session, port));
         failed = !endpoint || json_add_string(endpoints, endpoint);
     }
     return failed ||
@@ -178,8 +177,8 @@ static int add_ports(const struct session *session, json_object *resources, json
     json_object *list = json_set_new_array(report, "ports");
     AUTO_JSON json_object *hosts = balancer_entrances(session, resources);
     int failed = !list || !hosts;
-    for (size_t i = 0; !failed && i < json_count(ports); i++)
-        failed = add_port(session, list, json_at(ports, i), hosts);
+    json_each_while(ports, port, !failed)
+        failed = add_port(session, list, port, hosts);
     return failed;
 }
 
@@ -215,8 +214,7 @@ static char *find_balancer_trouble(const struct session *session, json_object *r
 {
     if (balancer_is_provided(session) && !balancer_address(session, resources))
         return text_format("its load balancer does not exist; create it with: memories start %s", session->id);
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         bool is_balancer = session_type_is(session, resource, "is_balancer");
         if (is_balancer && json_says(resource, "state", "stopped"))
             return text_format("its load balancer is off; start it with: memories start %s", session->id);
@@ -232,8 +230,7 @@ static char *find_trouble(const struct session *session, json_object *resources,
 {
     char *trouble = find_balancer_trouble(session, resources);
     bool is_served = false;
-    for (size_t i = 0; !trouble && i < json_count(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each_while(entries, entry, !trouble) {
         trouble = gateway_fault(entry);
         trouble = trouble ? trouble : find_lapse(session, entry);
         is_served |= takes_requests(session, entry);
@@ -244,8 +241,7 @@ static char *find_trouble(const struct session *session, json_object *resources,
 /* A shipped gateway is a program of its node, and is restarted with that. Others are the topology's business. */
 static int blame_members(const struct session *session, json_object *entries, json_object *status)
 {
-    for (size_t i = 0; i < json_count(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each(entries, entry) {
         const char *node = json_get_string(entry, "node");
         if (!gateway_is_down(session, entry) ||
             !shipment_has_gateway(shipment_of(names_find(record_nodes(session->record), node))))

@@ -34,10 +34,10 @@ static int add_change(json_object *status, const char *id, const char *node, jso
 int host_changes_report(json_object *status, const char *id, json_object *programs)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(programs); i++) {
-        json_object *program = json_at(programs, i), *changes = json_get_array(program, "host_changes");
-        for (size_t k = 0; !failed && k < json_count(changes); k++)
-            failed = add_change(status, id, json_get_string(program, "node"), json_at(changes, k), changes);
+    json_each_while(programs, program, !failed) {
+        json_object *changes = json_get_array(program, "host_changes");
+        json_each_while(changes, change, !failed)
+            failed = add_change(status, id, json_get_string(program, "node"), change, changes);
         json_object_object_del(program, "host_changes");
     }
     return failed;

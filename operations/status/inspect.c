@@ -39,11 +39,9 @@ static unsigned depth_of(unsigned flags)
 static int doubt_cut_off(const struct session *session, json_object *resources)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each_while(resources, resource, !failed)
         if (session_is_cut_off(session, resource))
             failed = json_set_bool(resource, "unseen", true);
-    }
     return failed;
 }
 

@@ -79,7 +79,7 @@ int jobs_report(struct session *session, json_object *resources, json_object *st
     AUTO_FREE char *warning =
         problem ? text_format("the state of the jobs is unknown: %s", memories_error_message(problem)) : NULL;
     int failed = problem && verdict_warn(status, warning);
-    for (size_t i = 0; !failed && i < json_count(jobs); i++)
-        failed = add_job(status, json_at(jobs, i), json_get(told, json_get_string(json_at(jobs, i), "name")));
+    json_each_while(jobs, job, !failed)
+        failed = add_job(status, job, json_get(told, json_get_string(job, "name")));
     return failed ? error_no_memory(error) : 0;
 }

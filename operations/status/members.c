@@ -18,8 +18,7 @@ static bool is_unhealthy(json_object *member)
 static const char *trouble_of(json_object *programs)
 {
     size_t halted = 0, failed = 0, troubled = 0, waiting = 0, finished = 0;
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each(programs, program) {
         halted += json_says(program, "state", "halted") || json_get_bool(program, "stopped", false);
         failed += json_says(program, "state", "failed");
         troubled += program_is_in_trouble(program);
@@ -35,8 +34,8 @@ static const char *trouble_of(json_object *programs)
 
 static bool has_young(json_object *programs)
 {
-    for (size_t i = 0; i < json_count(programs); i++) {
-        int64_t up_ms = json_get_int(json_object_array_get_idx(programs, i), "up_ms", -1);
+    json_each(programs, program) {
+        int64_t up_ms = json_get_int(program, "up_ms", -1);
         if (up_ms >= 0 && up_ms < PROGRAM_STARTING_MS)
             return true;
     }
@@ -59,13 +58,11 @@ int members_add_programs(json_object *status, json_object *programs)
     json_object *members = json_get_array(status, "members");
     AUTO_JSON json_object *by_node = json_object_new_object();
     int failed = by_node ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each_while(programs, program, !failed) {
         const char *node = json_get_string(program, "node");
         failed = node ? json_add(json_ensure_array(by_node, node), json_ref(program)) : 0;
     }
-    for (size_t i = 0; !failed && i < json_count(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i);
+    json_each_while(members, member, !failed) {
         const char *name = json_get_string(member, "name");
         json_object *own = name && is_unhealthy(member) ? json_get(by_node, name) : NULL;
         failed = own ? add_programs(member, own) : 0;
@@ -93,8 +90,7 @@ int members_doubt(const struct session *session, json_object *resources, json_ob
     AUTO_JSON json_object *by_name = json_index(json_get_array(status, "members"), "name");
     AUTO_JSON json_object *unseen = json_object_new_array();
     int failed = !by_name || !unseen;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, !failed) {
         const char *name = json_get_string(resource, "node");
         if (name && json_get_bool(resource, "unseen", false) && session_type_is(session, resource, "is_node") &&
             !json_get_bool(json_get(by_name, name), "bootstrapped", false))
@@ -135,8 +131,7 @@ static int tell_missing(const struct session *session, json_object *status, cons
 static json_object *find_present(const struct session *session, json_object *resources, json_object *members)
 {
     AUTO_JSON json_object *present = json_index(members, "name");
-    for (size_t i = 0; present && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, present) {
         const char *name = json_get_string(resource, "node");
         if (name && session_type_is(session, resource, "is_node") && json_set_bool(present, name, true))
             return NULL;
@@ -154,8 +149,7 @@ int members_add_missing(const struct session *session, json_object *resources, j
         return MEMORIES_NO_MEMORY;
     const char *first = NULL;
     size_t count = 0;
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each(nodes, node) {
         if (json_get(present, json_get_string(node, "name")))
             continue;
         if (add_missing(members, node))
@@ -201,8 +195,7 @@ int members_add_states(const struct session *session, json_object *resources, js
     AUTO_JSON json_object *by_name = json_index(json_get_array(status, "members"), "name");
     json_object *gateways = json_get_array(json_get(status, "load_balancer"), "members");
     int failed = by_name ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, !failed) {
         const char *name = json_get_string(resource, "node");
         json_object *member = name && session_type_is(session, resource, "is_node") ? json_get(by_name, name) : NULL;
         if (member)
@@ -212,9 +205,7 @@ int members_add_states(const struct session *session, json_object *resources, js
         else if (resource_hang(resource))
             failed = json_add_string(json_ensure_array(status, "hung"), json_get_string(resource, "key"));
     }
-    for (size_t i = 0; !failed && i < json_count(gateways); i++) {
-        json_object *gateway = json_object_array_get_idx(gateways, i);
+    json_each_while(gateways, gateway, !failed)
         failed = add_gateway(json_get(by_name, json_get_string(gateway, "node")), gateway);
-    }
     return failed;
 }

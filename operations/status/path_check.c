@@ -22,8 +22,8 @@ static json_object *enter(json_object *node, json_object *words, void *session, 
 static bool seems_hung(json_object *member, json_object *programs)
 {
     const char *name = json_get_string(member, "name");
-    for (size_t i = 0; i < json_count(programs); i++)
-        if (json_says(json_at(programs, i), "node", name) && program_is_in_trouble(json_at(programs, i)))
+    json_each(programs, program)
+        if (json_says(program, "node", name) && program_is_in_trouble(program))
             return false;
     return !json_get_bool(member, "healthy", true) && !json_get(member, "reached") && json_find(programs, "node", name);
 }
@@ -31,11 +31,9 @@ static bool seems_hung(json_object *member, json_object *programs)
 int path_check(struct session *session, json_object *resources, json_object *programs, json_object *status)
 {
     AUTO_JSON json_object *suspects = json_object_new_object();
-    for (size_t i = 0; i < json_count(json_get(status, "members")); i++) {
-        json_object *member = json_at(json_get(status, "members"), i);
+    json_each(json_get(status, "members"), member)
         if (seems_hung(member, programs) && json_set(suspects, json_get_string(member, "name"), json_ref(member)))
             return MEMORIES_NO_MEMORY;
-    }
     /* With tunnels the check was made on the node already, and without a network there is no path. */
     bool is_near = session->tunnels || json_get_bool(session->provider->description, "cheap_read", false);
     if (is_near || !json_first_entry(suspects))
@@ -50,10 +48,9 @@ int path_check(struct session *session, json_object *resources, json_object *pro
     session->environment.router = NULL;
     session->environment.admission = admission;
     const char *advice = session->admission.advice ? session->admission.advice : "see network.security.rules";
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_at(nodes, i), "name");
-        AUTO_FREE char *problem =
-            tunnels_problem(tunnels, json_get_string(json_get(json_at(nodes, i), "outputs"), "address"));
+    json_each_while(nodes, node, !failed) {
+        const char *name = json_get_string(node, "name");
+        AUTO_FREE char *problem = tunnels_problem(tunnels, json_get_string(json_get(node, "outputs"), "address"));
         if (!problem && !json_get_bool(json_find(json_get(inside, "members"), "name", name), "healthy", false))
             continue;
         AUTO_FREE char *why =

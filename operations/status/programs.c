@@ -60,13 +60,11 @@ bool programs_all_run(struct session *session, json_object *resources)
 {
     AUTO_JSON json_object *programs = programs_ask(session, resources, 0, NULL);
     AUTO_JSON json_object *by_node = json_index(programs, "node");
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each(programs, program)
         if (program_is_in_trouble(program) || !json_says(program, "state", "running"))
             return false;
-    }
-    for (size_t i = 0; i < json_count(resources); i++) {
-        const char *node = json_get_string(json_object_array_get_idx(resources, i), "node");
+    json_each(resources, resource) {
+        const char *node = json_get_string(resource, "node");
         if (node && !json_get(by_node, node))
             return false;
     }
@@ -118,11 +116,9 @@ char *program_describe(json_object *program, bool with_count)
 static json_object *find_all(json_object *programs, bool (*is_wanted)(json_object *program))
 {
     AUTO_JSON json_object *found = json_object_new_array();
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each(programs, program)
         if (is_wanted(program) && json_add(found, json_ref(program)))
             return NULL;
-    }
     return STEAL(found);
 }
 
@@ -141,13 +137,11 @@ static int add_last_lines(struct session *session, json_object *resources, json_
     AUTO_JSON json_object *answers = json_count(asked) ? programs_ask(session, asked, LINES_SHOWN, NULL) : NULL;
     for (size_t i = 0; i < json_count(programs) && i < SHOWN_MAX; i++) {
         json_object *program = json_object_array_get_idx(programs, i);
-        for (size_t j = 0; j < json_count(answers); j++) {
-            json_object *answer = json_object_array_get_idx(answers, j);
+        json_each(answers, answer)
             if (json_equal(json_get(answer, "node"), json_get(program, "node")) &&
                 json_equal(json_get(answer, "name"), json_get(program, "name")) &&
                 json_set_string(program, "last_lines", json_get_string(answer, "last_lines")))
                 return MEMORIES_NO_MEMORY;
-        }
     }
     return 0;
 }
@@ -171,11 +165,11 @@ static json_object *signs_for(const struct session *session, json_object *progra
 static int mark_damaged(const struct session *session, json_object *programs)
 {
     int failed = 0;
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_at(programs, i), *signs = signs_for(session, program);
+    json_each(programs, program) {
+        json_object *signs = signs_for(session, program);
         const char *lines = json_get_string(program, "last_lines");
-        for (size_t k = 0; lines && k < json_count(signs); k++)
-            failed |= strstr(lines, json_string_at(signs, k)) ? json_set_bool(program, "damaged", true) : 0;
+        json_each_string_while(signs, sign, lines)
+            failed |= strstr(lines, sign) ? json_set_bool(program, "damaged", true) : 0;
     }
     return failed;
 }
@@ -203,9 +197,7 @@ static int blame_members(json_object *status, json_object *troubled)
         if (json_set(by_node, json_get_string(program, "node"), json_ref(program)))
             return MEMORIES_NO_MEMORY;
     }
-    json_object *members = json_get_array(status, "members");
-    for (size_t i = 0; i < json_count(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i);
+    json_each(json_get_array(status, "members"), member) {
         const char *name = json_get_string(member, "name");
         json_object *program = name ? json_get(by_node, name) : NULL;
         AUTO_FREE char *why = program ? program_describe(program, true) : NULL;

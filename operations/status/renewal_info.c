@@ -139,9 +139,9 @@ void renewal_info_follow(struct session *session, json_object *items, int64_t no
     AUTO_FREE char *text = path && json_count(items) ? file_read(path, BYTES_MAX, NULL, NULL) : NULL;
     AUTO_JSON json_object *former = text ? json_parse(text, "", NULL) : NULL, *answers = json_object_new_object(),
                           *due = json_object_new_object(), *urls = json_object_new_object();
-    for (size_t i = 0; i < json_count(items); i++) {
-        const char *id = json_get_string(json_at(items, i), "id");
-        if (!id || !*id || json_get(answers, id) || json_get_int(json_at(items, i), "not_after", 0) <= now)
+    json_each(items, item) {
+        const char *id = json_get_string(item, "id");
+        if (!id || !*id || json_get(answers, id) || json_get_int(item, "not_after", 0) <= now)
             continue;
         json_object *answer = json_set_new_object(answers, id);
         json_set_all(answer, json_get(former, id));
@@ -155,12 +155,12 @@ void renewal_info_follow(struct session *session, json_object *items, int64_t no
         if (next)
             file_write(path, next, strlen(next), 0600, false, NULL);
     }
-    for (size_t i = 0; i < json_count(items); i++) {
-        const char *id = json_get_string(json_at(items, i), "id");
+    json_each(items, item) {
+        const char *id = json_get_string(item, "id");
         json_object *answer = id ? json_get(answers, id) : NULL;
-        json_set_bool(json_at(items, i), "is_unwanted", json_get_int(answer, "end", INT64_MAX) <= now);
+        json_set_bool(item, "is_unwanted", json_get_int(answer, "end", INT64_MAX) <= now);
         if (answer)
-            advise(session, json_at(items, i), answer, urls);
+            advise(session, item, answer, urls);
     }
     AUTO_RESPONSES struct http_responses responses = { 0 };
     send_all(session, urls, NULL, &responses);

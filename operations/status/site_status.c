@@ -125,16 +125,15 @@ static int add_site(json_object *status, json_object *site, json_object *items, 
     json_object *entries = json_set_new_array(entry, "by_name");
     const char *path = json_get_string(site, "path");
     struct finding whole = { 0 };
-    for (size_t i = 0; i < json_count(names); i++) {
+    json_each_string(names, name) {
         struct finding finding = { 0 };
-        for (size_t k = 0; k < json_count(items); k++)
-            if (json_has_string(json_get_array(json_at(items, k), "names"), json_string_at(names, i))) {
-                consider(&finding, json_at(items, k));
-                consider(&whole, json_at(items, k));
+        json_each(items, item)
+            if (json_has_string(json_get_array(item, "names"), name)) {
+                consider(&finding, item);
+                consider(&whole, item);
             }
         json_object *of_name = json_add_new_object(entries);
-        if (fill_entry(of_name, json_string_at(names, i), path, &finding, now_ms) ||
-            warn(status, entries, of_name, &finding, now_ms))
+        if (fill_entry(of_name, name, path, &finding, now_ms) || warn(status, entries, of_name, &finding, now_ms))
             return MEMORIES_NO_MEMORY;
     }
     return fill_entry(entry, json_string_at(names, 0), path, &whole, now_ms) ||
@@ -146,8 +145,8 @@ static int add_site(json_object *status, json_object *site, json_object *items, 
 
 int site_status_report(json_object *sites, json_object *items, int64_t now_ms, json_object *status)
 {
-    for (size_t i = 0; i < json_count(sites); i++)
-        if (add_site(status, json_at(sites, i), items, now_ms))
+    json_each(sites, site)
+        if (add_site(status, site, items, now_ms))
             return MEMORIES_NO_MEMORY;
     return 0;
 }
@@ -156,10 +155,10 @@ json_object *site_status_take_items(json_object *gateways)
 {
     static const char *const of_gateway[] = { "node", "address", NULL };
     AUTO_JSON json_object *items = json_object_new_array();
-    for (size_t i = 0; i < json_count(gateways); i++) {
-        json_object *gateway = json_at(gateways, i), *certificates = json_get_array(gateway, "certificates");
-        for (size_t k = 0; k < json_count(certificates); k++) {
-            json_object *certificate = json_at(certificates, k), *each = json_get_array(certificate, "by_name");
+    json_each(gateways, gateway) {
+        json_object *certificates = json_get_array(gateway, "certificates");
+        json_each(certificates, certificate) {
+            json_object *each = json_get_array(certificate, "by_name");
             for (size_t n = 0; n < (each ? json_count(each) : 1); n++) {
                 json_object *item = each ? json_at(each, n) : certificate;
                 if (json_get(item, "names") &&

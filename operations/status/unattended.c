@@ -66,9 +66,9 @@ static int report_backup(const struct session *session, json_object *status)
     AUTO_JSON json_object *entries = store_audit_last_backup(session->store, session->id, NULL);
     const char *at = json_get_string(json_at(entries, 0), "at");
     int failed = at && json_set_string(status, "last_backup", at);
-    for (size_t i = 0; i < json_count(entries); i++) {
+    json_each(entries, entry) {
         /* A path may be another machine's, and the agent may have renamed the file since. */
-        const char *file = json_get_string(json_get(json_at(entries, i), "detail"), "file");
+        const char *file = json_get_string(json_get(entry, "detail"), "file");
         failed |= file && path_is_url(file) && json_set_string(status, "last_backup_url", file);
     }
     return failed;

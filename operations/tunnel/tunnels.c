@@ -162,10 +162,9 @@ static int take_redirects(struct tunnels *tunnels, json_object *redirects)
     json_object_put(tunnels->redirects);
     tunnels->redirects = json_object_new_object();
     int failed = 0;
-    for (size_t i = 0; i < json_count(redirects); i++)
-        failed |=
-            json_set_int(tunnels->redirects, port_text((int)json_get_int(json_at(redirects, i), "port", 0)).digits,
-                         json_get_int(json_at(redirects, i), "to", 0));
+    json_each(redirects, redirect)
+        failed |= json_set_int(tunnels->redirects, port_text((int)json_get_int(redirect, "port", 0)).digits,
+                               json_get_int(redirect, "to", 0));
     return failed;
 }
 
@@ -196,10 +195,10 @@ int tunnels_learn(struct tunnels *tunnels, json_object *nodes, json_object *redi
     pthread_mutex_lock(&tunnels->lock);
     int failed = take_redirects(tunnels, redirects);
     AUTO_JSON json_object *taken = json_object_new_object();
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        const char *address = json_get_string(json_get(json_at(nodes, i), "outputs"), "address");
+    json_each_while(nodes, node, !failed) {
+        const char *address = json_get_string(json_get(node, "outputs"), "address");
         if (address && !json_get(taken, address))
-            failed = json_set_bool(taken, address, true) || take_node(tunnels, json_at(nodes, i));
+            failed = json_set_bool(taken, address, true) || take_node(tunnels, node);
     }
     pthread_mutex_unlock(&tunnels->lock);
     return failed;

@@ -170,8 +170,7 @@ int server_add_environment(struct memories_call *call, json_object *spec, const 
         authority = only_site(spec);
     const char *url = authority ? plugin_format(call, "https://%s", authority) : NULL;
     int failed = (authority && !url) || json_set_string(environment, "MEMORIES_SERVER_URL", url);
-    for (size_t i = 0; !failed && i < json_count(tokens); i++) {
-        const char *name = json_string_at(tokens, i);
+    json_each_string_while(tokens, name, !failed) {
         const char *variable = variable_of(call, name), *reference = plugin_format(call, "secret:token/%s", name);
         if (!server_token_is_internal(name))
             failed = !variable || !reference || json_set_string(environment, variable, reference);

@@ -140,9 +140,9 @@ static void add_worker(struct addition *addition)
                    plugin_format(spec->call, "%" PRId64, worker_memory_mib(spec)));
     if (is_on_this_machine(spec))
         SPEC_ADD_WORDS(spec, json_get(worker, "command"), "--plain");
-    for (size_t i = 0; i < json_count(sources); i++)
-        if (json_get(json_at(sources, i), "path"))
-            add_tree(addition, json_get_string(json_at(sources, i), "path"));
+    json_each(sources, source)
+        if (json_get(source, "path"))
+            add_tree(addition, json_get_string(source, "path"));
     add_file(spec, addition->files, PLACE "settings.json", worker_settings(spec, &addition->places));
     add_file(spec, addition->files, PLACE "token", WORKER_TOKEN);
     add_keys(addition, worker);

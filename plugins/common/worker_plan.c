@@ -266,6 +266,6 @@ void worker_add_model_arguments(struct spec *spec, const struct worker_places *p
         SPEC_ADD_WORDS(spec, command, "--ctx-size", CHAT_TOKENS);
     if (json_get(json_get_object(spec->request, "without_pooling"), json_get_string(model, "file")))
         SPEC_ADD_WORDS(spec, command, "--pooling", "mean");
-    for (size_t i = 0; i < json_count(arguments); i++)
-        SPEC_ADD_WORDS(spec, command, literal(spec, places, json_string_at(arguments, i)));
+    json_each_string(arguments, argument)
+        SPEC_ADD_WORDS(spec, command, literal(spec, places, argument));
 }

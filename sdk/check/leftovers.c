@@ -24,8 +24,7 @@ static bool remove_round(struct check *check, void *instance, const char *deploy
     AUTO_JSON json_object *answer = request ? check_ask(check, "discover", instance, request) : NULL;
     json_object *resources = json_get_array(answer, "resources");
     *left = json_count(resources);
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         AUTO_FREE char *outputs = json_text(json_get(resource, "outputs"));
         struct memories_operation operation = { .size = sizeof operation,
                                                 .generation = 1,

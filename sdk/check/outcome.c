@@ -155,8 +155,7 @@ int outcome_read(struct outcome *outcome, struct child_end *end, uint32_t timeou
 static int complete_failures(const struct outcome *outcome, const char *rule)
 {
     int failed = 0;
-    for (size_t i = 0; i < json_count(outcome->findings); i++) {
-        json_object *finding = json_at(outcome->findings, i);
+    json_each(outcome->findings, finding) {
         if (!json_says(finding, "severity", "failure"))
             continue;
         if (!json_get(finding, "rule"))

@@ -28,8 +28,7 @@ struct occurrence {
 static struct occurrence find_closest(const struct outcome *outcomes, size_t count, struct occurrence best)
 {
     for (const struct outcome *outcome = outcomes; outcome < outcomes + count; outcome++)
-        for (size_t i = 0; i < json_count(outcome->findings); i++) {
-            json_object *failure = json_at(outcome->findings, i);
+        json_each(outcome->findings, failure) {
             if (is_same(failure, best.failure) &&
                 closeness(outcome->check_case, failure) > closeness(best.check_case, best.failure))
                 best = (struct occurrence){ outcome->check_case, failure };

@@ -53,12 +53,10 @@ static json_object *choices_for(json_object *spec)
 /* Any variable of a service may be a secret, and later requests have them all in their spec. */
 static int add_secret_variables(json_object *spec)
 {
-    json_object *nodes = json_get(spec, "nodes");
     int failed = 0;
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *services = json_get(json_get(json_at(nodes, i), "bootstrap"), "services");
-        for (size_t n = 0; n < json_count(services); n++) {
-            json_object *service = json_at(services, n), *variables = json_get(service, "environment");
+    json_each(json_get(spec, "nodes"), node) {
+        json_each(json_get(json_get(node, "bootstrap"), "services"), service) {
+            json_object *variables = json_get(service, "environment");
             failed |= json_set_string(variables ? variables : json_set_new_object(service, "environment"),
                                       "CHECK_PASSWORD", CHECK_CANARY);
         }
@@ -103,9 +101,8 @@ static bool plan(struct scene *scene)
 /* Changes the bootstrap of each node, because every provider uses it. */
 static int change_nodes(json_object *spec, unsigned number)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *bootstrap = json_get_object(json_object_array_get_idx(nodes, i), "bootstrap");
+    json_each(json_get_array(spec, "nodes"), node) {
+        json_object *bootstrap = json_get_object(node, "bootstrap");
         json_object *files = json_get_array(bootstrap, "files"), *file = json_object_new_object();
         char content[32];
         snprintf(content, sizeof content, "number %u", number);

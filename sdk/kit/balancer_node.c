@@ -52,8 +52,8 @@ void balancer_introduce_peers(struct spec *spec)
     for (size_t i = 0; i < json_count(members) && i < PEERS_MAX; i++)
         SPEC_ADD_WORDS(spec, peers, plugin_format(spec->call, "%%{%s}:%d", json_string_at(members, i), port));
     bool has_any = false;
-    for (size_t i = 0; i < json_count(spec->nodes); i++)
-        has_any |= set_peers(spec, json_at(spec->nodes, i), peers);
+    json_each(spec->nodes, node)
+        has_any |= set_peers(spec, node, peers);
     if (has_any)
         spec_open(spec, &(struct spec_opening){ "memories-gateway-peers", "tcp", "network", &port, 1 });
 }

@@ -7,8 +7,7 @@
 json_object *balancer_port_to(json_object *spec, int port)
 {
     json_object *ports = json_get_array(json_get(spec, "load_balancer"), "ports"), *found = NULL;
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *entry = json_at(ports, i);
+    json_each(ports, entry) {
         if (json_get_int(entry, "to", 0) != port)
             continue;
         if (text_equals(json_get_string(entry, "scheme"), "https"))
@@ -53,9 +52,9 @@ const char *balancer_authority(struct memories_call *call, json_object *request,
         return NULL;
     if (balancer)
         return plugin_format(call, "%s:%d", balancer, (int)json_get_int(entry, "port", 0));
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *authority = gateway_authority(call, request, json_at(nodes, i), entry);
-        if (authority && !json_get_bool(json_at(nodes, i), "unseen", false))
+    json_each(nodes, node) {
+        const char *authority = gateway_authority(call, request, node, entry);
+        if (authority && !json_get_bool(node, "unseen", false))
             return authority;
         unseen = unseen ? unseen : authority;
     }
@@ -74,8 +73,8 @@ static int add_site(struct memories_call *call, json_object *endpoints, json_obj
     json_object *names = json_get_array(site, "names");
     const char *path = json_get_string(site, "path");
     int failed = 0;
-    for (size_t i = 0; i < json_count(names); i++) {
-        const char *url = plugin_format(call, "https://%s%s", json_string_at(names, i), path ? path : "");
+    json_each_string(names, name) {
+        const char *url = plugin_format(call, "https://%s%s", name, path ? path : "");
         failed |= !url || json_add_string(endpoints, url);
     }
     return failed;
@@ -84,18 +83,16 @@ static int add_site(struct memories_call *call, json_object *endpoints, json_obj
 int balancer_add_endpoints(struct memories_call *call, json_object *request, json_object *endpoints)
 {
     json_object *ports = planned(request, "ports"), *nodes = json_get_array(request, "nodes");
-    json_object *sites = planned(request, "sites");
     int failed = 0;
-    for (size_t i = 0; i < json_count(sites); i++)
-        failed |= add_site(call, endpoints, json_at(sites, i));
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *entry = json_at(ports, i);
+    json_each(planned(request, "sites"), site)
+        failed |= add_site(call, endpoints, site);
+    json_each(ports, entry) {
         if (json_get_bool(entry, "sites", false))
             continue;
         if (!is_direct(request))
             failed |= add_endpoint(call, endpoints, entry, balancer_authority(call, request, entry));
-        for (size_t k = 0; is_direct(request) && k < json_count(nodes); k++)
-            failed |= add_endpoint(call, endpoints, entry, gateway_authority(call, request, json_at(nodes, k), entry));
+        json_each_while(nodes, node, is_direct(request))
+            failed |= add_endpoint(call, endpoints, entry, gateway_authority(call, request, node, entry));
     }
     return failed;
 }

@@ -24,8 +24,8 @@ static json_object *asked_of(const struct spec *spec)
 
 static bool is_covered(json_object *certificates, const char *name)
 {
-    for (size_t i = 0; i < json_count(certificates); i++)
-        if (json_has_string(json_get(json_at(certificates, i), "names"), name))
+    json_each(certificates, certificate)
+        if (json_has_string(json_get(certificate, "names"), name))
             return true;
     return false;
 }
@@ -55,11 +55,11 @@ static void add_certificate(struct spec *spec, json_object *certificates, json_o
 static void add_certificates(struct spec *spec, json_object *certificates)
 {
     json_object *sites = sites_of(spec->document);
-    for (size_t i = 0; i < json_count(sites); i++)
-        if (!json_get(json_at(sites, i), "path"))
-            add_certificate(spec, certificates, json_at(sites, i));
-    for (size_t i = 0; i < json_count(sites); i++)
-        add_certificate(spec, certificates, json_at(sites, i));
+    json_each(sites, site)
+        if (!json_get(site, "path"))
+            add_certificate(spec, certificates, site);
+    json_each(sites, site)
+        add_certificate(spec, certificates, site);
 }
 
 /* ---- The authority ---- */
@@ -92,9 +92,9 @@ static int32_t check_reach(struct spec *spec)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.network.public_ip",
                            "give the nodes public addresses, or add config.network.load_balancer" OTHERWISE,
                            "a public certificate authority can't reach nodes without public addresses");
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_get_int(json_at(ports, i), "port", 0) == SITE_HTTP_PORT &&
-            !json_has_string(json_get(json_at(ports, i), "source_ranges"), SPEC_ANYWHERE))
+    json_each(ports, port)
+        if (json_get_int(port, "port", 0) == SITE_HTTP_PORT &&
+            !json_has_string(json_get(port, "source_ranges"), SPEC_ANYWHERE))
             return plugin_fail(
                 spec->call, MEMORIES_INVALID, "config.network.security.rules",
                 "open port 80, which only answers the authority and redirects, to " SPEC_ANYWHERE OTHERWISE,
@@ -104,12 +104,11 @@ static int32_t check_reach(struct spec *spec)
 
 static int32_t check_names(struct spec *spec, json_object *names)
 {
-    for (size_t i = 0; i < json_count(names); i++)
-        if (!strchr(json_string_at(names, i), '.'))
+    json_each_string(names, name)
+        if (!strchr(name, '.'))
             return plugin_fail(spec->call, MEMORIES_INVALID, sites_where(spec),
                                "write the whole name, such as shop.example.org" OTHERWISE,
-                               "a public certificate authority takes no name without a dot, such as \"%s\"",
-                               json_string_at(names, i));
+                               "a public certificate authority takes no name without a dot, such as \"%s\"", name);
     return MEMORIES_OK;
 }
 
@@ -133,8 +132,8 @@ static int32_t check(struct spec *spec, json_object *certificates)
     if (!is_public(spec))
         return MEMORIES_OK;
     int32_t code = check_reach(spec);
-    for (size_t i = 0; !code && i < json_count(certificates); i++)
-        code = check_names(spec, json_get(json_at(certificates, i), "names"));
+    json_each_while(certificates, certificate, !code)
+        code = check_names(spec, json_get(certificate, "names"));
     return code;
 }
 
@@ -212,8 +211,8 @@ int32_t sites_add_orders(struct balancer_setup *plan, struct spec *spec, const s
     add_authority(spec, acme);
     add_account(plan, spec, options, acme, json_string_at(json_get(json_at(certificates, 0), "names"), 0));
     spec->failed |= !json_set_new_array(acme, "peers");
-    for (size_t i = 0; i < json_count(certificates); i++)
-        add_order(plan, spec, options, acme, json_at(certificates, i));
+    json_each(certificates, certificate)
+        add_order(plan, spec, options, acme, certificate);
     tell_terms(spec);
     return MEMORIES_OK;
 }

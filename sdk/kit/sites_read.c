@@ -153,15 +153,14 @@ static json_object *find_site(struct spec *spec, const char *name, const char *p
 {
     json_object *sites = sites_of(spec->document), *found = NULL;
     bool is_listed = false;
-    for (size_t i = 0; i < json_count(sites); i++)
-        is_listed |= json_has_string(json_get(json_at(sites, i), "names"), name);
+    json_each(sites, site)
+        is_listed |= json_has_string(json_get(site, "names"), name);
     spec->failed |= !is_listed && !(name = plugin_format(spec->call, "*%s", name + strcspn(name, ".")));
     const char *found_rest = path; /* what follows the path of the site that was found */
-    for (size_t i = 0; name && i < json_count(sites); i++) {
-        const char *own = json_get_string(json_at(sites, i), "path"), *rest = own ? text_after(path, own) : path;
-        if (rest && (!*rest || *rest == '/') && rest >= found_rest &&
-            json_has_string(json_get(json_at(sites, i), "names"), name)) {
-            found = json_at(sites, i);
+    json_each_while(sites, site, name) {
+        const char *own = json_get_string(site, "path"), *rest = own ? text_after(path, own) : path;
+        if (rest && (!*rest || *rest == '/') && rest >= found_rest && json_has_string(json_get(site, "names"), name)) {
+            found = site;
             found_rest = rest;
         }
     }

@@ -7,9 +7,9 @@
 static const char *host_of(struct spec *spec, json_object *site)
 {
     json_object *names = json_get_array(site, "names");
-    for (size_t i = 0; i < json_count(names); i++)
-        if (*json_string_at(names, i) != '*')
-            return json_string_at(names, i);
+    json_each_string(names, name)
+        if (*name != '*')
+            return name;
     const char *host = plugin_format(spec->call, "www%s", json_string_at(names, 0) + 1);
     spec->failed |= !host;
     return host;

@@ -101,9 +101,8 @@ static bool is_inside(const char *cidr, const char *source)
 
 static bool admits_from_outside(json_object *rule, const char *cidr)
 {
-    json_object *sources = json_get_array(rule, "source_ranges");
-    for (size_t i = 0; i < json_count(sources); i++)
-        if (!is_inside(cidr, json_string_at(sources, i)))
+    json_each_string(json_get_array(rule, "source_ranges"), source)
+        if (!is_inside(cidr, source))
             return true;
     return false;
 }
@@ -126,9 +125,8 @@ static bool rule_decides(json_object *rule, const char *cidr, const char *wanted
 
 static bool rules_decide(json_object *network, const char *protocol, int port)
 {
-    json_object *rules = json_get_array(json_get_object(network, "security"), "rules");
-    for (size_t i = 0; i < json_count(rules); i++)
-        if (rule_decides(json_at(rules, i), json_get_string(network, "cidr"), protocol, port))
+    json_each(json_get_array(json_get_object(network, "security"), "rules"), rule)
+        if (rule_decides(rule, json_get_string(network, "cidr"), protocol, port))
             return true;
     return false;
 }
@@ -241,9 +239,8 @@ void spec_add_rule(struct spec *spec, const char *name, const int *ports, size_t
 bool spec_add_sources(struct spec *spec, json_object *sources, int port)
 {
     json_object *network = json_get_object(spec->config, "network");
-    json_object *rules = json_get_array(json_get_object(network, "security"), "rules");
-    for (size_t i = 0; i < json_count(rules); i++) {
-        json_object *rule = json_at(rules, i), *named = json_get_array(rule, "source_ranges");
+    json_each(json_get_array(json_get_object(network, "security"), "rules"), rule) {
+        json_object *named = json_get_array(rule, "source_ranges");
         if (!rule_decides(rule, json_get_string(network, "cidr"), "tcp", port))
             continue;
         for (size_t k = 0; k < json_count(named); k++)

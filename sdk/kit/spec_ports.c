@@ -13,10 +13,9 @@ static bool shares_hosts(const struct spec *spec)
 static json_object *ensure_listener(struct spec *spec, const char *protocol, int port)
 {
     json_object *listeners = json_ensure_array(spec->document, "listeners");
-    for (size_t i = 0; i < json_count(listeners); i++)
-        if (json_get_int(json_at(listeners, i), "port", 0) == port &&
-            json_says(json_at(listeners, i), "protocol", protocol))
-            return json_at(listeners, i);
+    json_each(listeners, listener)
+        if (json_get_int(listener, "port", 0) == port && json_says(listener, "protocol", protocol))
+            return listener;
     json_object *listener = json_add_new_object(listeners);
     spec->failed |= json_set_int(listener, "port", port) || json_set_string(listener, "protocol", protocol) ||
                     json_set_string(listener, "access", "host");

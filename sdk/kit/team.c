@@ -23,12 +23,10 @@ static int put_machine(json_object *team, const char *name, json_object *blocks,
 static int put_former(json_object *team, json_object *operators, json_object *own, int64_t now_s)
 {
     AUTO_JSON json_object *blocks = json_object_new_array();
-    for (size_t i = 0; i < json_count(operators); i++) {
-        const char *block = json_string_at(operators, i);
+    json_each_string(operators, block)
         if (!strchr(block, ':') && text_equals(strchr(block, '/'), "/32") && !json_has_string(own, block) &&
             json_add_string(blocks, block))
             return -1;
-    }
     return json_count(blocks) ? put_machine(team, FORMER, blocks, now_s + FORMER_S) : 0;
 }
 

@@ -46,8 +46,7 @@ static int print_slots(json_object *slots)
         table_print(table, -1);
         return 0;
     }
-    for (size_t i = 0; i < json_count(slots); i++) {
-        json_object *slot = json_object_array_get_idx(slots, i);
+    json_each(slots, slot) {
         bool present = json_get_bool(slot, "present", false);
         table_add(table, json_get_string(slot, "name"));
         table_add(table, json_get_string(slot, "need"));
@@ -64,8 +63,7 @@ static int print_cases(json_object *cases)
 {
     static const char *const headings[] = { "CASE", "OUTCOME", "WHAT IT MUST DO", NULL };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_count(cases); i++) {
-        json_object *one = json_object_array_get_idx(cases, i);
+    json_each(cases, one) {
         const char *outcome = json_get_string(one, "outcome");
         table_add(table, json_get_string(one, "name"));
         table_add(table, !strcmp(outcome, "passed") ? "ok" : !strcmp(outcome, "inapplicable") ? "n/a" : outcome);
@@ -86,9 +84,9 @@ static void print_finding(const char *case_name, json_object *finding)
     if (slot) {
         json_object *others = json_get(finding, "other_slots");
         put(out, slot);
-        for (size_t i = 0; i < json_count(others); i++) {
+        json_each_string(others, other) {
             fputs(", ", out);
-            put(out, json_string_at(others, i));
+            put(out, other);
         }
         fputs(": ", out);
     }
@@ -105,11 +103,11 @@ static void print_finding(const char *case_name, json_object *finding)
 
 static void print_findings(json_object *cases)
 {
-    for (size_t i = 0; i < json_count(cases); i++) {
-        json_object *one = json_object_array_get_idx(cases, i), *findings = json_get_array(one, "findings");
+    json_each(cases, one) {
+        json_object *findings = json_get_array(one, "findings");
         const char *reason = json_get_string(one, "reason");
-        for (size_t n = 0; n < json_count(findings); n++)
-            print_finding(json_get_string(one, "name"), json_object_array_get_idx(findings, n));
+        json_each(findings, finding)
+            print_finding(json_get_string(one, "name"), finding);
         if (reason && !strcmp(json_get_string(one, "outcome"), "skipped"))
             text_format_line(stdout, "\n", "skipped %s: %s", json_get_string(one, "name"), reason);
     }
@@ -144,8 +142,7 @@ static void print_diagnostics(json_object *findings)
         return;
     puts("  ---");
     puts("  findings:");
-    for (size_t i = 0; i < json_count(findings); i++) {
-        json_object *finding = json_object_array_get_idx(findings, i);
+    json_each(findings, finding) {
         print_yaml("    - severity", json_get(finding, "severity"));
         print_yaml("      rule", json_get(finding, "rule"));
         print_yaml("      config", json_get(finding, "config"));

@@ -426,8 +426,7 @@ static const char *state_text(const char *state)
 
 static void print_problems(json_object *problems)
 {
-    for (size_t i = 0; i < json_count(problems); i++) {
-        json_object *problem = json_object_array_get_idx(problems, i);
+    json_each(problems, problem) {
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
         fprintf(out, "  %s%s%s: ", screen_colour(stdout, COLOUR_RED), json_get_string(problem, "failure"),
@@ -446,10 +445,8 @@ static void print_diagnosis(const struct diagnosis *diagnosis)
     if (wanted->kind)
         printf("%s%s \"%s\"%s\n", screen_colour(stdout, COLOUR_BOLD), plugin_kind_name(wanted->kind), wanted->name,
                screen_colour(stdout, COLOUR_NONE));
-    for (size_t i = 0; i < json_count(diagnosis->directories); i++) {
-        json_object *directory = json_object_array_get_idx(diagnosis->directories, i);
+    json_each(diagnosis->directories, directory)
         printf("  %s %s\n", json_get_string(directory, "path"), state_text(json_get_string(directory, "state")));
-    }
     if (diagnosis->file)
         printf("%s: %s\n", diagnosis->file, diagnosis->loads ? "loads" : "does not load");
     print_problems(diagnosis->problems);

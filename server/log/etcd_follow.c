@@ -269,9 +269,8 @@ static int take_message(struct watch *watch, const char *line, size_t length, st
     if (json_get_bool(message, "created", false))
         follower_is_in_touch(&watch->etcd->follower, etcd_needed_revision(&watch->present));
     watch->stalled_checks = 0;
-    json_object *events = json_get_array(message, "events");
-    for (size_t i = 0; i < json_count(events); i++)
-        if (take_event(watch, json_object_array_get_idx(events, i), problem))
+    json_each(json_get_array(message, "events"), event)
+        if (take_event(watch, event, problem))
             return problem->status;
     return json_get_bool(message, "fragment", false) ? 0 : apply_batch(watch, problem);
 }

@@ -83,21 +83,18 @@ static int read_wish(json_object *record, struct decision *decision, memories_er
 /* {name: true} of the group's nodes. */
 static json_object *group_nodes(json_object *record, const char *group)
 {
-    json_object *nodes = record_nodes(record);
     AUTO_JSON json_object *names = json_object_new_object();
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each(record_nodes(record), node)
         if (!strcmp(json_get_string(node, "role"), group) && json_set_bool(names, json_get_string(node, "name"), true))
             return NULL;
-    }
     return STEAL(names);
 }
 
 static double mean_of(json_object *points)
 {
     double sum = 0;
-    for (size_t i = 0; i < json_count(points); i++)
-        sum += json_object_get_double(json_get(json_object_array_get_idx(points, i), "value"));
+    json_each(points, point)
+        sum += json_object_get_double(json_get(point, "value"));
     return sum / (double)json_count(points);
 }
 
@@ -114,8 +111,8 @@ static int measure(struct session *session, struct decision *decision, memories_
     AUTO_JSON json_object *nodes =
         metrics_of_nodes(session, "cpu_utilization", begin, decision->now_ms, decision->period_s, error);
     double sum = 0;
-    for (size_t i = 0; names && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i), *points = json_get_array(node, "points");
+    json_each_while(nodes, node, names) {
+        json_object *points = json_get_array(node, "points");
         if (!json_count(points) || !json_get(names, json_get_string(node, "node")))
             continue;
         sum += mean_of(points);

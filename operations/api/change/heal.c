@@ -43,13 +43,10 @@ static int add_forced(struct session *session, const char *survivor, json_object
     json_object *kept = names_find(record_nodes(session->record), survivor);
     if (!kept)
         return no_such_node(session->record, survivor, error);
-    json_object *nodes = record_nodes(session->record);
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each(record_nodes(session->record), node)
         if (node != kept && json_says(node, "role", json_get_string(kept, "role")) &&
             json_add_string(names, json_get_string(node, "name")))
             return error_no_memory(error);
-    }
     return 0;
 }
 
@@ -101,9 +98,9 @@ static json_object *known_losses(struct session *session, json_object *names, co
     AUTO_JSON json_object *holders = survivor ? json_ref(names) : replacement_holders(session, names);
     const char *reason = survivor ? "a new cluster begins without what only this node knows"
                                   : "a new node begins without its data, of which there is no other copy";
-    for (size_t i = 0; i < json_count(holders); i++) {
+    json_each(holders, holder) {
         json_object *loss = json_object_new_object();
-        if (json_add(losses, loss) || json_set(loss, "node", json_ref(json_object_array_get_idx(holders, i))) ||
+        if (json_add(losses, loss) || json_set(loss, "node", json_ref(holder)) ||
             json_set_string(loss, "reason", reason))
             return NULL;
     }
@@ -189,8 +186,7 @@ static const char *find_unreached(const struct healing *healing, json_object *re
 {
     bool is_replacing = pending_get(healing->session->record, PENDING_REPLACING);
     const char *where = error->is_from_creation || error->is_from_converge ? NULL : memories_error_where(error);
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_at(recorded, i);
+    json_each(recorded, resource) {
         const char *node = engine_node_of(healing->session->provider, resource);
         if (node && json_has_string(healing->names, node) &&
             ((is_replacing && json_says(resource, "doubt", "delete")) || (where && json_says(resource, "key", where))))

@@ -75,8 +75,7 @@ static json_object *by_deployment(memories_context *context, json_object *resour
 {
     AUTO_JSON json_object *entries = json_object_new_object();
     AUTO_JSON json_object *list = json_object_new_array();
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         const char *id = json_get_string(resource, "deployment");
         if (!id)
             continue;
@@ -90,8 +89,8 @@ static json_object *by_deployment(memories_context *context, json_object *resour
             return NULL;
     }
     json_object_array_sort(list, by_id);
-    for (size_t i = 0; i < json_count(list); i++)
-        json_object_array_sort(json_get_array(json_object_array_get_idx(list, i), "resources"), by_key);
+    json_each(list, element)
+        json_object_array_sort(json_get_array(element, "resources"), by_key);
     return STEAL(list);
 }
 
@@ -269,13 +268,11 @@ static int note_changed(struct recovery *recovery, json_object *resource, json_o
     const char *key = json_get_string(resource, "key");
     json_object *inputs = json_copy(json_get(resource, "inputs"));
     int failed = inputs ? json_set(resource, "inputs", inputs) : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(names); i++) {
-        const char *name = json_object_get_string(json_object_array_get_idx(names, i));
+    json_each_string_while(names, name, !failed)
         failed = json_set(inputs, name, NULL) ||
                  note(recovery, key,
                       text_format("%s is not what the configuration says: memories update %s FILE would change it",
                                   name, recovery->session->id));
-    }
     return failed ? error_no_memory(recovery->error) : 0;
 }
 
@@ -294,15 +291,10 @@ static bool is_there(const struct recovery *recovery, const char *node)
 /* Whether an existing node has certificates. If none has, new ones can be made. */
 static bool has_secrets(const struct recovery *recovery)
 {
-    json_object *nodes = json_get_array(recovery->blueprint.spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
-        json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
-        for (size_t k = 0; k < json_count(files); k++)
-            if (json_get_string(json_object_array_get_idx(files, k), "secret") &&
-                is_there(recovery, json_get_string(node, "name")))
+    json_each(json_get_array(recovery->blueprint.spec, "nodes"), node)
+        json_each(json_get_array(json_get_object(node, "bootstrap"), "files"), file)
+            if (json_get_string(file, "secret") && is_there(recovery, json_get_string(node, "name")))
                 return true;
-    }
     return false;
 }
 
@@ -323,9 +315,8 @@ static int keep_secrets(struct recovery *recovery, json_object *found)
 static int borrow_client(struct recovery *recovery)
 {
     struct secrets *secrets = recovery->session->secrets;
-    json_object *nodes = json_get_array(recovery->blueprint.spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_object_array_get_idx(nodes, i), "name");
+    json_each(json_get_array(recovery->blueprint.spec, "nodes"), node) {
+        const char *name = json_get_string(node, "name");
         AUTO_FREE char *certificate = text_format("secret:node/%s/certificate", name);
         AUTO_FREE char *key = text_format("secret:node/%s/key", name);
         if (!certificate || !key)
@@ -415,8 +406,7 @@ static int compare(struct recovery *recovery)
         failed = answer ? 0 : MEMORIES_FAILED;
     }
     json_object *changed = json_get_object(answer, "changed");
-    for (size_t i = 0; !failed && i < json_count(recovery->adopted); i++) {
-        json_object *resource = json_object_array_get_idx(recovery->adopted, i);
+    json_each_while(recovery->adopted, resource, !failed) {
         json_object *names = json_get_array(changed, json_get_string(resource, "key"));
         failed = names ? note_changed(recovery, resource, names) : 0;
         recovery->differences += json_count(names);
@@ -506,8 +496,7 @@ static int64_t created_at(const char *id, const memories_config *config)
 static bool is_stopped(const struct recovery *recovery)
 {
     size_t nodes = 0, stopped = 0;
-    for (size_t i = 0; i < json_count(recovery->adopted); i++) {
-        json_object *resource = json_object_array_get_idx(recovery->adopted, i);
+    json_each(recovery->adopted, resource) {
         bool is_node = json_get_string(resource, "node");
         nodes += is_node;
         stopped += is_node && !strcmp(json_get_string(resource, "state"), "stopped");

@@ -19,8 +19,7 @@
 static int refuse_lost(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
         if (!node || !state || !strcmp(state, "ready") || !strcmp(state, "stopped"))
             continue;

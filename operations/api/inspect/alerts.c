@@ -106,8 +106,8 @@ char *memories_alerts(memories_context *context, const char *id, memories_error 
     if (!rules || !nodes || !raised)
         return error_null(error);
     struct judgement judgement = { .session = session, .now_ms = clock_now_ms(), .nodes = nodes, .raised = raised };
-    for (size_t i = 0; i < json_count(rules); i++)
-        if (!json_says(json_at(rules, i), "type", "space") && judge_rule(&judgement, json_at(rules, i), error))
+    json_each(rules, rule)
+        if (!json_says(rule, "type", "space") && judge_rule(&judgement, rule, error))
             return NULL;
     if (!json_set_new_array(result, "alerts") || alerts_put(result, raised) ||
         (judgement.has_unsized &&

@@ -147,8 +147,7 @@ static int forget(struct listening *listening, json_object *journal)
     int64_t from = listening->journal_from;
     bool found = false;
     int failed = told ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(journal); i++) {
-        json_object *line = json_object_array_get_idx(journal, i);
+    json_each_while(journal, line, !failed) {
         int64_t sequence = json_get_int(line, "sequence", 0);
         found = found || is_open(line);
         if (!found)

@@ -35,11 +35,11 @@ static char *list_records(memories_context *context, memories_error **error)
         return NULL;
     AUTO_JSON json_object *entries = json_object_new_array();
     bool has_lease = false;
-    for (size_t i = 0; i < json_count(records); i++) {
-        json_object *entry = entry_of(json_object_array_get_idx(records, i));
+    json_each(records, record) {
+        json_object *entry = entry_of(record);
         if (!entry || json_add(entries, entry))
             return error_null(error);
-        has_lease = has_lease || record_is_leased(json_at(records, i));
+        has_lease = has_lease || record_is_leased(record);
     }
     char *text = entries ? json_result(entries, error) : error_null(error);
     if (text && !has_lease && !context->shared)

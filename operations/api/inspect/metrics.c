@@ -135,8 +135,7 @@ static json_object *group_by_node(json_object *resources, size_t nodes_max)
     AUTO_JSON json_object *groups = json_object_new_array();
     AUTO_JSON json_object *group_of = json_object_new_object(), *shared = json_object_new_array();
     int failed = !groups || !group_of || !shared;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, !failed) {
         const char *node = json_get_string(resource, "node");
         if (!node) {
             failed = json_add(shared, json_ref(resource));
@@ -150,9 +149,9 @@ static json_object *group_by_node(json_object *resources, size_t nodes_max)
         }
         failed = failed || json_add(json_get(group_of, node), json_ref(resource));
     }
-    for (size_t i = 0; !failed && i < json_count(groups); i++)
+    json_each_while(groups, group, !failed)
         for (size_t k = 0; !failed && k < json_count(shared); k++)
-            failed = json_add(json_object_array_get_idx(groups, i), json_ref(json_object_array_get_idx(shared, k)));
+            failed = json_add(group, json_ref(json_object_array_get_idx(shared, k)));
     return failed ? NULL : STEAL(groups);
 }
 
@@ -199,8 +198,7 @@ static int merger_begin(struct merger *merger, json_object *names, const struct 
  * answers. */
 static void add_node(struct merger *merger, struct series *series, json_object *points, size_t first, size_t end)
 {
-    for (size_t i = 0; i < json_count(points); i++) {
-        json_object *point = json_object_array_get_idx(points, i);
+    json_each(points, point) {
         json_object *value = json_get(point, "value");
         int64_t offset = json_get_int(point, "timestamp_ms", -1) - merger->range.start_ms;
         size_t index = offset < 0 ? end : (size_t)(offset / 1000 / merger->range.period_s);
@@ -221,10 +219,8 @@ static int add_part(struct merger *merger, struct session *session, json_object 
     AUTO_JSON json_object *answer = ask(session, merger->names, resources, &part, error);
     json_object *by_name = json_get_object(answer, "metrics");
     for (size_t i = 0; i < json_count(merger->names); i++) {
-        json_object *nodes = json_get_array(by_name, merger->series[i].metric->name);
-        for (size_t k = 0; k < json_count(nodes); k++)
-            add_node(merger, &merger->series[i], json_get_array(json_object_array_get_idx(nodes, k), "points"), first,
-                     end);
+        json_each(json_get_array(by_name, merger->series[i].metric->name), node)
+            add_node(merger, &merger->series[i], json_get_array(node, "points"), first, end);
     }
     return answer ? 0 : MEMORIES_FAILED;
 }
@@ -243,10 +239,10 @@ static int add_all(struct merger *merger, struct session *session, memories_erro
     if (!groups)
         return resources ? error_no_memory(error) : MEMORIES_FAILED;
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(groups); i++)
+    json_each_while(groups, group, !failed)
         for (size_t first = 0; !failed && first < merger->length; first += periods_max) {
             size_t end = merger->length - first > periods_max ? first + periods_max : merger->length;
-            failed = add_part(merger, session, json_object_array_get_idx(groups, i), first, end, error);
+            failed = add_part(merger, session, group, first, end, error);
         }
     return failed;
 }

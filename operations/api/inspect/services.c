@@ -19,8 +19,7 @@
 static json_object *index_programs(json_object *programs)
 {
     AUTO_JSON json_object *by_node = json_object_new_object();
-    for (size_t i = 0; by_node && i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each_while(programs, program, by_node) {
         const char *node = json_get_string(program, "node"), *name = json_get_string(program, "name");
         if (!node || !name)
             continue;
@@ -65,8 +64,7 @@ static json_object *describe_programs(json_object *spec, json_object *status, js
     json_object *nodes = json_get_array(spec, "nodes");
     const char *whole = json_get_string(status, "status");
     int failed = !by_node || !members || !services;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each_while(nodes, node, !failed) {
         json_object *wanted = json_get_array(json_get_object(node, "bootstrap"), "services");
         const char *host = json_get_string(node, "name");
         for (size_t k = 0; !failed && k < json_count(wanted); k++) {

@@ -33,8 +33,7 @@ static const char *observed_status(const char *recorded, json_object *resources)
 {
     size_t nodes = 0, ready = 0, stopped = 0;
     bool is_whole = true; /* whether all resources except the nodes are ready */
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         const char *state = json_get_bool(resource, "unseen", false) ? "unknown" : json_get_string(resource, "state");
         if (!state)
             continue;
@@ -183,8 +182,8 @@ memories_deployment_list *memories_list(memories_context *context, memories_erro
     if (!records)
         return NULL;
     AUTO_JSON json_object *list = json_object_new_array();
-    for (size_t i = 0; i < json_count(records); i++) {
-        json_object *entry = list_entry(context, json_object_array_get_idx(records, i));
+    json_each(records, record) {
+        json_object *entry = list_entry(context, record);
         if (!entry || json_add(list, entry))
             return error_null(error);
     }

@@ -43,8 +43,8 @@ char *memories_state(memories_context *context, memories_error **error)
     bool failed = json_set_string(result, "state_dir", context->state_dir) ||
                   json_set_string(result, "address", state ? place_address(state->place) : NULL) ||
                   !json_set_new_array(result, "deployments");
-    for (size_t i = 0; !failed && i < json_count(records); i++) {
-        json_object *record = json_at(records, i), *row = json_object_new_object();
+    json_each_while(records, record, !failed) {
+        json_object *row = json_object_new_object();
         failed = json_add(json_get(result, "deployments"), row) || json_set_string(row, "id", record_id(record)) ||
                  json_set_string(row, "name", record_name(record)) ||
                  json_set_bool(row, "shared", store_is_shared(find_store(context, record_id(record))));

@@ -9,8 +9,8 @@ void environment_normalize(struct import *import, json_object *from)
     if (!list)
         return;
     json_object *mapping = json_object_new_object();
-    for (size_t i = 0; i < json_count(list); i++) {
-        const char *line = compose_text(json_object_array_get_idx(list, i));
+    json_each(list, element) {
+        const char *line = compose_text(element);
         const char *equals = line ? strchr(line, '=') : NULL;
         const char *name = equals ? import_format(import, "%.*s", (int)(equals - line), line) : line;
         import_check(import, json_set_string(mapping, name ? name : "", equals ? equals + 1 : NULL));
@@ -23,8 +23,7 @@ static void read_files(struct import_service *service, json_object *variables)
     struct import *import = service->import;
     json_object *files = import_take_list(import, service->from, "env_file");
     const char *key = import_format(import, "%s.env_file", service->key);
-    for (size_t i = 0; i < json_count(files); i++) {
-        json_object *entry = json_object_array_get_idx(files, i);
+    json_each(files, entry) {
         const char *path = compose_text(entry) ? compose_text(entry) : json_get_string(entry, "path");
         const char *required = json_get_string(entry, "required");
         bool is_raw = compose_is_among(json_get_string(entry, "format"), "raw");

@@ -170,10 +170,8 @@ static void carry_directory(const struct mount *mount, const char *written, cons
                     "%s is missing or empty here, and has become a volume", source);
     } else {
         json_object_array_sort(files, by_text);
-        for (size_t i = 0; i < json_count(files); i++) {
-            const char *path = json_string_at(files, i);
+        json_each_string(files, path)
             add_source(mount, import_format(import, "%s%s", source, path), import_format(import, "%s%s", target, path));
-        }
         import_note(import, mount->key, "if the service keeps data there, write a volume in their place",
                     "the files in %s are carried over one by one, and can't be written to", source);
     }

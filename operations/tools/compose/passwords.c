@@ -213,10 +213,7 @@ void passwords_hide(struct import_service *service)
     hide_words(service, json_get(service->to, "command"), 1, "command");
     hide_words(service, json_get(service->to, "arguments"), 0, "command");
     hide_words(service, json_get(json_get(service->to, "health"), "command"), 1, "healthcheck");
-    json_object *files = json_get(service->to, "files");
-    for (size_t i = 0; i < json_count(files); i++) {
-        json_object *file = json_object_array_get_idx(files, i);
+    json_each(json_get(service->to, "files"), file)
         hide(import, json_get(file, "content"), "", import_format(import, "%s.configs", service->key),
              json_get_string(file, "path"));
-    }
 }

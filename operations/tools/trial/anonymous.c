@@ -201,8 +201,7 @@ static size_t identifying_part(const struct anonymous *anonymous, const char *te
     size_t longest = form_id(text);
     char folded[WORD_BYTES_MAX + 1] = "";
     fold_case(anonymous, folded, text, strnlen(text, WORD_BYTES_MAX));
-    for (size_t i = 0; kind != ANONYMOUS_TERM && i < json_count(anonymous->stems); i++) {
-        const char *stem = json_string_at(anonymous->stems, i);
+    json_each_string_while(anonymous->stems, stem, kind != ANONYMOUS_TERM) {
         size_t length = strlen(stem);
         if (length > longest && text_begins_with(folded, stem) && !isalnum((unsigned char)text[length]))
             longest = length;

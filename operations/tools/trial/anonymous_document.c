@@ -77,11 +77,9 @@ static json_object *copy_array(struct anonymous *anonymous, const char *name, js
                                enum anonymous_kind kind)
 {
     AUTO_JSON json_object *copy = json_object_new_array();
-    for (size_t i = 0; copy && i < json_count(array); i++) {
-        json_object *element = json_at(array, i);
+    json_each_while(array, element, copy)
         if (element ? json_add(copy, copy_value(anonymous, name, element, kind)) : json_object_array_add(copy, NULL))
             return NULL;
-    }
     return STEAL(copy);
 }
 

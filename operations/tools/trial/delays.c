@@ -57,9 +57,9 @@ static int64_t measured_ms(json_object *step, const char *operation)
         return json_get_int(step, "ms", -1);
     json_object *phases = json_get_array(step, "phases");
     int64_t longest_ms = -1;
-    for (size_t i = 0; i < json_count(phases); i++) {
-        int64_t ms = json_get_int(json_at(phases, i), "ms", -1);
-        if (json_says(json_at(phases, i), "operation", operation) && ms > longest_ms)
+    json_each(phases, phase) {
+        int64_t ms = json_get_int(phase, "ms", -1);
+        if (json_says(phase, "operation", operation) && ms > longest_ms)
             longest_ms = ms;
     }
     return longest_ms;

@@ -175,7 +175,7 @@ int trial_restart_network(struct trial *trial, char **text, memories_error **err
     AUTO_JSON json_object *status = trial_ask_status(trial, error);
     json_object *members = json_get_array(status, "members");
     int failed = status ? client_open(&client, trial, error) : MEMORIES_FAILED;
-    for (size_t i = 0; !failed && i < json_count(members); i++)
-        failed = restart_network_of(&client, json_at(members, i), error);
+    json_each_while(members, member, !failed)
+        failed = restart_network_of(&client, member, error);
     return failed ? failed : under_load(trial, watch, text, error);
 }

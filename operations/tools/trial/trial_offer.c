@@ -182,8 +182,8 @@ static int count_resources(json_object *resources, const struct plugin *provider
 {
     json_object *operations = json_get_array(plan, "operations");
     json_object *types = json_get_object(provider->description, "resource_types");
-    for (size_t i = 0; i < json_count(operations); i++) {
-        const char *type = json_get_string(json_object_array_get_idx(operations, i), "type");
+    json_each(operations, operation) {
+        const char *type = json_get_string(operation, "type");
         if (type && count_type(resources, types, type))
             return MEMORIES_NO_MEMORY;
     }
@@ -332,8 +332,7 @@ static int add_totals(json_object *offer, const struct trial_target *target, int
     int64_t minutes = 0, count = 0;
     double dearest = 0, total = 0;
     bool has_minutes = true, has_cost = target->cost;
-    for (size_t i = 0; i < json_count(stages); i++) {
-        json_object *stage = json_at(stages, i);
+    json_each(stages, stage) {
         if (!json_says(stage, "status", "planned"))
             continue;
         double per_hour = json_object_get_double(json_get(json_get(stage, "cost"), "per_hour"));

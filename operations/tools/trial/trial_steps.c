@@ -93,8 +93,8 @@ static json_object *discover(struct trial *trial, memories_error **error)
 static size_t count_key(json_object *resources, const char *key)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        const char *its_key = json_get_string(json_object_array_get_idx(resources, i), "key");
+    json_each(resources, resource) {
+        const char *its_key = json_get_string(resource, "key");
         count += its_key && !strcmp(its_key, key);
     }
     return count;
@@ -115,8 +115,7 @@ static char *compare(const struct plugin *provider, json_object *recorded, json_
     struct buffer text = { 0 };
     json_object *types = json_get_object(provider->description, "resource_types");
     *marked = 0;
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_object_array_get_idx(recorded, i);
+    json_each(recorded, resource) {
         const char *key = json_get_string(resource, "key");
         if (!json_get_bool(json_get_object(types, json_get_string(resource, "type")), "discovered", true))
             continue;

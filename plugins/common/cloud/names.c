@@ -89,9 +89,9 @@ int32_t names_respell_spec(struct memories_call *call, const struct spelling *sp
     json_object *network = json_get_object(spec, "network"), *subnets = json_get_array(network, "subnets");
     json_object *nodes = json_get_array(spec, "nodes");
     int32_t code = respell_place(call, spellings, cloud, json_get_object(network, "placement"));
-    for (size_t i = 0; !code && i < json_count(subnets); i++)
-        code = respell_place(call, spellings, cloud, json_at(subnets, i));
-    for (size_t i = 0; !code && i < json_count(nodes); i++)
-        code = respell_place(call, spellings, cloud, json_get_object(json_at(nodes, i), "machine"));
+    json_each_while(subnets, subnet, !code)
+        code = respell_place(call, spellings, cloud, subnet);
+    json_each_while(nodes, node, !code)
+        code = respell_place(call, spellings, cloud, json_get_object(node, "machine"));
     return code;
 }

@@ -62,9 +62,9 @@ static int32_t bad_cidr(struct chooser *chooser, const char *what, const char *t
 
 static bool overlaps_chosen(json_object *subnets, struct block block)
 {
-    for (size_t i = 0; i < json_count(subnets); i++) {
+    json_each(subnets, subnet) {
         struct block other;
-        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &other) && block_overlaps(block, other))
+        if (block_parse(json_get_string(subnet, "cidr"), &other) && block_overlaps(block, other))
             return true;
     }
     return false;
@@ -267,12 +267,12 @@ static int32_t choose_private_addresses(struct chooser *chooser)
     if (!used || !cursors)
         return problem_no_memory(&chooser->preparation->problem);
     for (int pass = 0; pass < 2; pass++) {
-        for (size_t i = 0; i < json_count(nodes) && !chooser->preparation->problem.code; i++) {
-            struct subnet_cursor *cursor = cursor_of(chooser, cursors, count, json_at(nodes, i));
-            if (cursor && pass == 0 && keep_private_address(chooser, cursor, json_at(nodes, i)))
+        json_each_while(nodes, node, !chooser->preparation->problem.code) {
+            struct subnet_cursor *cursor = cursor_of(chooser, cursors, count, node);
+            if (cursor && pass == 0 && keep_private_address(chooser, cursor, node))
                 problem_no_memory(&chooser->preparation->problem);
             else if (cursor && pass == 1)
-                give_private_address(chooser, cursor, json_at(nodes, i));
+                give_private_address(chooser, cursor, node);
         }
     }
     return chooser->preparation->problem.code;
@@ -470,11 +470,11 @@ static int32_t choose_addresses(struct chooser *chooser)
     json_object *nodes = json_get_array(chooser->preparation->spec, "nodes");
     if (read_what_is_taken(chooser) || read_earlier_blocks(chooser))
         return chooser->preparation->problem.code;
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (keep_address(chooser, json_get_string(json_at(nodes, i), "name")))
+    json_each(nodes, node)
+        if (keep_address(chooser, json_get_string(node, "name")))
             return chooser->preparation->problem.code;
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (give_address(chooser, json_at(nodes, i)))
+    json_each(nodes, node)
+        if (give_address(chooser, node))
             return chooser->preparation->problem.code;
     /* A network without nodes needs access addresses too, for its connection with this machine. */
     if (!chooser->block_count && new_block(chooser))
@@ -500,8 +500,8 @@ static int32_t choose_all(struct chooser *chooser)
 {
     json_object *nodes = json_get_array(chooser->preparation->spec, "nodes");
     json_object *chosen = json_set_new_object(chooser->preparation->choices, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (!json_set_new_object(chosen, json_get_string(json_at(nodes, i), "name")))
+    json_each(nodes, node)
+        if (!json_set_new_object(chosen, json_get_string(node, "name")))
             return problem_no_memory(&chooser->preparation->problem);
     if (chooser->preparation->has_namespaces && (choose_network(chooser) || choose_private_addresses(chooser)))
         return chooser->preparation->problem.code;

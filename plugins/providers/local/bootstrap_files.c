@@ -16,9 +16,8 @@
 
 bool bootstrap_has_accounts(json_object *bootstrap)
 {
-    json_object *services = json_get_array(bootstrap, "services");
-    for (size_t i = 0; i < json_count(services); i++) {
-        const char *user = json_get_string(json_at(services, i), "user");
+    json_each(json_get_array(bootstrap, "services"), service) {
+        const char *user = json_get_string(service, "user");
         if (user && strcmp(user, "root") != 0)
             return true;
     }

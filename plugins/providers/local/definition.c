@@ -188,11 +188,10 @@ static int make_rootless(json_object *service)
 
 static int settle_rootless(json_object *bootstrap, bool applies)
 {
-    json_object *services = json_get_array(bootstrap, "services");
     int failed = 0;
-    for (size_t i = 0; i < json_count(services); i++) {
-        failed |= applies ? make_rootless(json_at(services, i)) : 0;
-        json_object_object_del(json_at(services, i), "rootless");
+    json_each(json_get_array(bootstrap, "services"), service) {
+        failed |= applies ? make_rootless(service) : 0;
+        json_object_object_del(service, "rootless");
     }
     return failed;
 }
@@ -203,11 +202,11 @@ static int settle_users(json_object *bootstrap)
     json_object *services = json_get_array(bootstrap, "services");
     char account[SETUP_ACCOUNT_BYTES];
     int failed = 0;
-    for (size_t i = 0; i < json_count(services); i++) {
-        if (setup_account_of(&layout_default, json_at(services, i), account))
-            failed |= json_set_string(json_at(services, i), "user", account);
+    json_each(services, service) {
+        if (setup_account_of(&layout_default, service, account))
+            failed |= json_set_string(service, "user", account);
         else
-            json_object_object_del(json_at(services, i), "user");
+            json_object_object_del(service, "user");
     }
     return failed;
 }
@@ -413,9 +412,9 @@ uint32_t definition_stop_timeout_ms(json_object *definition)
 {
     json_object *services = json_get_array(json_get_object(definition, "bootstrap"), "services");
     int64_t longest = 0, before_others = 0;
-    for (size_t i = 0; i < json_count(services); i++) {
-        int64_t one = json_get_int(json_at(services, i), "stop_timeout_ms", STOP_TIMEOUT_MS);
-        if (json_get(json_at(services, i), "stops_before"))
+    json_each(services, service) {
+        int64_t one = json_get_int(service, "stop_timeout_ms", STOP_TIMEOUT_MS);
+        if (json_get(service, "stops_before"))
             before_others += one;
         else
             longest = one > longest ? one : longest;

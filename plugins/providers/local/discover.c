@@ -193,9 +193,9 @@ static int compare_balancer(json_object *changed, const struct local *local, con
 static int compare(json_object *changed, const struct local *local, json_object *resources)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        const char *key = json_get_string(json_at(resources, i), "key");
-        json_object *inputs = json_get_object(json_at(resources, i), "inputs"), *network = NULL;
+    json_each_while(resources, resource, !failed) {
+        const char *key = json_get_string(resource, "key");
+        json_object *inputs = json_get_object(resource, "inputs"), *network = NULL;
         if (key && inputs && local_node_of_key(key)) {
             failed = compare_node(changed, local, key, inputs);
         } else if (key && inputs && (member_of_key(key) || !strcmp(key, LOCAL_BALANCER_KEY))) {

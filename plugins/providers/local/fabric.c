@@ -295,10 +295,8 @@ static void write_host_side(struct buffer *out, const struct fabric *fabric, jso
         buffer_printf(out, "link set %s up\n", names->link);
     }
     /* When the network is created, another program's route to these addresses must not be replaced. */
-    json_object *blocks = json_get_array(network, "blocks");
-    for (size_t i = 0; i < json_count(blocks); i++)
-        buffer_printf(out, "route %s %s via %s dev %s\n", whole ? "replace" : "add", json_string_at(blocks, i), there,
-                      names->link);
+    json_each_string(json_get_array(network, "blocks"), block)
+        buffer_printf(out, "route %s %s via %s dev %s\n", whole ? "replace" : "add", block, there, names->link);
 }
 
 /* The existing links by name: {"n11": {"master": "b0a000100-24", "up": true}}. */
@@ -312,8 +310,7 @@ static json_object *list_links(const struct fabric *fabric, struct problem *prob
     AUTO_JSON json_object *listed = json_tokener_parse(text);
     AUTO_JSON json_object *links = json_object_new_object();
     int failed = links ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < json_count(listed); i++) {
-        json_object *link = json_at(listed, i);
+    json_each(listed, link) {
         const char *name = json_get_string(link, "ifname");
         json_object *known = name ? json_set_new_object(links, name) : NULL;
         failed |= json_set_string(known, "master", json_get_string(link, "master"));

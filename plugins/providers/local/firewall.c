@@ -106,9 +106,9 @@ static int32_t write_source(FILE *out, json_object *rule, const char *source, st
         write_one(out, source, any_port, name);
         return 0;
     }
-    for (size_t i = 0; i < json_count(ports); i++) {
+    json_each_string(ports, port) {
         char match[80];
-        int32_t failed = port_match(protocol ? protocol : "all", json_string_at(ports, i), match, problem);
+        int32_t failed = port_match(protocol ? protocol : "all", port, match, problem);
         if (failed)
             return failed;
         write_one(out, source, match, name);
@@ -121,9 +121,9 @@ static int32_t write_rule(FILE *out, json_object *rule, const char *network_cidr
     json_object *sources = json_get_array(rule, "source_ranges");
     if (!json_count(sources))
         return write_source(out, rule, "", problem);
-    for (size_t i = 0; i < json_count(sources); i++) {
+    json_each_string(sources, source) {
         char match[80];
-        int32_t failed = source_match(json_string_at(sources, i), network_cidr, match, problem);
+        int32_t failed = source_match(source, network_cidr, match, problem);
         if (!failed)
             failed = write_source(out, rule, match, problem);
         if (failed)
@@ -138,9 +138,7 @@ static int32_t write_ruleset(FILE *out, json_object *firewall, const char *netwo
     if (!firewall)
         return 0;
     fputs(head, out);
-    json_object *rules = json_get_array(firewall, "rules");
-    for (size_t i = 0; i < json_count(rules); i++) {
-        json_object *rule = json_at(rules, i);
+    json_each(json_get_array(firewall, "rules"), rule) {
         int32_t failed = write_rule(out, rule, network_cidr, problem);
         if (failed) {
             const char *name = json_get_string(rule, "name");

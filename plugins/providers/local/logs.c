@@ -16,8 +16,8 @@ static int32_t read_logs(struct log_reader *reader, json_object *document, struc
     const char *wanted = json_get_string(document, "node");
     int64_t lines = json_get_int(document, "lines", LINES_DEFAULT);
     size_t count = 0;
-    for (size_t i = 0; i < json_count(resources) && !problem->code && !reader->stopped; i++) {
-        const char *key = json_get_string(json_at(resources, i), "key");
+    json_each_while(resources, resource, !problem->code && !reader->stopped) {
+        const char *key = json_get_string(resource, "key");
         const char *node = key ? local_node_of_key(key) : NULL;
         if (!node || (wanted && strcmp(node, wanted) != 0))
             continue;

@@ -40,9 +40,8 @@ static json_object *subnet_input(json_object *subnet)
 static json_object *hosts_input(const struct lowering *lowering)
 {
     AUTO_JSON json_object *hosts = json_object_new_object();
-    json_object *nodes = json_get_array(lowering->spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_at(nodes, i), "name");
+    json_each(json_get_array(lowering->spec, "nodes"), node) {
+        const char *name = json_get_string(node, "name");
         if (json_set_string(hosts, name, json_get_string(choice_of(lowering, name), "address")))
             return NULL;
     }
@@ -151,8 +150,8 @@ static int add_monitoring(const struct lowering *lowering, json_object *inputs)
     json_object *monitoring = json_set_new_object(inputs, "monitoring");
     int failed = is_enabled || is_scaled ? 0 : json_set_bool(monitoring, "enabled", false);
     json_object *all = is_enabled && json_count(alerts) ? json_set_new_array(monitoring, "alerts") : NULL;
-    for (size_t i = 0; all && i < json_count(alerts); i++)
-        failed |= add_alert(all, json_at(alerts, i));
+    json_each_while(alerts, alert, all)
+        failed |= add_alert(all, alert);
     return failed | (days ? json_set_int(monitoring, "log_keep_s", days * DAY_S) : 0) | !monitoring;
 }
 
@@ -199,13 +198,12 @@ int32_t local_lower(void *instance, struct memories_call *call, const char *requ
     };
     lowering.has_namespaces = local_has_namespaces(json_get_string(lowering.choices, "isolation"));
     failed |= lower_network(&lowering);
-    json_object *nodes = json_get_array(lowering.spec, "nodes");
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_at(nodes, i), "name");
+    json_each_while(json_get_array(lowering.spec, "nodes"), node, !failed) {
+        const char *name = json_get_string(node, "name");
         if (!name || !choice_of(&lowering, name))
             return plugin_fail(call, MEMORIES_INTERNAL, name, NULL, "no address was chosen for the node %s",
                                name ? name : "");
-        failed = lower_node(&lowering, json_at(nodes, i), call);
+        failed = lower_node(&lowering, node, call);
     }
     failed |= balancer_lower(lowering.spec, lowering.choices, lowering.resources);
     return failed ? plugin_no_memory(call) : plugin_result(call, STEAL(result));

@@ -164,8 +164,7 @@ static int32_t read_request(struct memories_call *call, json_object *document, s
     if (request->period_ms <= 0 || request->end_ms < request->start_ms)
         return plugin_fail(call, MEMORIES_INVALID, "period_s", NULL,
                            "metrics need a period above 0 and an end after the start");
-    for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_string_at(names, i);
+    json_each_string(names, name) {
         bool is_known = false;
         for (size_t k = 0; k < METRIC_COUNT; k++)
             is_known |= !strcmp(name, metric_names[k]);
@@ -189,10 +188,9 @@ int32_t local_metrics(void *instance, struct memories_call *call, const char *re
     if (!request.metrics)
         return plugin_no_memory(call);
     int32_t failed = read_request(call, document, &request);
-    json_object *resources = json_get_array(document, "resources");
     struct problem problem = { 0 };
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        const char *key = json_get_string(json_at(resources, i), "key");
+    json_each_while(json_get_array(document, "resources"), resource, !failed) {
+        const char *key = json_get_string(resource, "key");
         const char *node = key ? local_node_of_key(key) : NULL;
         if (node && read_node(instance, &request, node, &problem))
             failed = problem_fail(call, &problem);

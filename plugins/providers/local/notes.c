@@ -280,8 +280,7 @@ static int add_distinct(json_object *notes, json_object *found)
 {
     AUTO_JSON json_object *seen = json_object_new_object(); /* place and text -> note */
     int failed = seen ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < json_count(found) && !failed; i++) {
-        json_object *note = json_at(found, i);
+    json_each_while(found, note, !failed) {
         AUTO_FREE char *where = strdup(json_get_string(note, "where"));
         if (!where)
             return MEMORIES_NO_MEMORY;

@@ -36,8 +36,8 @@ static bool orders_outside(json_object *network)
 {
     json_object *sites = json_get_array(network, "sites");
     bool orders = json_get(network, "domain");
-    for (size_t i = 0; i < json_count(sites); i++)
-        orders |= !json_get(json_at(sites, i), "certificate");
+    json_each(sites, site)
+        orders |= !json_get(site, "certificate");
     return orders && !json_count(json_get_array(network, "join"));
 }
 
@@ -197,10 +197,9 @@ static bool may_set_groups(void)
 /* Only where a service asks for an account, so that the choices of other deployments stay as they are. */
 static int32_t choose_accounts(struct preparation *preparation)
 {
-    json_object *nodes = json_get_array(preparation->spec, "nodes");
     bool is_asked = false;
-    for (size_t i = 0; !is_asked && i < json_count(nodes); i++)
-        is_asked = bootstrap_has_accounts(json_get_object(json_at(nodes, i), "bootstrap"));
+    json_each_while(json_get_array(preparation->spec, "nodes"), node, !is_asked)
+        is_asked = bootstrap_has_accounts(json_get_object(node, "bootstrap"));
     if (is_asked && local_can_use_accounts() && may_set_groups() &&
         json_set_bool(preparation->choices, "named_accounts", true))
         return problem_no_memory(&preparation->problem);
@@ -238,18 +237,16 @@ static bool is_installed(struct missing *missing, const char *program)
 
 static void check_packages(struct missing *missing, json_object *bootstrap)
 {
-    json_object *packages = json_get_array(bootstrap, "packages");
-    for (size_t i = 0; i < json_count(packages); i++) {
-        json_object *commands = json_get_array(json_at(packages, i), "commands");
-        const char *name = json_get_string(json_at(packages, i), "name");
+    json_each(json_get_array(bootstrap, "packages"), package) {
+        json_object *commands = json_get_array(package, "commands");
+        const char *name = json_get_string(package, "name");
         bool is_missing = false;
-        for (size_t c = 0; c < json_count(commands); c++) {
-            const char *program = json_string_at(commands, c);
+        json_each_string(commands, program) {
             bool is_news = !json_get(missing->checked, program);
             is_missing |= !is_installed(missing, program) && is_news;
         }
-        if (is_missing && json_get(json_at(packages, i), "hint"))
-            missing->hint = json_get_string(json_at(packages, i), "hint");
+        if (is_missing && json_get(package, "hint"))
+            missing->hint = json_get_string(package, "hint");
         else if (is_missing && name)
             add_word(missing->packages, sizeof missing->packages, " ", name);
     }
@@ -275,8 +272,8 @@ static bool is_executable(const char *path)
 static void check_services(struct missing *missing, json_object *bootstrap)
 {
     json_object *services = json_get_array(bootstrap, "services");
-    for (size_t i = 0; !json_count(json_get_array(bootstrap, "commands")) && i < json_count(services); i++) {
-        json_object *program = json_at(json_get_array(json_at(services, i), "command"), 0);
+    json_each_while(services, service, !json_count(json_get_array(bootstrap, "commands"))) {
+        json_object *program = json_at(json_get_array(service, "command"), 0);
         const char *name = program ? json_object_get_string(program) : NULL;
         if (!name || strchr(name, '%'))
             continue;
@@ -319,12 +316,12 @@ static int32_t check_programs(struct preparation *preparation)
     if (!checked || !search_path)
         return problem_no_memory(&preparation->problem);
     json_object *nodes = json_get_array(preparation->spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        check_packages(&missing, json_get_object(json_at(nodes, i), "bootstrap"));
-        check_worker(&missing, preparation->spec, json_get_object(json_at(nodes, i), "bootstrap"));
+    json_each(nodes, node) {
+        check_packages(&missing, json_get_object(node, "bootstrap"));
+        check_worker(&missing, preparation->spec, json_get_object(node, "bootstrap"));
     }
-    for (size_t i = 0; i < json_count(nodes); i++)
-        check_services(&missing, json_get_object(json_at(nodes, i), "bootstrap"));
+    json_each(nodes, node)
+        check_services(&missing, json_get_object(node, "bootstrap"));
     if (!missing.programs[0])
         return missing.path ? refuse_path(&preparation->problem, missing.path) : 0;
     problem_set(&preparation->problem, MEMORIES_UNSUPPORTED, "not installed on this machine: %s", missing.programs);
@@ -344,11 +341,9 @@ static int32_t check_machine_packages(struct preparation *preparation)
     const char *root = json_get_string(preparation->choices, "machine_root");
     AUTO_JSON json_object *checked = json_object_new_object();
     char missing[512] = "", options[512] = "";
-    json_object *nodes = json_get_array(preparation->spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *packages = json_get_array(json_get_object(json_at(nodes, i), "bootstrap"), "packages");
-        for (size_t k = 0; k < json_count(packages); k++) {
-            const char *name = json_get_string(json_at(packages, k), "name");
+    json_each(json_get_array(preparation->spec, "nodes"), node) {
+        json_each(json_get_array(json_get_object(node, "bootstrap"), "packages"), package) {
+            const char *name = json_get_string(package, "name");
             if (!name || json_get(checked, name))
                 continue;
             if (json_set_bool(checked, name, true))
@@ -370,9 +365,8 @@ static int32_t check_machine_packages(struct preparation *preparation)
 
 static int32_t check_files(struct preparation *preparation, json_object *node)
 {
-    json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
-    for (size_t i = 0; i < json_count(files); i++) {
-        const char *path = json_get_string(json_at(files, i), "path");
+    json_each(json_get_array(json_get_object(node, "bootstrap"), "files"), file) {
+        const char *path = json_get_string(file, "path");
         if (path && definition_file_allowed(path))
             continue;
         problem_set(&preparation->problem, MEMORIES_INVALID, "the file %s is outside the node's directories",
@@ -386,16 +380,15 @@ static int32_t check_files(struct preparation *preparation, json_object *node)
 
 static int32_t check_nodes(struct preparation *preparation, bool is_machine)
 {
-    json_object *nodes = json_get_array(preparation->spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_at(nodes, i), "name");
+    json_each(json_get_array(preparation->spec, "nodes"), node) {
+        const char *name = json_get_string(node, "name");
         if (!name || !local_node_name_allowed(name)) {
             problem_set(&preparation->problem, MEMORIES_INVALID, "\"%s\" can't be a node's name", name ? name : "");
             problem_hint(&preparation->problem, "use up to %d letters, digits, dots, dashes and underscores",
                          LOCAL_NODE_NAME_MAX);
             return preparation->problem.code;
         }
-        if (!is_machine && check_files(preparation, json_at(nodes, i)))
+        if (!is_machine && check_files(preparation, node))
             return preparation->problem.code;
     }
     return 0;

@@ -55,10 +55,8 @@ static int add_failed_commands(json_object *programs, const char *node, const ch
 static int add_alerts(json_object *alerts, const char *node, json_object *raised)
 {
     int failed = 0;
-    for (size_t i = 0; i < json_count(raised); i++) {
-        json_object *alert = json_at(raised, i);
+    json_each(raised, alert)
         failed |= json_set_string(alert, "node", node) | json_add(alerts, json_ref(alert));
-    }
     return failed;
 }
 
@@ -81,9 +79,8 @@ static int add_node(const struct local *local, const char *node, size_t lines, j
     if (!status || local_is_machine(json_get_string(status, "isolation")))
         return failed;
     failed |= add_failed_commands(programs, node, directory, status, lines);
-    json_object *services = json_get_array(status, "services");
-    for (size_t i = 0; i < json_count(services); i++)
-        failed |= add_program(programs, node, directory, json_at(services, i), lines);
+    json_each(json_get_array(status, "services"), service)
+        failed |= add_program(programs, node, directory, service, lines);
     return failed;
 }
 

@@ -28,8 +28,7 @@ static int add_port(json_object *ports, int port)
 static bool is_from_anywhere(json_object *rule)
 {
     json_object *sources = json_get_array(rule, "source_ranges");
-    for (size_t i = 0; i < json_count(sources); i++) {
-        const char *range = json_string_at(sources, i);
+    json_each_string(sources, range) {
         size_t length = range ? strlen(range) : 0;
         if (length > 2 && !strcmp(range + length - 2, "/0"))
             return true;
@@ -74,8 +73,8 @@ json_object *relay_ports(json_object *firewall, json_object *ports)
     AUTO_JSON json_object *relayed = json_object_new_array();
     json_object *rules = json_get_array(firewall, "rules");
     int failed = firewall ? 0 : add_range(relayed, ports, 1, UINT16_MAX);
-    for (size_t i = 0; firewall && i < json_count(rules); i++)
-        failed |= add_rule(relayed, json_at(rules, i), ports);
+    json_each_while(rules, rule, firewall)
+        failed |= add_rule(relayed, rule, ports);
     return failed ? NULL : STEAL(relayed);
 }
 

@@ -56,9 +56,8 @@ static int32_t check_client_port(const struct change *change)
 
 static int32_t check_staying(const struct change *change)
 {
-    json_object *nodes = json_get_array(change->after, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (cluster_find_member(change->cluster, json_get_string(json_at(nodes, i), "name")))
+    json_each(json_get_array(change->after, "nodes"), node)
+        if (cluster_find_member(change->cluster, json_get_string(node, "name")))
             return MEMORIES_OK;
     return plugin_fail(change->cluster->call, MEMORIES_CONFLICT, "config.node_specs",
                        "keep one of the present members in this update, and remove it with the next one",

@@ -52,8 +52,7 @@ static const char *make_lineage(struct cluster *cluster, const struct member *me
 static const char *choose_mark(const struct cluster *cluster, json_object *roles)
 {
     const char *first = NULL, *recorded = recorded_mark(cluster);
-    for (size_t i = 0; i < json_count(roles); i++) {
-        const char *role = json_string_at(roles, i);
+    json_each_string(roles, role) {
         if (!role || strncmp(role, ROLE_PREFIX, strlen(ROLE_PREFIX)) != 0)
             continue;
         const char *mark = role + strlen(ROLE_PREFIX);

@@ -442,8 +442,8 @@ static json_object *ask_in_thread(struct thread_work *work)
     AUTO_JSON json_object *request = scene_nodes_request(&work->scene, work->state);
     AUTO_JSON json_object *status = check_call(&work->check, check_slot("status"), NULL, request, NULL);
     json_object *members = json_get(status, "members"), *kept = json_set_new_array(answers, "status");
-    for (size_t i = 0; i < json_count(members); i++)
-        json_take_members(json_add_new_object(kept), json_at(members, i), lasting);
+    json_each(members, member)
+        json_take_members(json_add_new_object(kept), member, lasting);
     return answers;
 }
 

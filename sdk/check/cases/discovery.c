@@ -57,8 +57,8 @@ static void check_only_own(struct rehearsal *rehearsal, size_t expected)
     AUTO_JSON json_object *request = check_request(check, rehearsal->deployment);
     AUTO_JSON json_object *answer = request ? check_ask(check, "discover", rehearsal->instance, request) : NULL;
     json_object *resources = json_get_array(answer, "resources");
-    for (size_t i = 0; i < json_count(resources); i++) {
-        const char *owner = json_get_string(json_object_array_get_idx(resources, i), "deployment");
+    json_each(resources, resource) {
+        const char *owner = json_get_string(resource, "deployment");
         if (!owner || strcmp(owner, rehearsal->deployment))
             check_fail(check, "discover", NULL, "asked for %s it gave something of %s", rehearsal->deployment,
                        owner ? owner : "nobody");

@@ -139,8 +139,8 @@ void case_refusals(struct check *check)
                 model_node(&rehearsal, 1);
     AUTO_JSON json_object *inputs = good ? json_keys(model_node(&rehearsal, 1)->lowered) : NULL;
     rehearsal_end(&rehearsal);
-    for (size_t i = 0; !check->failed && i < json_count(inputs); i++)
-        create_with_bad_operation(check, json_string_at(inputs, i));
+    json_each_string_while(inputs, input, !check->failed)
+        create_with_bad_operation(check, input);
     if (good && !check->failed)
         create_at_limits(check);
     if (good && !check->failed)

@@ -184,8 +184,8 @@ static json_object *verdicts(struct scene *scene, struct situation situation)
     json_object *all = json_object_new_object(), *members = json_set_new_array(all, "members");
     json_take_members(all, status, of_answer);
     json_take_members(all, step, of_answer);
-    for (size_t i = 0; i < json_count(json_get(status, "members")); i++)
-        json_take_members(json_add_new_object(members), json_at(json_get(status, "members"), i), of_member);
+    json_each(json_get(status, "members"), member)
+        json_take_members(json_add_new_object(members), member, of_member);
     return all;
 }
 

@@ -11,8 +11,8 @@ void check_addresses(struct check *check, json_object *spec, json_object *choice
 {
     json_object *nodes = json_get_array(spec, "nodes"), *chosen = json_get_object(choices, "nodes");
     AUTO_JSON json_object *seen = json_object_new_object();
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_object_array_get_idx(nodes, i), "name");
+    json_each(nodes, node) {
+        const char *name = json_get_string(node, "name");
         json_object *choice = json_get_object(chosen, name);
         const char *address = json_get_string(choice, "address");
         if (!address && json_object_object_get_ex(choice, "address", NULL))
@@ -64,9 +64,8 @@ void case_prepare(struct check *check)
 
 static void check_nodes_lowered(struct check *check, struct rehearsal *rehearsal)
 {
-    json_object *nodes = json_get_array(check->subject->spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_object_array_get_idx(nodes, i), "name");
+    json_each(json_get_array(check->subject->spec, "nodes"), node) {
+        const char *name = json_get_string(node, "name");
         size_t count = 0;
         for (size_t n = 0; n < rehearsal->count; n++)
             count += rehearsal->objects[n].is_node && rehearsal->objects[n].node &&

@@ -55,8 +55,8 @@ static void check_series(struct rehearsal *rehearsal, const char *metric, json_o
         if (!is_node_name(rehearsal, node) || !points)
             check_fail(check, "metrics", "{\"node\": NAME, \"points\": [{\"timestamp_ms\", \"value\"}]}",
                        "entry %zu of %s has no points, or is for no node of the deployment", i, metric);
-        for (size_t n = 0; !check->failed && n < json_count(points); n++)
-            check_point(check, metric, json_object_array_get_idx(points, n), request, &last_ms);
+        json_each_while(points, point, !check->failed)
+            check_point(check, metric, point, request, &last_ms);
     }
 }
 
@@ -67,8 +67,7 @@ void case_metrics(struct check *check)
         AUTO_JSON json_object *request = scene_request(&scene, "metrics");
         AUTO_JSON json_object *answer = request ? check_ask(check, "metrics", scene.rehearsal.instance, request) : NULL;
         json_object *names = json_get_array(request, "metrics"), *metrics = json_get_object(answer, "metrics");
-        for (size_t i = 0; answer && i < json_count(names); i++) {
-            const char *name = json_string_at(names, i);
+        json_each_string_while(names, name, answer) {
             json_object *list = json_get_array(metrics, name);
             if (!list)
                 check_fail(check, "metrics", "give an empty list for a metric that you don't have",

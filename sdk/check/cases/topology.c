@@ -12,9 +12,9 @@
 
 static void check_key_modes(struct check *check, json_object *files)
 {
-    for (size_t i = 0; i < json_count(files); i++) {
-        const char *secret = json_get_string(json_at(files, i), "secret");
-        const char *mode = json_get_string(json_at(files, i), "mode");
+    json_each(files, file) {
+        const char *secret = json_get_string(file, "secret");
+        const char *mode = json_get_string(file, "mode");
         if (secret && mode && text_equals(strrchr(secret, '/'), "/key") && (strtol(mode, NULL, 8) & S_IROTH))
             check_break(check, RULE_SECRETS, "plan", "give it the mode 0600", "everybody may read the file of %s",
                         secret);
@@ -23,10 +23,8 @@ static void check_key_modes(struct check *check, json_object *files)
 
 static void check_nodes(struct check *check, json_object *spec)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
     AUTO_JSON json_object *seen = json_object_new_object();
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each(json_get_array(spec, "nodes"), node) {
         const char *name = json_get_string(node, "name"), *subnet = json_get_string(node, "subnet");
         if (json_get(seen, name))
             check_fail(check, "plan", NULL, "two nodes are called %s", name);
@@ -125,8 +123,8 @@ static void judge_status(struct check *check, struct scene *scene, json_object *
         check_fail(check, "status", "one for each node: {\"name\", \"role\", \"healthy\", …}",
                    "with nodes that are %s, its result has no array `members`", state);
     json_object *nodes = json_get_array(scene->spec, "nodes");
-    for (size_t i = 0; members && i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_object_array_get_idx(nodes, i), "name");
+    json_each_while(nodes, node, members) {
+        const char *name = json_get_string(node, "name");
         if (!json_find(members, "name", name))
             check_fail(check, "status", "one for each node: {\"name\", \"role\", \"healthy\", …}",
                        "with nodes that are %s, it doesn't tell of node %s", state, name);

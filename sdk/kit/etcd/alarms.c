@@ -26,8 +26,8 @@ static bool is_alarm(json_object *error, enum alarm alarm, uint64_t *raised_by)
 bool alarm_is_known_to(const struct member *member, enum alarm alarm, uint64_t *raised_by)
 {
     uint64_t unused;
-    for (size_t i = 0; i < json_count(member->errors); i++)
-        if (is_alarm(json_at(member->errors, i), alarm, raised_by ? raised_by : &unused))
+    json_each(member->errors, error)
+        if (is_alarm(error, alarm, raised_by ? raised_by : &unused))
             return true;
     return false;
 }
@@ -42,12 +42,11 @@ bool alarm_find(const struct cluster *cluster, enum alarm alarm, uint64_t *raise
 
 int32_t alarm_disarm(struct cluster *cluster, enum alarm alarm, bool *is_disarmed)
 {
-    json_object *errors = cluster->spokesman->errors;
     *is_disarmed = true;
-    for (size_t i = 0; i < json_count(errors); i++) {
+    json_each(cluster->spokesman->errors, error) {
         const struct memories_http_response *response;
         uint64_t id;
-        if (!is_alarm(json_at(errors, i), alarm, &id))
+        if (!is_alarm(error, alarm, &id))
             continue;
         const char *body = plugin_format(cluster->call, "{\"action\":%d,\"memberID\":\"%" PRIu64 "\",\"alarm\":%d}",
                                          ALARM_DEACTIVATE, id, alarm);

@@ -71,8 +71,7 @@ int32_t plugin_etcd_tell_listed(struct plugin_etcd *etcd)
 int32_t plugin_etcd_report(struct plugin_etcd *etcd, json_object *members)
 {
     int32_t code = cluster_ask_peers(&etcd->cluster);
-    for (size_t i = 0; !code && i < json_count(members); i++) {
-        json_object *entry = json_at(members, i);
+    json_each_while(members, entry, !code) {
         const struct member *member = cluster_find_member(&etcd->cluster, json_get_string(entry, "name"));
         if (member && cluster_report_member(member, entry))
             code = plugin_no_memory(etcd->cluster.call);

@@ -101,11 +101,9 @@ static void take_status(struct cluster *cluster, struct member *member, const st
 /* The first error that the member reports, other than an alarm. */
 static const char *find_complaint(const struct member *member)
 {
-    for (size_t i = 0; i < json_count(member->errors); i++) {
-        const char *text = json_string_at(member->errors, i);
+    json_each_string(member->errors, text)
         if (text && !strstr(text, "alarm:"))
             return text;
-    }
     return NULL;
 }
 
@@ -313,8 +311,7 @@ static bool is_peer(const struct cluster *cluster, json_object *entry)
 /* A member that was added and has not started yet has an address, but no name. */
 static void find_strangers(struct cluster *cluster, struct cluster_check *check)
 {
-    for (size_t i = 0; !check->difference && i < json_count(check->list); i++) {
-        json_object *entry = json_at(check->list, i);
+    json_each_while(check->list, entry, !check->difference) {
         const char *name = json_get_string(entry, "name");
         bool has_name = name && *name;
         if (has_name ? cluster_find_member(cluster, name) != NULL : is_peer(cluster, entry))
@@ -330,8 +327,8 @@ static void find_strangers(struct cluster *cluster, struct cluster_check *check)
 
 json_object *cluster_find_listed(json_object *list, const struct member *member)
 {
-    for (size_t i = 0; i < json_count(list); i++) {
-        json_object *entry = json_at(list, i), *urls = json_get_array(entry, "peerURLs");
+    json_each(list, entry) {
+        json_object *urls = json_get_array(entry, "peerURLs");
         const char *name = json_get_string(entry, "name");
         const char *url = json_count(urls) ? json_string_at(urls, 0) : "";
         if (name && *name ? !strcmp(name, member->name) : member->peer_url && !strcmp(url, member->peer_url))

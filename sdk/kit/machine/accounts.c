@@ -95,8 +95,8 @@ void setup_accounts_create(struct buffer *script, const struct layout *layout, j
                            bool has_data_disk)
 {
     char account[SETUP_ACCOUNT_BYTES];
-    for (size_t i = 0; i < json_count(services); i++)
-        if (setup_account_is_apart(json_at(services, i)) && setup_account_of(layout, json_at(services, i), account))
+    json_each(services, service)
+        if (setup_account_is_apart(service) && setup_account_of(layout, service, account))
             create_apart(script, account);
     if (!setup_accounts_count(layout, services))
         return;
@@ -159,12 +159,12 @@ static void append_file(struct buffer *script, const struct layout *layout, cons
 
 static void append_files(struct buffer *script, const struct layout *layout, json_object *files, json_object *services)
 {
-    for (size_t i = 0; i < json_count(files); i++) {
-        const char *given = json_get_string(json_at(files, i), "path");
+    json_each(files, file) {
+        const char *given = json_get_string(file, "path");
         const char *path = layout_expand(script->pool, layout, given ? given : "");
         script->failed |= !path;
-        if (path && is_closed_configuration(layout, path, json_at(files, i)))
-            append_file(script, layout, path, json_at(files, i), services);
+        if (path && is_closed_configuration(layout, path, file))
+            append_file(script, layout, path, file, services);
     }
 }
 
@@ -193,8 +193,8 @@ const char *setup_accounts_script(struct memories_call *call, const struct layou
     layout_add(&script, layout, count > 1 ? share_data : "");
     layout_add(&script, layout, own_data);
     buffer_add(&script, "for name in");
-    for (size_t i = 0; i < json_count(services); i++)
-        buffer_printf(&script, " %s", json_get_string(json_at(services, i), "name"));
+    json_each(services, service)
+        buffer_printf(&script, " %s", json_get_string(service, "name"));
     buffer_add(&script, "; ");
     layout_add(&script, layout, own_logs);
     buffer_printf(&script, "chmod %s %s\n", *layout->readers ? "1770" : "1775", layout->logs);

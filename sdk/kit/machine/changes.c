@@ -98,11 +98,10 @@ static bool is_in_own_directory(const char *path)
 
 void setup_files_note(struct buffer *text, json_object *bootstrap)
 {
-    json_object *files = json_get_array(bootstrap, "files");
     size_t count = 0;
-    for (size_t i = 0; i < json_count(files); i++) {
-        const char *given = json_get_string(json_at(files, i), "path");
-        if (!is_in_own_directory(given) || !json_get(json_at(files, i), "content"))
+    json_each(json_get_array(bootstrap, "files"), file) {
+        const char *given = json_get_string(file, "path");
+        if (!is_in_own_directory(given) || !json_get(file, "content"))
             continue;
         const char *path = layout_expand(text->pool, &layout_default, given);
         text->failed |= !path;

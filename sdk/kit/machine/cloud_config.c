@@ -148,18 +148,17 @@ const char *cloud_config_large_parts(struct memories_call *call, const struct cl
     json_object *files = json_get_array(config->bootstrap, "files");
     json_object *commands = json_get_array(config->bootstrap, "commands");
     json_object *services = json_get_array(config->bootstrap, "services");
-    for (size_t i = 0; i < json_count(files); i++) {
-        const char *content = json_get_string(json_at(files, i), "content");
-        tell_large(&text, "", json_get_string(json_at(files, i), "path"), content ? strlen(content) : 0);
+    json_each(files, file) {
+        const char *content = json_get_string(file, "content");
+        tell_large(&text, "", json_get_string(file, "path"), content ? strlen(content) : 0);
     }
     for (size_t i = 0; i < json_count(commands); i++) {
         char number[32];
         snprintf(number, sizeof number, "%zu", i + 1);
         tell_large(&text, "command ", number, strlen(json_object_to_json_string(json_at(commands, i))));
     }
-    for (size_t i = 0; i < json_count(services); i++)
-        tell_large(&text, "service ", setup_name_of(json_at(services, i)),
-                   strlen(json_object_to_json_string(json_at(services, i))));
+    json_each(services, service)
+        tell_large(&text, "service ", setup_name_of(service), strlen(json_object_to_json_string(service)));
     for (size_t i = 0; i < config->file_count; i++)
         tell_large(&text, "", config->files[i].path, strlen(config->files[i].content));
     return buffer_text(&text);
@@ -187,10 +186,9 @@ int cloud_config_secrets(struct memories_call *call, const char *text, json_obje
     json_object *written = json_get_array(document, "write_files");
     const char *login_key = json_string_at(json_at(json_get_array(document, "bootcmd"), 0), LOGIN_KEY_WORD);
     int failed = login_key ? json_set_string(secrets, "secret:login/public_key", login_key) : 0;
-    for (size_t i = 0; i < json_count(files); i++) {
-        const char *secret = json_get_string(json_at(files, i), "secret");
-        const char *path =
-            secret ? layout_expand(call, &layout_default, json_get_string(json_at(files, i), "path")) : NULL;
+    json_each(files, file) {
+        const char *secret = json_get_string(file, "secret");
+        const char *path = secret ? layout_expand(call, &layout_default, json_get_string(file, "path")) : NULL;
         const char *content = content_of(written, path);
         failed |= secret && !path;
         if (content)

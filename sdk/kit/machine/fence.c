@@ -38,11 +38,9 @@ static void append_openings(struct buffer *text, json_object *bootstrap)
     json_object *services = json_get_array(bootstrap, "services");
     char account[SETUP_ACCOUNT_BYTES];
     buffer_add(text, "service=" METADATA "\nfor account in");
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each(services, service)
         if (!setup_account_is_apart(service) && setup_account_of(&layout_default, service, account))
             buffer_printf(text, " %s", account);
-    }
     buffer_add(text, "; do\n"
                      "    if id=$(id -u \"$account\" 2>/dev/null); then "
                      "rule 100 to $service uidrange \"$id-$id\" lookup main; fi\n"

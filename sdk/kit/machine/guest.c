@@ -117,11 +117,11 @@ static const char *reader_of(const struct layout *layout, json_object *bootstrap
 static void append_names(struct buffer *script, const struct layout *layout, json_object *services)
 {
     char account[SETUP_ACCOUNT_BYTES];
-    for (size_t i = 0; i < json_count(services); i++) {
-        if (!setup_account_of(layout, json_at(services, i), account))
+    json_each(services, service) {
+        if (!setup_account_of(layout, service, account))
             continue;
         buffer_printf(script, "want_name passwd %s\nwant_name group %s\n", account,
-                      setup_account_is_apart(json_at(services, i)) ? account : layout->stem);
+                      setup_account_is_apart(service) ? account : layout->stem);
     }
     if (*layout->readers)
         buffer_printf(script, "want_name group %s\n", layout->readers);

@@ -68,9 +68,9 @@ static const char install_part[] =
 static void append_packages(struct buffer *script, json_object *packages)
 {
     struct buffer names = plugin_buffer(script->pool), commands = plugin_buffer(script->pool);
-    for (size_t i = 0; i < json_count(packages); i++) {
-        const char *name = setup_name_of(json_at(packages, i));
-        json_object *wanted = json_get_array(json_at(packages, i), "commands");
+    json_each(packages, package) {
+        const char *name = setup_name_of(package);
+        json_object *wanted = json_get_array(package, "commands");
         if (setup_brings(name))
             continue;
         buffer_add(&names, " ");
@@ -163,16 +163,16 @@ static void prepare_as_guest(struct buffer *script, const struct setup *setup)
     if (has_docker)
         buffer_add(script, "$scripts/guest before_docker\n");
     setup_append_forwarding(script, setup->layout, setup->config->bootstrap);
-    for (size_t i = 0; i < json_count(packages); i++) {
-        const char *name = setup_name_of(json_at(packages, i));
-        json_object *commands = json_get_array(json_at(packages, i), "commands");
+    json_each(packages, package) {
+        const char *name = setup_name_of(package);
+        json_object *commands = json_get_array(package, "commands");
         if (setup_brings(name))
             continue;
         buffer_add(script, "want_package ");
         quote_shell(script, name);
-        for (size_t k = 0; k < json_count(commands); k++) {
+        json_each_string(commands, command) {
             buffer_add(script, " ");
-            quote_shell(script, json_string_at(commands, k));
+            quote_shell(script, command);
         }
         buffer_add(script, "\n");
     }
@@ -184,9 +184,9 @@ static void prepare_as_guest(struct buffer *script, const struct setup *setup)
 static void append_reliance(struct buffer *script, const struct layout *layout, json_object *packages)
 {
     buffer_printf(script, "%srecord_reliance %s", script_reliance, layout->stem);
-    for (size_t i = 0; i < json_count(packages); i++) {
+    json_each(packages, package) {
         buffer_add(script, " ");
-        quote_shell(script, setup_name_of(json_at(packages, i)));
+        quote_shell(script, setup_name_of(package));
     }
     buffer_add(script, " 2>/dev/null\n");
 }

@@ -91,10 +91,8 @@ static void append_dependencies(struct buffer *text, const struct layout *layout
 {
     json_object *needed = json_get_array(service, "system_services");
     buffer_add(text, "Wants=network-online.target\nAfter=network-online.target\n");
-    for (size_t i = 0; i < json_count(needed); i++) {
-        const char *name = json_string_at(needed, i);
+    json_each_string(needed, name)
         buffer_printf(text, "Wants=%s.service\nAfter=%s.service\n", name, name);
-    }
     if (json_get_string(service, "stops_before")) /* systemd stops units in the opposite order */
         layout_printf(text, layout, "After=@stem@-%s.service\n", json_get_string(service, "stops_before"));
     buffer_add(text, "StartLimitIntervalSec=0\n");
@@ -161,8 +159,8 @@ const char *setup_service_exemptions(struct memories_call *call, const struct la
 {
     struct buffer text = plugin_buffer(call);
     layout_add(&text, layout, "$nrconf{override_rc}{qr(^@stem@-)} = 0;\n");
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *needed = json_get_array(json_at(services, i), "system_services");
+    json_each(services, service) {
+        json_object *needed = json_get_array(service, "system_services");
         for (size_t k = 0; k < json_count(needed); k++)
             buffer_printf(&text, "$nrconf{override_rc}{qr(^%s\\.service)} = 0;\n", json_string_at(needed, k));
     }

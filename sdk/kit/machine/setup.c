@@ -38,9 +38,8 @@ bool setup_brings(const char *package)
 
 bool setup_has_docker(json_object *bootstrap)
 {
-    json_object *packages = json_get_array(bootstrap, "packages");
-    for (size_t i = 0; i < json_count(packages); i++)
-        if (!strcmp(setup_name_of(json_at(packages, i)), "docker.io"))
+    json_each(json_get_array(bootstrap, "packages"), package)
+        if (!strcmp(setup_name_of(package), "docker.io"))
             return true;
     return false;
 }
@@ -91,8 +90,8 @@ json_object *setup_resolve(struct memories_call *call, json_object *bootstrap, c
 static const char *logrotate(struct memories_call *call, const struct layout *layout, json_object *services)
 {
     bool has_users = false;
-    for (size_t i = 0; i < json_count(services); i++)
-        has_users = has_users || json_get(json_at(services, i), "user");
+    json_each(services, service)
+        has_users = has_users || json_get(service, "user");
     return plugin_format(call,
                          "%s/*.log {\n    size 10M\n    rotate 3\n    copytruncate\n"
                          "    missingok\n    notifempty\n%s}\n",
@@ -133,16 +132,12 @@ static int32_t add_asked_file(const struct setup *setup, struct setup_files *lis
 static void add_units(const struct setup *setup, struct setup_files *list, json_object *services)
 {
     const struct cloud_config *config = setup->config;
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each(services, service)
         add(list, layout_unit_path(setup->call, setup->layout, setup_name_of(service)),
             setup_service_unit(setup->call, setup->layout, config->bootstrap, service, config->find_data_disk), "0644");
-    }
-    for (size_t i = 0; layout_hides_variables(setup->layout) && i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each_while(services, service, layout_hides_variables(setup->layout))
         add(list, layout_variables_path(setup->call, setup->layout, setup_name_of(service)),
             setup_service_variables(setup->call, setup->layout, service), "0600");
-    }
 }
 
 /* Such a service is a launcher, whose command has the stand-in's behind the service's name (docs/shipping.md). */
@@ -202,10 +197,10 @@ int32_t setup_list_files(const struct setup *setup, struct setup_files *list)
     *list = (struct setup_files){ .files = plugin_allocate(setup->call, most * sizeof *list->files) };
     if (!list->files)
         return plugin_no_memory(setup->call);
-    for (size_t i = 0; i < json_count(files); i++) {
-        if (config->is_taken && !is_certificate(json_at(files, i)))
+    json_each(files, file) {
+        if (config->is_taken && !is_certificate(file))
             continue;
-        int32_t code = add_asked_file(setup, list, json_at(files, i));
+        int32_t code = add_asked_file(setup, list, file);
         if (code)
             return code;
     }

@@ -55,8 +55,8 @@ static int add_own_key(struct memories_call *call, json_object *words, json_obje
     int timeout_s = (int)json_get_int(own_key, "connect_timeout_s", 0);
     if (!failed && timeout_s)
         failed = add_option(words, plugin_format(call, "ConnectTimeout=%d", timeout_s));
-    for (size_t i = 0; !failed && i < json_count(files); i++)
-        failed = add_path_option(call, words, "IdentityFile", json_string_at(files, i));
+    json_each_string_while(files, file, !failed)
+        failed = add_path_option(call, words, "IdentityFile", file);
     return failed;
 }
 

@@ -103,8 +103,7 @@ static int read_measures(json_object *measures, struct recipe *recipe, struct pr
 static uint64_t set_of(json_object *list, int64_t most)
 {
     uint64_t set = 0;
-    for (size_t i = 0; i < json_count(list); i++) {
-        json_object *value = json_object_array_get_idx(list, i);
+    json_each(list, value) {
         int64_t number = json_object_is_type(value, json_type_int) ? json_object_get_int64(value) : -1;
         if (number < 0 || number > most)
             return 0;

@@ -69,9 +69,9 @@ static int32_t parse_operations(const struct bucket_call *bucket, json_object *d
     if (!documents || json_count(documents) > OPERATIONS_MAX)
         return refuse(bucket->call, "operations");
     int32_t code = results ? MEMORIES_OK : plugin_no_memory(bucket->call);
-    for (size_t i = 0; !code && i < json_count(documents); i++) {
+    json_each_while(documents, document, !code) {
         struct bucket_operation *operation = &operations->items[operations->count++];
-        operation->document = json_at(documents, i);
+        operation->document = document;
         operation->result = json_add_new_object(results);
         code = operation->result ? parse_operation(bucket, operation) : plugin_no_memory(bucket->call);
         operations->download_count += operation->file && operation->verb == BUCKET_GET;

@@ -123,8 +123,7 @@ static int32_t abort_abandoned(const struct bucket_call *bucket)
     list.lists_all = true;
     list.listed = notes;
     int32_t code = send_one(bucket, &list);
-    for (size_t i = 0; !code && list.outcome == BUCKET_DONE && i < json_count(notes); i++) {
-        json_object *note = json_at(notes, i);
+    json_each_while(notes, note, !code && list.outcome == BUCKET_DONE) {
         const void *round = plugin_round_begin(bucket->call);
         if (header_date_ms(&list.response) - json_get_int(note, "modified_ms", 0) > ABANDONED_AFTER_MS)
             code = abort_noted(bucket, json_get_string(note, "name"));

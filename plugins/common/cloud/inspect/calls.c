@@ -29,11 +29,9 @@ int calls_note(struct cloud *cloud, const char *action, size_t count)
 
 int calls_add(json_object *calls, const char *step, const char *action, size_t count)
 {
-    for (size_t i = 0; i < json_count(calls); i++) {
-        json_object *line = json_at(calls, i);
+    json_each(calls, line)
         if (!strcmp(json_get_string(line, "action"), action) && !strcmp(json_get_string(line, "step"), step))
             return json_set_int(line, "count", json_get_int(line, "count", 0) + (int64_t)count);
-    }
     json_object *line = count ? json_add_new_object(calls) : NULL;
     return count ? json_set_string(line, "step", step) | json_set_string(line, "action", action) |
                        json_set_int(line, "count", (int64_t)count)
@@ -48,8 +46,8 @@ bool operation_is(json_object *operation, const char *name)
 size_t operations_count(json_object *operations, const char *name)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_count(operations); i++)
-        count += operation_is(json_at(operations, i), name);
+    json_each(operations, operation)
+        count += operation_is(operation, name);
     return count;
 }
 
@@ -58,9 +56,9 @@ static json_object *operations_of_type(json_object *operations, const char *type
 {
     AUTO_JSON json_object *chosen = json_object_new_array();
     int failed = !chosen;
-    for (size_t i = 0; !failed && i < json_count(operations); i++)
-        if (json_says(json_at(operations, i), "type", type))
-            failed = json_add(chosen, json_ref(json_at(operations, i)));
+    json_each_while(operations, operation, !failed)
+        if (json_says(operation, "type", type))
+            failed = json_add(chosen, json_ref(operation));
     return failed ? NULL : STEAL(chosen);
 }
 

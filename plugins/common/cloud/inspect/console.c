@@ -152,8 +152,8 @@ int32_t console_send(struct memories_call *call, json_object *request, console_r
         .time = has_times ? plugin_format(call, "%lld ", (long long)plugin_host->now_ms(call)) : "",
     };
     int32_t code = sending.time ? MEMORIES_OK : plugin_no_memory(call);
-    for (size_t i = 0; !code && !sending.stopped && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i), *outputs = json_get_object(resource, "outputs");
+    json_each_while(resources, resource, !code && !sending.stopped) {
+        json_object *outputs = json_get_object(resource, "outputs");
         const char *node = node_of_key(json_get_string(resource, "key"));
         if (node && outputs && (!wanted || !strcmp(wanted, node)))
             code = send_node(&sending, node, outputs);

@@ -128,8 +128,8 @@ static void send_events(struct reading *reading, json_object *events)
 {
     struct follow_line line;
     char log[LOG_BYTES];
-    for (size_t i = 0; i < json_count(events) && !reading->stopped; i++)
-        if (read_event(reading, json_at(events, i), &line, log))
+    json_each_while(events, event, !reading->stopped)
+        if (read_event(reading, event, &line, log))
             send_line(reading, &line, log);
 }
 
@@ -160,11 +160,11 @@ static int32_t send_last(struct reading *reading, size_t lines)
     int failed = !left;
     if (!events)
         return MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(events); i++)
-        if (read_event(reading, json_at(events, i), &line, log))
+    json_each(events, event)
+        if (read_event(reading, event, &line, log))
             failed |= json_set_int(left, log, json_get_int(left, log, 0) + 1);
-    for (size_t i = 0; !failed && i < json_count(events) && !reading->stopped; i++) {
-        if (!read_event(reading, json_at(events, i), &line, log))
+    json_each_while(events, event, !failed && !reading->stopped) {
+        if (!read_event(reading, event, &line, log))
             continue;
         int64_t count = json_get_int(left, log, 0);
         failed |= json_set_int(left, log, count - 1);

@@ -90,8 +90,7 @@ int32_t series_finish(struct series *series)
 {
     AUTO_JSON json_object *result = json_object_new_object();
     json_object *metrics = json_set_new_object(result, "metrics");
-    for (size_t i = 0; i < json_count(series->metrics); i++) {
-        const char *name = json_string_at(series->metrics, i);
+    json_each_string(series->metrics, name) {
         json_object *list = json_set_new_array(metrics, name), *nodes = json_get_object(series->sums, name);
         series->failed |= !list;
         if (!nodes)

@@ -102,9 +102,8 @@ bool lowering_has_existing_network(const struct lowering *lowering)
 
 bool lowering_needs_nat(const struct lowering *lowering)
 {
-    json_object *nodes = json_get_array(lowering->spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (!json_get_bool(json_at(nodes, i), "public_ip", false))
+    json_each(json_get_array(lowering->spec, "nodes"), node)
+        if (!json_get_bool(node, "public_ip", false))
             return json_get_bool(lowering->network, "nat", false);
     return false;
 }
@@ -113,8 +112,8 @@ int lowering_add_network_ranges(const struct lowering *lowering, json_object *so
 {
     const char *cidr = json_get_string(json_get_object(lowering->choices, "network"), "cidr");
     int failed = cidr ? json_add_string(sources, cidr) : 0;
-    for (size_t i = 0; !cidr && i < json_count(lowering->subnets); i++)
-        failed |= json_add_string(sources, json_get_string(json_at(lowering->subnets, i), "cidr"));
+    json_each_while(lowering->subnets, subnet, !cidr)
+        failed |= json_add_string(sources, json_get_string(subnet, "cidr"));
     return failed;
 }
 

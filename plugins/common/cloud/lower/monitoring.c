@@ -29,15 +29,10 @@ bool monitoring_needs_memory(json_object *spec)
 json_object *monitoring_receivers(json_object *spec)
 {
     AUTO_JSON json_object *receivers = json_object_new_array();
-    json_object *alerts = monitoring_alerts(spec);
-    for (size_t i = 0; i < json_count(alerts); i++) {
-        json_object *people = json_get_array(json_at(alerts, i), "notify");
-        for (size_t k = 0; k < json_count(people); k++) {
-            const char *address = json_string_at(people, k);
+    json_each(monitoring_alerts(spec), alert)
+        json_each_string(json_get_array(alert, "notify"), address)
             if (!json_has_string(receivers, address) && json_add_string(receivers, address))
                 return NULL;
-        }
-    }
     return STEAL(receivers);
 }
 

@@ -23,10 +23,10 @@ json_object *resources_add(struct resources *resources, const char *key, const c
 json_object *resources_find(const struct resources *resources, const char *prefix, const char *name)
 {
     size_t length = strlen(prefix);
-    for (size_t i = 0; i < json_count(resources->list); i++) {
-        const char *key = json_get_string(json_at(resources->list, i), "key");
+    json_each(resources->list, element) {
+        const char *key = json_get_string(element, "key");
         if (key && !strncmp(key, prefix, length) && !strcmp(key + length, name))
-            return json_get_object(json_at(resources->list, i), "inputs");
+            return json_get_object(element, "inputs");
     }
     return NULL;
 }

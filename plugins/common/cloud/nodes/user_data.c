@@ -173,8 +173,8 @@ static json_object *find_longest(json_object *nodes)
 {
     AUTO_JSON json_object *lengths = json_object_new_object(), *roles = json_object_new_object();
     int failed = !lengths || !roles;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_at(nodes, i), *bootstrap = json_get_object(node, "bootstrap");
+    json_each_while(nodes, node, !failed) {
+        json_object *bootstrap = json_get_object(node, "bootstrap");
         const char *role = json_get_string(node, "role");
         const char *text = bootstrap ? json_object_to_json_string_ext(bootstrap, JSON_C_TO_STRING_PLAIN) : NULL;
         int64_t length = text ? (int64_t)strlen(text) : 0;

@@ -38,9 +38,9 @@ int32_t objects_spare_successors(struct objects *objects)
     AUTO_JSON json_object *listed = json_object_new_object(); /* {id: the machine} */
     struct rest_list list = { 0 };
     int32_t code = lookup->list(objects, &list);
-    for (size_t i = 0; !code && i < json_count(list.items); i++) {
-        const char *id = lookup->id_of(json_at(list.items, i));
-        if (id && json_set(listed, id, json_ref(json_at(list.items, i))))
+    json_each_while(list.items, item, !code) {
+        const char *id = lookup->id_of(item);
+        if (id && json_set(listed, id, json_ref(item)))
             code = plugin_no_memory(objects->call);
     }
     rest_lists_clear(&list, 1);

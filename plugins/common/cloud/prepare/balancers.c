@@ -42,9 +42,9 @@ static json_object *find_subnet_with(json_object *subnets, const char *address)
     uint32_t number;
     if (!address || !block_address_parse(address, &number))
         return NULL;
-    for (size_t i = 0; i < json_count(subnets); i++)
-        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &block) && block_contains(block, number))
-            return json_at(subnets, i);
+    json_each(subnets, subnet)
+        if (block_parse(json_get_string(subnet, "cidr"), &block) && block_contains(block, number))
+            return subnet;
     return NULL;
 }
 

@@ -145,10 +145,10 @@ static void note_openings(struct preparation *preparation)
     json_object *firewall = json_get_object(json_get_object(preparation->spec, "network"), "firewall");
     json_object *rules = json_get_array(firewall, "rules");
     struct buffer text = plugin_buffer(preparation->call);
-    for (size_t i = 0; i < json_count(rules); i++) {
-        json_object *sources = json_get_array(json_at(rules, i), "source_ranges");
+    json_each(rules, rule) {
+        json_object *sources = json_get_array(rule, "source_ranges");
         if (json_has_string(sources, EVERYBODY) || json_has_string(sources, "::/0"))
-            append_rule(&text, json_at(rules, i));
+            append_rule(&text, rule);
     }
     const char *openings = buffer_text(&text);
     if (openings && *openings)
@@ -162,8 +162,7 @@ static void note_openings(struct preparation *preparation)
 static const char *list_blocks(struct preparation *preparation, json_object *blocks, json_object *except)
 {
     struct buffer text = plugin_buffer(preparation->call);
-    for (size_t i = 0; i < json_count(blocks); i++) {
-        const char *block = json_string_at(blocks, i);
+    json_each_string(blocks, block) {
         const char *slash = strchr(block, ':') ? NULL : strstr(block, "/32");
         if (!json_has_string(except, block))
             buffer_printf(&text, "%s%.*s", text.length ? ", " : "", (int)(slash ? slash - block : (long)strlen(block)),
@@ -217,9 +216,8 @@ static void note_no_way_in(struct preparation *preparation)
 /* What the topology has to say about nodes that are separate machines in somebody else's network. */
 static void add_cloud_notes(struct preparation *preparation)
 {
-    json_object *notes = json_get_array(preparation->spec, "cloud_notes");
-    for (size_t i = 0; i < json_count(notes); i++)
-        preparation->failed |= json_add(preparation->notes, json_ref(json_at(notes, i)));
+    json_each(json_get_array(preparation->spec, "cloud_notes"), note)
+        preparation->failed |= json_add(preparation->notes, json_ref(note));
 }
 
 /* ---- The choice ---- */
@@ -246,8 +244,8 @@ static json_object *choose_private(const struct preparation *preparation)
     for (size_t i = 0; !failed && i < ARRAY_COUNT(private_ranges); i++)
         failed = json_add_string(ranges, private_ranges[i]);
     failed = failed || add_unless_held(ranges, cidr);
-    for (size_t i = 0; !failed && i < json_count(subnets); i++)
-        failed = add_unless_held(ranges, json_get_string(json_at(subnets, i), "cidr"));
+    json_each_while(subnets, subnet, !failed)
+        failed = add_unless_held(ranges, json_get_string(subnet, "cidr"));
     return failed ? NULL : STEAL(ranges);
 }
 

@@ -52,8 +52,7 @@ static int32_t complete_nodes(struct memories_call *call, json_object *spec)
 {
     json_object *nodes = json_get_array(spec, "nodes");
     json_object *first = json_get(json_at(json_get_array(json_get_object(spec, "network"), "subnets"), 0), "name");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_at(nodes, i);
+    json_each(nodes, node) {
         if (json_get_string(node, "subnet"))
             continue;
         if (!first)
@@ -122,8 +121,8 @@ static const char *asked_region(struct preparation *preparation)
     json_object *placement = json_get_object(json_get_object(preparation->spec, "network"), "placement");
     json_object *nodes = json_get_array(preparation->spec, "nodes");
     const char *region = json_get_string(placement, "region");
-    for (size_t i = 0; !region && i < json_count(nodes); i++) {
-        json_object *machine = json_get_object(json_at(nodes, i), "machine");
+    json_each_while(nodes, node, !region) {
+        json_object *machine = json_get_object(node, "machine");
         const char *zone = json_get_string(machine, "zone");
         region = json_get_string(machine, "region");
         if (!region && zone && preparation->terms->region_of_zone)

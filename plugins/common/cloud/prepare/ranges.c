@@ -40,9 +40,9 @@ void ranges_drop_covered(json_object *cidrs)
  * subnet: usually all of them are in it. */
 static bool block_round(json_object *subnets, struct block *block)
 {
-    for (size_t i = 0; i < json_count(subnets); i++) {
+    json_each(subnets, subnet) {
         struct block given;
-        if (!block_parse(json_get_string(json_at(subnets, i), "cidr"), &given) || given.prefix < BITS_ROUND_SUBNET)
+        if (!block_parse(json_get_string(subnet, "cidr"), &given) || given.prefix < BITS_ROUND_SUBNET)
             continue;
         *block = (struct block){ given.address & 0xffff0000u, BITS_ROUND_SUBNET };
         return true;
@@ -180,8 +180,7 @@ int32_t ranges_check_room(struct preparation *preparation)
     json_object *subnets = json_get_array(preparation->choices, "subnets");
     json_object *nodes = json_get_object(preparation->choices, "nodes");
     uint32_t kept = preparation->terms->hosts_kept_first + preparation->terms->hosts_kept_last;
-    for (size_t i = 0; i < json_count(subnets); i++) {
-        json_object *subnet = json_at(subnets, i);
+    json_each(subnets, subnet) {
         const char *key = json_get_string(subnet, "key"), *zone = json_get_string(subnet, "zone");
         struct block block;
         uint32_t count = 0;

@@ -252,9 +252,7 @@ static const char *key_of(struct memories_call *call, json_object *document, jso
 static bool read_objects(struct cloud *cloud, struct memories_call *call, struct bucket_request *request,
                          json_object *document)
 {
-    json_object *objects = json_get_array(document, "Contents");
-    for (size_t i = 0; i < json_count(objects); i++) {
-        json_object *object = json_at(objects, i);
+    json_each(json_get_array(document, "Contents"), object) {
         const struct bucket_listed listed = { .key = key_of(call, document, object),
                                               .bytes = json_get_string(object, "Size"),
                                               .modified_ms =

@@ -116,8 +116,8 @@ static void add_alarms(struct discovery *discovery, const struct aws_list *list,
     if (list->error.code && list->error.code != MEMORIES_DENIED)
         plugin_log(discovery->call, MEMORIES_LOG_WARNING, "alarms that are not on record can't be found: %s",
                    list->error.message);
-    for (size_t i = 0; i < json_count(list->items); i++) {
-        const char *name = json_get_string(json_at(list->items, i), "AlarmName");
+    json_each(list->items, item) {
+        const char *name = json_get_string(item, "AlarmName");
         const char *key =
             name && strlen(name) > prefix_length ? alarm_key(discovery->call, name + prefix_length) : NULL;
         if (!key)
@@ -135,8 +135,8 @@ static void add_alarms(struct discovery *discovery, const struct aws_list *list,
 static bool may_lack_volumes(const struct snapshot *snapshot)
 {
     json_object *instances = snapshot->lists[LIST_INSTANCES].items;
-    for (size_t i = 0; snapshot->deployment && i < json_count(instances); i++)
-        if (json_says(instance_volume_at(json_at(instances, i), USER_DATA_DEVICE), "deleteOnTermination", "false"))
+    json_each_while(instances, instance, snapshot->deployment)
+        if (json_says(instance_volume_at(instance, USER_DATA_DEVICE), "deleteOnTermination", "false"))
             return false;
     return text_equals(snapshot->lists[LIST_VOLUMES].code, "UnauthorizedOperation");
 }
@@ -170,8 +170,8 @@ static void add_marked(struct discovery *discovery, const struct snapshot *snaps
                          json_set_string(home, "partition", aws_partition_of(discovery->region)->id);
     for (size_t i = 0; i < KINDS_COUNT; i++) {
         json_object *items = kinds[i]->tag_type ? snapshot->lists[kinds[i]->list].items : NULL;
-        for (size_t k = 0; k < json_count(items); k++)
-            add_resource(discovery, snapshot, home, kinds[i], json_at(items, k));
+        json_each(items, item)
+            add_resource(discovery, snapshot, home, kinds[i], item);
     }
     if (!discovery->deployment)
         return;
@@ -214,10 +214,9 @@ static int32_t compare_objects(struct discovery *discovery, struct objects *obje
 /* Only instances have a bootstrap. */
 static bool has_secrets(const struct object *object)
 {
-    json_object *files = json_get_array(json_get_object(object->inputs, "bootstrap"), "files");
     bool has = false;
-    for (size_t i = 0; i < json_count(files); i++)
-        has |= json_get_string(json_at(files, i), "secret") != NULL;
+    json_each(json_get_array(json_get_object(object->inputs, "bootstrap"), "files"), file)
+        has |= json_get_string(file, "secret") != NULL;
     return has;
 }
 

@@ -13,8 +13,8 @@ static bool may_have_balancer(const struct discovery *discovery)
     json_object *asked = json_get(json_get_object(discovery->cloud->config, "network"), "load_balancer");
     json_object *subnets = json_get_array(discovery->choices, "subnets");
     bool may_have = json_object_is_type(asked, json_type_object) || json_object_get_boolean(asked);
-    for (size_t i = 0; i < json_count(subnets); i++)
-        may_have |= balancer_has_subnet_key(json_get_string(json_at(subnets, i), "key"));
+    json_each(subnets, subnet)
+        may_have |= balancer_has_subnet_key(json_get_string(subnet, "key"));
     return may_have;
 }
 
@@ -46,8 +46,8 @@ static void add_groups(struct discovery *discovery, const struct snapshot *snaps
 {
     json_object *groups = snapshot->lists[LIST_TARGET_GROUPS].items;
     size_t length = strlen(balancer);
-    for (size_t i = 0; i < json_count(groups); i++) {
-        const char *name = json_get_string(json_at(groups, i), "TargetGroupName");
+    json_each(groups, group) {
+        const char *name = json_get_string(group, "TargetGroupName");
         if (!name || strncmp(name, balancer, length) != 0 || name[length] != '-')
             continue;
         int port = (int)strtol(name + length + 1, NULL, 10);
@@ -59,8 +59,8 @@ static void add_groups(struct discovery *discovery, const struct snapshot *snaps
 static void add_listeners(struct discovery *discovery, const struct snapshot *snapshot, const char *arn)
 {
     json_object *listeners = snapshot->lists[LIST_LISTENERS].items;
-    for (size_t i = 0; i < json_count(listeners); i++) {
-        int port = json_object_get_int(json_get(json_at(listeners, i), "Port"));
+    json_each(listeners, listener) {
+        int port = json_object_get_int(json_get(listener, "Port"));
         AUTO_JSON json_object *inputs = json_object_new_object();
         discovery->failed |= json_set_string(inputs, "balancer", arn) | json_set_int(inputs, "port", port);
         add_found(discovery, snapshot, &kind_listener, plugin_format(discovery->call, LISTENER_KEY_FORMAT, port),

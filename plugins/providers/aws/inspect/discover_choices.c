@@ -21,10 +21,9 @@ static bool is_marked(json_object *item, const char *deployment)
 static int add_network(const struct snapshot *snapshot, const char *deployment, json_object *choices)
 {
     json_object *vpcs = snapshot->lists[LIST_VPCS].items;
-    for (size_t i = 0; i < json_count(vpcs); i++)
-        if (is_marked(json_at(vpcs, i), deployment))
-            return json_set_string(json_set_new_object(choices, "network"), "cidr",
-                                   json_get_string(json_at(vpcs, i), "cidrBlock"));
+    json_each(vpcs, vpc)
+        if (is_marked(vpc, deployment))
+            return json_set_string(json_set_new_object(choices, "network"), "cidr", json_get_string(vpc, "cidrBlock"));
     return 0;
 }
 
@@ -62,9 +61,9 @@ static int add_subnets(const struct snapshot *snapshot, const char *deployment, 
 {
     json_object *items = snapshot->lists[LIST_SUBNETS].items, *subnets = json_set_new_array(choices, "subnets");
     int failed = !subnets;
-    for (size_t i = 0; i < json_count(items); i++)
-        if (is_marked(json_at(items, i), deployment))
-            failed |= add_subnet(subnets, json_at(items, i));
+    json_each(items, item)
+        if (is_marked(item, deployment))
+            failed |= add_subnet(subnets, item);
     if (subnets)
         json_object_array_sort(subnets, by_block);
     return failed;
@@ -116,11 +115,11 @@ int discover_choices(struct memories_call *call, const struct snapshot *snapshot
     int failed = json_set(choices, "home", json_ref(home)) | add_network(snapshot, deployment, choices) |
                  add_subnets(snapshot, deployment, choices);
     failed |= !json_set_new_object(choices, "images_present") || !json_set_new_object(choices, "nodes");
-    for (size_t i = 0; i < json_count(instances); i++)
-        if (is_marked(json_at(instances, i), deployment) && !instance_is_gone(json_at(instances, i)))
-            failed |= add_node(call, snapshot, choices, json_at(instances, i));
+    json_each(instances, instance)
+        if (is_marked(instance, deployment) && !instance_is_gone(instance))
+            failed |= add_node(call, snapshot, choices, instance);
     json_object *volumes = snapshot->lists[LIST_VOLUMES].items;
-    for (size_t i = 0; i < json_count(volumes); i++)
-        failed |= add_data_disk(choices, json_at(volumes, i));
+    json_each(volumes, volume)
+        failed |= add_data_disk(choices, volume);
     return failed;
 }

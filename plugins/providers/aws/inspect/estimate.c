@@ -36,8 +36,8 @@ static int add_kind(struct memories_call *call, const struct kind *kind, json_ob
     if (kind->count_calls)
         return kind->count_calls(call, operations, calls);
     int failed = 0;
-    for (size_t i = 0; i < json_count(operations); i++)
-        failed |= kind_count_calls(kind, json_at(operations, i), calls);
+    json_each(operations, operation)
+        failed |= kind_count_calls(kind, operation, calls);
     return failed;
 }
 
@@ -46,9 +46,9 @@ static int add_kind(struct memories_call *call, const struct kind *kind, json_ob
 /* Whether the plan allocates the static address of this node, or with NULL that of any node. */
 static bool allocates_address(json_object *operations, const char *node)
 {
-    for (size_t i = 0; i < json_count(operations); i++) {
-        const char *owner = text_after(json_get_string(json_at(operations, i), "key"), ADDRESS_PREFIX);
-        if (owner && operation_is(json_at(operations, i), "create") && (!node || !strcmp(owner, node)))
+    json_each(operations, operation) {
+        const char *owner = text_after(json_get_string(operation, "key"), ADDRESS_PREFIX);
+        if (owner && operation_is(operation, "create") && (!node || !strcmp(owner, node)))
             return true;
     }
     return false;
@@ -67,8 +67,7 @@ static int add_look_after_allocation(struct aws *aws, bool is_change, json_objec
 static int add_associations(json_object *operations, json_object *calls)
 {
     size_t gained = 0, lost = 0;
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *operation = json_at(operations, i);
+    json_each(operations, operation) {
         bool has = json_get(json_get_object(operation, "inputs"), "access_address");
         bool had = json_get(json_get_object(operation, "before"), "access_address");
         if (operation_is(operation, "create")) {

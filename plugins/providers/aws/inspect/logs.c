@@ -82,9 +82,9 @@ static bool read_event(void *context, json_object *event, struct follow_line *li
 
 static void find_group(struct reading *reading, json_object *resources)
 {
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *outputs = json_get_object(json_at(resources, i), "outputs");
-        const char *type = json_get_string(json_at(resources, i), "type");
+    json_each(resources, resource) {
+        json_object *outputs = json_get_object(resource, "outputs");
+        const char *type = json_get_string(resource, "type");
         if (!type || strcmp(type, "aws.log_group") != 0)
             continue;
         reading->log_group = json_get_string(outputs, "log_group");

@@ -77,8 +77,8 @@ static int32_t make_queries(struct inquiry *inquiry)
     inquiry->queries = json_object_new_array();
     if (!inquiry->asked || !inquiry->queries)
         return plugin_no_memory(inquiry->call);
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i), *outputs = json_get_object(resource, "outputs");
+    json_each(resources, resource) {
+        json_object *outputs = json_get_object(resource, "outputs");
         const char *node = json_get_string(resource, "node"), *instance = json_get_string(outputs, "instance_id");
         if (!node || !instance)
             continue;
@@ -142,8 +142,8 @@ static int32_t ask(struct inquiry *inquiry)
     for (size_t i = 0; !code && i < count; i++) {
         if (lists[i].error.code)
             code = plugin_host->fail(inquiry->call, &lists[i].error);
-        for (size_t k = 0; k < json_count(lists[i].items); k++)
-            take_result(inquiry, json_at(lists[i].items, k));
+        json_each(lists[i].items, item)
+            take_result(inquiry, item);
     }
     aws_lists_clear(lists, count);
     return code;

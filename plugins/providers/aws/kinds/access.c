@@ -64,8 +64,8 @@ static int fill_permissions(json_object *parameters, const char *group, json_obj
 {
     json_object *permissions = json_set_new_array(parameters, "IpPermissions");
     int failed = json_set_string(parameters, "GroupId", group);
-    for (size_t i = 0; i < json_count(rules); i++)
-        failed |= add_permission(permissions, json_at(rules, i));
+    json_each(rules, rule)
+        failed |= add_permission(permissions, rule);
     return failed;
 }
 
@@ -91,12 +91,12 @@ static int add_seen(json_object *rules, json_object *permission, const char *lis
     if (protocol && isdigit((unsigned char)*protocol))
         from = to = NULL; /* ports mean nothing to protocols that have a number only */
     int failed = 0;
-    for (size_t i = 0; i < json_count(ranges); i++) {
+    json_each(ranges, range) {
         json_object *rule = json_add_new_object(rules);
         failed |= json_set_string(rule, "protocol", protocol);
         failed |= from ? json_set_int(rule, "from", strtoll(from, NULL, 10)) : 0;
         failed |= to ? json_set_int(rule, "to", strtoll(to, NULL, 10)) : 0;
-        failed |= json_set_string(rule, "source", json_get_string(json_at(ranges, i), member));
+        failed |= json_set_string(rule, "source", json_get_string(range, member));
     }
     return failed;
 }
@@ -107,9 +107,9 @@ static json_object *rules_seen(json_object *group)
     AUTO_JSON json_object *outputs = json_object_new_object();
     json_object *permissions = json_get_array(group, "ipPermissions"), *rules = json_set_new_array(outputs, "rules");
     int failed = json_set_string(outputs, "group", json_get_string(group, "groupId"));
-    for (size_t i = 0; i < json_count(permissions); i++)
-        failed |= add_seen(rules, json_at(permissions, i), "ipRanges", "cidrIp") |
-                  add_seen(rules, json_at(permissions, i), "ipv6Ranges", "cidrIpv6");
+    json_each(permissions, permission)
+        failed |=
+            add_seen(rules, permission, "ipRanges", "cidrIp") | add_seen(rules, permission, "ipv6Ranges", "cidrIpv6");
     return failed ? NULL : STEAL(outputs);
 }
 
@@ -140,10 +140,10 @@ static int32_t change_rules(struct objects *objects, struct object *object, cons
     bool nothing_to_do = !code && done(reply.code);
     if (!code && !nothing_to_do)
         *error = reply.error;
-    for (size_t i = 0; nothing_to_do && json_count(rules) > 1 && !code && !error->code && i < json_count(rules); i++) {
+    json_each_while(rules, rule, nothing_to_do && json_count(rules) > 1 && !code && !error->code) {
         AUTO_JSON json_object *one = json_object_new_array();
-        code = json_add(one, json_ref(json_at(rules, i))) ? plugin_no_memory(objects->call)
-                                                          : change_rules(objects, object, action, one, done, error);
+        code = json_add(one, json_ref(rule)) ? plugin_no_memory(objects->call)
+                                             : change_rules(objects, object, action, one, done, error);
     }
     return code;
 }
@@ -201,10 +201,9 @@ static int rules_count_calls(struct memories_call *call, json_object *operations
 {
     int failed = 0;
     (void)call;
-    for (size_t i = 0; i < json_count(operations); i++)
-        failed |= operation_is(json_at(operations, i), "update")
-                      ? count_update(json_at(operations, i), calls)
-                      : kind_count_calls(&kind_security_group_rules, json_at(operations, i), calls);
+    json_each(operations, operation)
+        failed |= operation_is(operation, "update") ? count_update(operation, calls)
+                                                    : kind_count_calls(&kind_security_group_rules, operation, calls);
     return failed;
 }
 

@@ -90,8 +90,8 @@ static int balancer_compare(const struct snapshot *snapshot, const struct object
     if (!balancer || !subnets)
         return 0;
     bool has_subnets = json_count(zones) == json_count(subnets);
-    for (size_t i = 0; has_subnets && i < json_count(zones); i++) {
-        const char *subnet = json_get_string(json_at(zones, i), "SubnetId");
+    json_each_while(zones, zone, has_subnets) {
+        const char *subnet = json_get_string(zone, "SubnetId");
         has_subnets = subnet && json_has_string(subnets, subnet);
     }
     bool has_scheme = text_equals(json_get_string(balancer, "Scheme"), scheme_of(object));
@@ -110,8 +110,8 @@ static int balancer_count_calls(struct memories_call *call, json_object *operati
 {
     int failed = 0;
     (void)call;
-    for (size_t i = 0; i < json_count(operations); i++)
-        failed |= kind_count_calls(&kind_load_balancer, json_at(operations, i), calls);
+    json_each(operations, operation)
+        failed |= kind_count_calls(&kind_load_balancer, operation, calls);
     return failed | calls_add(calls, "wait", "DescribeLoadBalancers", operations_count(operations, "delete"));
 }
 

@@ -30,9 +30,9 @@ json_object *kind_find(const struct snapshot *snapshot, const struct object *obj
         return kind->find(snapshot, object);
     if (id)
         return json_find(items, kind->id_member, id);
-    for (size_t i = 0; i < json_count(items); i++)
-        if (object_is_marked(object, json_get_array(json_at(items, i), "tagSet")))
-            return json_at(items, i);
+    json_each(items, item)
+        if (object_is_marked(object, json_get_array(item, "tagSet")))
+            return item;
     return NULL;
 }
 

@@ -226,8 +226,7 @@ static int log_group_count_calls(struct memories_call *call, json_object *operat
 {
     int failed = 0;
     (void)call;
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *operation = json_at(operations, i);
+    json_each(operations, operation) {
         bool has_days = json_get(json_get_object(operation, "inputs"), "retention_days");
         bool is_update = operation_is(operation, "update"), is_creation = !is_update && !operation_is(operation, "delete");
         if (is_update)

@@ -48,8 +48,8 @@ static json_object *outputs_of(json_object *member, enum health health, const ch
 static json_object *find_target(const struct snapshot *snapshot, const char *group, const char *address)
 {
     json_object *targets = snapshot->lists[LIST_TARGETS].items;
-    for (size_t i = 0; group && address && i < json_count(targets); i++) {
-        json_object *target = json_at(targets, i), *told = json_get_object(target, "TargetHealth");
+    json_each_while(targets, target, group && address) {
+        json_object *told = json_get_object(target, "TargetHealth");
         if (text_equals(json_get_string(json_get_object(target, "Target"), "Id"), address) &&
             text_equals(json_get_string(target, "listed_by"), group) &&
             !text_equals(json_get_string(told, "State"), "draining"))
@@ -64,8 +64,8 @@ static void member_look(const struct snapshot *snapshot, const struct object *ob
     json_object *member = object->outputs ? object->outputs : object->inputs;
     json_object *groups = json_get_array(member, "groups"), *worst = NULL;
     size_t found = 0;
-    for (size_t i = 0; i < json_count(groups); i++) {
-        json_object *told = find_target(snapshot, json_string_at(groups, i), json_get_string(member, "address"));
+    json_each_string(groups, group) {
+        json_object *told = find_target(snapshot, group, json_get_string(member, "address"));
         found += told != NULL;
         if (told && (!worst || health_of(told) > health_of(worst)))
             worst = told;
@@ -145,8 +145,7 @@ static int add_requests(const struct objects *objects, json_object *groups, addr
                         json_object *by_group)
 {
     int failed = 0;
-    for (size_t i = 0; i < json_count(groups); i++) {
-        const char *group = json_string_at(groups, i);
+    json_each_string(groups, group) {
         if (!group || json_get(by_group, group))
             continue;
         AUTO_JSON json_object *parameters = json_object_new_object();
@@ -259,8 +258,7 @@ static int members_count_calls(struct memories_call *call, json_object *operatio
 {
     size_t created = 0, updated = 0, deleted = 0;
     (void)call;
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *operation = json_at(operations, i);
+    json_each(operations, operation) {
         size_t wanted = json_count(json_get_array(json_get_object(operation, "inputs"), "groups"));
         size_t present = json_count(json_get_array(json_get_object(operation, "before"), "groups"));
         if (operation_is(operation, "create"))

@@ -136,10 +136,10 @@ const struct kind kind_route_table = {
 /* The table that comes with the VPC, and goes with it: it is found, not made. NULL: it is not among these. */
 static json_object *main_table_among(json_object *tables, const struct object *object)
 {
-    for (size_t i = 0; i < json_count(tables); i++)
-        if (json_says(json_at(tables, i), "vpcId", object_text(object, "vpc")) &&
-            json_find(json_get(json_at(tables, i), "associationSet"), "main", "true"))
-            return json_at(tables, i);
+    json_each(tables, table)
+        if (json_says(table, "vpcId", object_text(object, "vpc")) &&
+            json_find(json_get(table, "associationSet"), "main", "true"))
+            return table;
     return NULL;
 }
 

@@ -58,8 +58,8 @@ static void complete_member(struct lowering *lowering, json_object *inputs, cons
     json_object *ports = json_get_array(lowering->balancer, "ports"), *groups = json_set_new_array(inputs, "groups");
     resources_set_reference(resources, inputs, "address", key, "private_address");
     resources_set_reference(resources, inputs, "zone", key, "zone");
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *group = resource_reference(group_key(lowering, json_at(ports, i)), "id");
+    json_each(ports, port) {
+        json_object *group = resource_reference(group_key(lowering, port), "id");
         resources->failed |= !group || json_add(groups, group);
     }
 }
@@ -71,7 +71,7 @@ void lower_balancer(struct lowering *lowering)
     const char *name = balancer_name(lowering->call, lowering->deployment);
     json_object *ports = json_get_array(lowering->balancer, "ports");
     add_balancer(lowering, name);
-    for (size_t i = 0; name && i < json_count(ports); i++)
-        add_port(lowering, name, json_at(ports, i));
+    json_each_while(ports, port, name)
+        add_port(lowering, name, port);
     lowering_add_members(lowering, "aws.target", complete_member);
 }

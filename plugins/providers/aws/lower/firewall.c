@@ -61,8 +61,8 @@ static json_object *keys_of(json_object *rules)
 {
     AUTO_JSON json_object *keys = json_object_new_object();
     char key[KEY_BYTES];
-    for (size_t i = 0; i < json_count(rules); i++) {
-        write_key(json_at(rules, i), key);
+    json_each(rules, rule) {
+        write_key(rule, key);
         if (json_set(keys, key, NULL))
             return NULL;
     }
@@ -123,9 +123,9 @@ static void add_ports(struct rules *rules, json_object *asked, const char *sourc
         add_rule(rules, protocol, NO_PORTS, NO_PORTS, source);
     else if (!json_count(ports))
         add_rule(rules, protocol, 0, PORT_MAX, source);
-    for (size_t i = 0; has_ports && i < json_count(ports); i++) {
+    json_each_string_while(ports, port, has_ports) {
         int from = 0, to = 0;
-        int found = sscanf(json_string_at(ports, i), "%d-%d", &from, &to);
+        int found = sscanf(port, "%d-%d", &from, &to);
         add_rule(rules, protocol, from, found == 2 ? to : from, source);
     }
 }
@@ -137,8 +137,8 @@ static void add_from_network(struct rules *rules, json_object *asked, json_objec
     json_object *subnets = json_get_array(choices, "subnets");
     if (cidr)
         add_ports(rules, asked, cidr);
-    for (size_t i = 0; !cidr && i < json_count(subnets); i++)
-        add_ports(rules, asked, json_get_string(json_at(subnets, i), "cidr"));
+    json_each_while(subnets, subnet, !cidr)
+        add_ports(rules, asked, json_get_string(subnet, "cidr"));
 }
 
 /* A load balancer checks its members from its own subnets. */
@@ -146,8 +146,8 @@ static void add_checks(struct rules *rules, json_object *spec, json_object *choi
 {
     json_object *subnets = json_get_array(json_get_object(choices, "load_balancer"), "subnets");
     int port = (int)json_get_int(json_get_object(spec, "load_balancer"), "check_port", 0);
-    for (size_t i = 0; port && i < json_count(subnets); i++)
-        add_rule(rules, "tcp", port, port, json_get_string(json_at(subnets, i), "cidr"));
+    json_each_while(subnets, subnet, port)
+        add_rule(rules, "tcp", port, port, json_get_string(subnet, "cidr"));
 }
 
 json_object *firewall_rules(json_object *spec, json_object *choices)
@@ -156,9 +156,7 @@ json_object *firewall_rules(json_object *spec, json_object *choices)
     AUTO_JSON json_object *list = json_object_new_array(), *keys = json_object_new_object();
     struct rules rules = { .list = list, .keys = keys, .failed = !list || !keys };
     for (size_t i = 0; !rules.failed && i < json_count(asked); i++) {
-        json_object *sources = json_get_array(json_at(asked, i), "source_ranges");
-        for (size_t k = 0; k < json_count(sources); k++) {
-            const char *source = json_string_at(sources, k);
+        json_each_string(json_get_array(json_at(asked, i), "source_ranges"), source) {
             if (!strcmp(source, "network"))
                 add_from_network(&rules, json_at(asked, i), choices);
             else

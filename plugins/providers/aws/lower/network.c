@@ -28,17 +28,17 @@ static bool are_nodes_public(const struct lowering *lowering)
 {
     const char *range = json_get_string(json_at(json_get_array(lowering->spec, "nodes"), 0), "subnet");
     bool is_public = false;
-    for (size_t i = 0; i < json_count(lowering->subnets); i++)
-        if (text_equals(json_get_string(json_at(lowering->subnets, i), "name"), range))
-            is_public = json_get_bool(json_at(lowering->subnets, i), "public", false);
+    json_each(lowering->subnets, subnet)
+        if (text_equals(json_get_string(subnet, "name"), range))
+            is_public = json_get_bool(subnet, "public", false);
     return is_public;
 }
 
 static const char *first_public_subnet(const struct lowering *lowering)
 {
-    for (size_t i = 0; i < json_count(lowering->subnets); i++)
-        if (json_get_bool(json_at(lowering->subnets, i), "public", false))
-            return subnet_key(json_at(lowering->subnets, i));
+    json_each(lowering->subnets, subnet)
+        if (json_get_bool(subnet, "public", false))
+            return subnet_key(subnet);
     return NULL;
 }
 
@@ -74,8 +74,7 @@ static void lower_vpc(struct lowering *lowering)
 
 static void lower_subnets(struct lowering *lowering)
 {
-    for (size_t i = 0; i < json_count(lowering->subnets); i++) {
-        json_object *chosen = json_at(lowering->subnets, i);
+    json_each(lowering->subnets, chosen) {
         json_object *subnet = resources_add(&lowering->resources, subnet_key(chosen), "aws.subnet");
         const char *zone = json_get_string(chosen, "zone");
         resources_set_reference(&lowering->resources, subnet, "vpc", "network", "id");
@@ -124,8 +123,7 @@ static void lower_other_table(struct lowering *lowering, const char *key, bool n
     resources_set_reference(&lowering->resources, table, "vpc", "network", "id");
     resources_set_text(&lowering->resources, table, "name",
                        plugin_format(lowering->call, "%s-%s", network_name(lowering), key + strlen("routes/")));
-    for (size_t i = 0; i < json_count(lowering->subnets); i++) {
-        json_object *chosen = json_at(lowering->subnets, i);
+    json_each(lowering->subnets, chosen) {
         if (json_get_bool(chosen, "public", false) == nodes_public)
             continue;
         json_object *tie =
@@ -142,8 +140,8 @@ static void lower_routes(struct lowering *lowering)
 {
     bool nat = json_get_bool(lowering->network, "nat", false) && has_internet_gateway(lowering), others = false;
     bool nodes_public = are_nodes_public(lowering), any_private = false;
-    for (size_t i = 0; i < json_count(lowering->subnets); i++) {
-        bool is_public = json_get_bool(json_at(lowering->subnets, i), "public", false);
+    json_each(lowering->subnets, subnet) {
+        bool is_public = json_get_bool(subnet, "public", false);
         others |= is_public != nodes_public;
         any_private |= !is_public;
     }

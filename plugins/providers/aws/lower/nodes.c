@@ -20,8 +20,7 @@ static void add_elsewhere(struct lowering *lowering, json_object *inputs, json_o
 {
     json_object *places = json_set_new_array(inputs, "elsewhere");
     const char *key = json_get_string(own, "key");
-    for (size_t i = 0; i < json_count(lowering->subnets); i++) {
-        json_object *chosen = json_at(lowering->subnets, i);
+    json_each(lowering->subnets, chosen) {
         const char *other = subnet_key(chosen), *name = json_get_string(chosen, "name");
         bool pool = strstr(other, "/pool") != NULL || json_get_string(chosen, "id");
         if (chosen == own || !strcmp(other, key) || !pool || (name && strcmp(name, json_get_string(own, "name")) != 0))

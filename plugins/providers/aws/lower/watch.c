@@ -28,9 +28,8 @@ static const char *iam_name(struct lowering *lowering)
 
 static bool needs_detailed_monitoring(const struct lowering *lowering)
 {
-    json_object *alerts = monitoring_alerts(lowering->spec);
-    for (size_t i = 0; i < json_count(alerts); i++)
-        if (alert_duration_s(json_at(alerts, i)) % BASIC_PERIOD_S != 0)
+    json_each(monitoring_alerts(lowering->spec), alert)
+        if (alert_duration_s(alert) % BASIC_PERIOD_S != 0)
             return true;
     return false;
 }
@@ -120,8 +119,7 @@ static bool lower_topic(struct lowering *lowering)
     resources_set_text(&lowering->resources, topic, "name",
                        plugin_format(lowering->call, "memories-%s", lowering->deployment));
     resources_set_text(&lowering->resources, topic, "topic", topic_arn(lowering));
-    for (size_t i = 0; i < json_count(told); i++) {
-        const char *address = json_string_at(told, i);
+    json_each_string(told, address) {
         json_object *subscription =
             resources_add(&lowering->resources, plugin_format(lowering->call, "topic/%s", address), "aws.subscription");
         resources_set_reference(&lowering->resources, subscription, "topic", "topic", "topic");

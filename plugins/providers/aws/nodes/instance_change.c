@@ -144,8 +144,7 @@ int32_t instance_change(struct objects *objects, const struct object *object, co
 int instance_count_changes(json_object *operations, json_object *calls)
 {
     size_t resized = 0, told = 0, restarted = 0;
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *operation = json_at(operations, i);
+    json_each(operations, operation) {
         if (!operation_is(operation, "update"))
             continue;
         json_object *inputs = json_get_object(operation, "inputs"), *before = json_get_object(operation, "before");

@@ -124,12 +124,10 @@ json_object *instance_find(const struct snapshot *snapshot, const struct object 
     json_object *instances = snapshot->lists[LIST_INSTANCES].items;
     if (id)
         return snapshot_find(snapshot, LIST_INSTANCES, "instanceId", id);
-    for (size_t i = 0; i < json_count(instances); i++) {
-        json_object *instance = json_at(instances, i);
+    json_each(instances, instance)
         if (!instance_is_gone(instance) &&
             (object_is_marked(object, json_get_array(instance, "tagSet")) || is_member(instance, object)))
             return instance;
-    }
     return NULL;
 }
 
@@ -137,8 +135,8 @@ static bool lists_member(json_object *instance, const char *member)
 {
     json_object *tags = json_get_array(instance, "tagSet");
     size_t length = strlen(member);
-    for (size_t i = 0; i < json_count(tags); i++) {
-        const char *key = json_get_string(json_at(tags, i), "key"), *at = json_get_string(json_at(tags, i), "value");
+    json_each(tags, tag) {
+        const char *key = json_get_string(tag, "key"), *at = json_get_string(tag, "value");
         if (!key || !at || strncmp(key, TAG_MEMBERS, strlen(TAG_MEMBERS)) != 0)
             continue;
         for (; *at; at += strcspn(at, ","), at += *at == ',')
@@ -157,11 +155,11 @@ static bool is_launched(const struct snapshot *snapshot, const struct object *ob
     if (!token || !*token)
         return false;
     const char *member = plugin_format(snapshot->call, "%s:%.*s", object_node(object), MEMBER_TOKEN_LENGTH, token);
-    for (size_t i = 0; member && i < json_count(instances); i++) {
-        const char *request = json_get_string(json_at(instances, i), "clientToken");
+    json_each_while(instances, instance, member) {
+        const char *request = json_get_string(instance, "clientToken");
         bool is_known = request && last && !strcmp(request, last);
         last = request;
-        if (!is_known && lists_member(json_at(instances, i), member))
+        if (!is_known && lists_member(instance, member))
             return true;
     }
     return false;

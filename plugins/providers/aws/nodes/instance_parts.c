@@ -37,10 +37,9 @@ static json_object *begin_for_instance(struct object_step *step, const char *act
 /* EC2 goes on listing a volume that is being detached, and for a while one that has been. */
 json_object *instance_volume_at(json_object *instance, const char *device)
 {
-    json_object *mappings = json_get_array(instance, "blockDeviceMapping");
-    for (size_t i = 0; i < json_count(mappings); i++) {
-        json_object *volume = json_get_object(json_at(mappings, i), "ebs");
-        if (json_says(json_at(mappings, i), "deviceName", device) && !json_says(volume, "status", "detaching") &&
+    json_each(json_get_array(instance, "blockDeviceMapping"), mapping) {
+        json_object *volume = json_get_object(mapping, "ebs");
+        if (json_says(mapping, "deviceName", device) && !json_says(volume, "status", "detaching") &&
             !json_says(volume, "status", "detached"))
             return volume;
     }
@@ -157,10 +156,9 @@ static bool needs_profile(json_object *instance, json_object *inputs)
 static json_object *find_association(const struct object_step *step, const char *state)
 {
     json_object *items = step->snapshot->lists[LIST_ASSOCIATIONS].items;
-    for (size_t i = 0; i < json_count(items); i++)
-        if (json_says(json_at(items, i), "instanceId", object_text(step->object, "instance_id")) &&
-            json_says(json_at(items, i), "state", state))
-            return json_at(items, i);
+    json_each(items, item)
+        if (json_says(item, "instanceId", object_text(step->object, "instance_id")) && json_says(item, "state", state))
+            return item;
     return NULL;
 }
 
@@ -281,8 +279,8 @@ int instance_count_parts(json_object *operations, json_object *calls)
 {
     struct part_counts counts = { 0 };
     size_t attached = 0;
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *operation = json_at(operations, i), *inputs = json_get_object(operation, "inputs");
+    json_each(operations, operation) {
+        json_object *inputs = json_get_object(operation, "inputs");
         attached += operation_is(operation, "create") && json_get(inputs, "data_volume");
         if (operation_is(operation, "update"))
             count_update(&counts, json_get_object(operation, "before"), inputs);

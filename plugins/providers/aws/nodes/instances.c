@@ -268,9 +268,9 @@ static int count_launches(struct memories_call *call, json_object *operations, j
 {
     json_object **inputs = plugin_host->allocate(call, (json_count(operations) + 1) * sizeof(json_object *));
     size_t count = 0;
-    for (size_t i = 0; inputs && i < json_count(operations); i++)
-        if (operation_is(json_at(operations, i), "create"))
-            inputs[count++] = json_get_object(json_at(operations, i), "inputs");
+    json_each_while(operations, operation, inputs)
+        if (operation_is(operation, "create"))
+            inputs[count++] = json_get_object(operation, "inputs");
     size_t launches = inputs ? instances_launch_count(call, inputs, count) : 0;
     if (count && !launches)
         return MEMORIES_NO_MEMORY;

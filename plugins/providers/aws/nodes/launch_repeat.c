@@ -51,10 +51,10 @@ int launches_open(struct aws *aws, const char *state_dir)
         return 0;
     AUTO_JSON json_object *launches = json_tokener_parse(text);
     int failed = 0;
-    for (size_t i = 0; json_object_is_type(launches, json_type_array) && i < json_count(launches); i++) {
-        json_object *launch = json_at(launches, i), *nodes = json_get_array(launch, "nodes");
-        for (size_t k = 0; is_launch(launch) && k < json_count(nodes); k++)
-            failed |= json_set(aws->launches, json_string_at(nodes, k), json_ref(launch));
+    json_each_while(launches, launch, json_object_is_type(launches, json_type_array)) {
+        json_object *nodes = json_get_array(launch, "nodes");
+        json_each_string_while(nodes, node, is_launch(launch))
+            failed |= json_set(aws->launches, node, json_ref(launch));
     }
     return failed;
 }

@@ -35,8 +35,8 @@ static int add_volumes(json_object *parameters, json_object *inputs)
     json_object *volumes = json_get_object(inputs, "volumes"), *data = json_get_object(volumes, "data");
     json_object *others = json_get_array(volumes, "others"); /* that the image brings */
     int failed = add_volume(mappings, json_get_string(inputs, "root_device"), json_get_object(volumes, "root"));
-    for (size_t i = 0; i < json_count(others); i++)
-        failed |= add_volume(mappings, json_get_string(json_at(others, i), "device"), json_at(others, i));
+    json_each(others, other)
+        failed |= add_volume(mappings, json_get_string(other, "device"), other);
     return data ? failed | add_volume(mappings, USER_DATA_DEVICE, data) : failed;
 }
 

@@ -47,12 +47,12 @@ static void choose_place(struct aws *aws, struct launch *launch)
     const char *type = json_get_string(inputs, "instance_type");
     launch->zone = json_get_string(inputs, "zone");
     launch->subnet = json_get_string(inputs, "subnet");
-    for (size_t i = 0; place_is_refused(&aws->cloud, launch->zone, type) && i < json_count(places); i++) {
-        const char *zone = json_get_string(json_at(places, i), "zone");
+    json_each_while(places, place, place_is_refused(&aws->cloud, launch->zone, type)) {
+        const char *zone = json_get_string(place, "zone");
         if (!zone || place_is_refused(&aws->cloud, zone, type))
             continue;
         launch->zone = zone;
-        launch->subnet = json_get_string(json_at(places, i), "subnet");
+        launch->subnet = json_get_string(place, "subnet");
         return;
     }
 }

@@ -62,8 +62,8 @@ static int add_agent_logs(struct memories_call *call, json_object *document, jso
     json_object *collected = json_set_new_object(json_set_new_object(document, "logs"), "logs_collected");
     json_object *list = json_set_new_array(json_set_new_object(collected, "files"), "collect_list");
     int failed = add_log_file(list, CLOUD_LOG_DIRECTORY "/bootstrap.log", log_group, NAME_HERE "/bootstrap");
-    for (size_t i = 0; i < json_count(services); i++) {
-        const char *name = json_get_string(json_at(services, i), "name");
+    json_each(services, service) {
+        const char *name = json_get_string(service, "name");
         const char *path = plugin_format(call, CLOUD_LOG_DIRECTORY "/%s.log", name);
         failed |=
             path ? add_log_file(list, path, log_group, plugin_format(call, NAME_HERE "/%s", name)) : MEMORIES_NO_MEMORY;

@@ -36,8 +36,7 @@ static void tell_user(struct buffer *text, json_object *item)
 static void tell_holders(struct buffer *text, const struct holder *holder, json_object *items)
 {
     size_t told = 0;
-    for (size_t i = 0; i < json_count(items) && told < HOLDERS_TOLD; i++) {
-        json_object *item = json_at(items, i);
+    json_each_while(items, item, told < HOLDERS_TOLD) {
         const char *id = json_get_string(item, holder->id);
         if (!id || goes_along(item))
             continue;

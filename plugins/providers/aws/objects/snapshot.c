@@ -93,8 +93,8 @@ static int flatten_instances(struct aws_list *list)
     AUTO_JSON json_object *reservations = list->items;
     int failed = 0;
     list->items = json_object_new_array();
-    for (size_t i = 0; i < json_count(reservations); i++)
-        failed |= json_add_all(list->items, json_get_array(json_at(reservations, i), "instancesSet"));
+    json_each(reservations, reservation)
+        failed |= json_add_all(list->items, json_get_array(reservation, "instancesSet"));
     return failed;
 }
 
@@ -176,11 +176,9 @@ static int add_answer(struct aws_list *list, const struct aws_list *answer, json
         list->error = answer->error;
         list->code = answer->code;
     }
-    for (size_t i = 0; i < json_count(answer->items); i++) {
-        json_object *item = json_at(answer->items, i);
+    json_each(answer->items, item)
         if (json_object_is_type(item, json_type_object))
             failed |= json_set(item, "listed_by", json_ref(name)) | json_add(list->items, json_ref(item));
-    }
     return failed;
 }
 

@@ -174,8 +174,8 @@ int32_t snapshot_add_by_id(struct snapshot *snapshot, struct aws *aws, const cha
     for (int round = 0; !code && json_count(search.groups) && round < ROUNDS_MAX; round++)
         code = ask(&search, aws, region);
     /* What changes all the time is told by the next look. */
-    for (size_t i = 0; !code && i < json_count(search.groups); i++)
-        if (note_unseen(snapshot, json_at(search.groups, i)))
+    json_each_while(search.groups, group, !code)
+        if (note_unseen(snapshot, group))
             code = plugin_no_memory(snapshot->call);
     json_object_put(search.groups);
     if (list == LIST_INSTANCES)

@@ -30,9 +30,9 @@ static bool is_internal(const struct preparation *preparation)
 
 static bool is_free(json_object *subnets, struct block block)
 {
-    for (size_t i = 0; i < json_count(subnets); i++) {
+    json_each(subnets, subnet) {
         struct block taken;
-        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &taken) && block_overlaps(taken, block))
+        if (block_parse(json_get_string(subnet, "cidr"), &taken) && block_overlaps(taken, block))
             return false;
     }
     return true;
@@ -70,12 +70,10 @@ static int32_t choose_own(struct preparation *preparation, json_object *chosen)
     struct block network, block;
     if (!block_parse(json_get_string(json_get_object(preparation->choices, "network"), "cidr"), &network))
         return plugin_no_memory(preparation->call);
-    for (size_t i = 0; i < json_count(earlier); i++) {
-        json_object *subnet = json_at(earlier, i);
+    json_each(earlier, subnet)
         if (balancer_has_subnet_key(json_get_string(subnet, "key")) &&
             block_parse(json_get_string(subnet, "cidr"), &block) && block_holds(network, block))
             add_own(preparation, chosen, json_get_string(subnet, "zone"), block);
-    }
     for (size_t i = 0; i < count; i++) {
         const char *zone = json_get_string(json_at(subnets, i), "zone");
         if (json_find(chosen, "zone", zone))
@@ -140,8 +138,8 @@ static int32_t choose_named(struct preparation *preparation, json_object *chosen
     int32_t code = machines_fail_question(preparation, ASK_BALANCER_SUBNETS, SUBNETS_WHERE);
     for (size_t i = 0; !code && i < json_count(seen); i++)
         code = add_named(preparation, chosen, json_at(seen, i));
-    for (size_t i = 0; !code && !preparation->failed && i < json_count(subnets); i++) {
-        const char *zone = json_get_string(json_at(subnets, i), "zone");
+    json_each_while(subnets, subnet, !code && !preparation->failed) {
+        const char *zone = json_get_string(subnet, "zone");
         if (!json_find(chosen, "zone", zone))
             code = plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "add a subnet in that zone",
                                "nodes may be in %s, where the load balancer would not reach them", zone);
@@ -159,8 +157,8 @@ static int32_t choose_among_nodes(struct preparation *preparation, json_object *
                            "name subnets with a route to an internet gateway in " SUBNETS_KEY ", or say internal: true",
                            "a public load balancer needs public subnets, and subnet_ids are for private nodes");
     preparation->failed |= json_add_all(chosen, earlier_subnets(preparation));
-    for (size_t i = 0; i < json_count(ids); i++) {
-        json_object *subnet = json_find(subnets, "id", json_string_at(ids, i));
+    json_each_string(ids, id) {
+        json_object *subnet = json_find(subnets, "id", id);
         if (subnet && !json_find(chosen, "zone", json_get_string(subnet, "zone")))
             preparation->failed |= json_add(chosen, json_ref(subnet));
     }
@@ -181,13 +179,10 @@ static bool opens(json_object *permission, int64_t port)
 
 static void warn_if_closed(struct preparation *preparation, int64_t port, const char *whom)
 {
-    json_object *groups = questions_items(questions_of(preparation), ASK_GROUPS);
-    for (size_t i = 0; i < json_count(groups); i++) {
-        json_object *permissions = json_get_array(json_at(groups, i), "ipPermissions");
-        for (size_t k = 0; k < json_count(permissions); k++)
-            if (opens(json_at(permissions, k), port))
+    json_each(questions_items(questions_of(preparation), ASK_GROUPS), group)
+        json_each(json_get_array(group, "ipPermissions"), permission)
+            if (opens(permission, port))
                 return;
-    }
     preparation_note(preparation, "config.security_group_ids", "none of the groups opens TCP port %d: open it for %s",
                      (int)port, whom);
     preparation_stress_note(preparation);
@@ -198,8 +193,8 @@ static void check_groups(struct preparation *preparation)
     json_object *ports = json_get_array(balancers_asked(preparation), "ports");
     warn_if_closed(preparation, json_get_int(balancers_asked(preparation), "check_port", 0),
                    "the load balancer's subnets, from which it checks the nodes");
-    for (size_t i = 0; i < json_count(ports); i++)
-        warn_if_closed(preparation, json_get_int(json_at(ports, i), "node_port", 0), "the load balancer's clients");
+    json_each(ports, port)
+        warn_if_closed(preparation, json_get_int(port, "node_port", 0), "the load balancer's clients");
 }
 
 /* ---- The step ---- */

@@ -142,9 +142,9 @@ static int32_t read_image(struct preparation *preparation, json_object *images)
                            "the image %s has no root device", json_get_string(image, "imageId"));
     json_object *choice = json_set_new_object(images, architecture);
     int64_t size = 1;
-    for (size_t i = 0; i < json_count(mappings); i++) {
-        const char *device = json_get_string(json_at(mappings, i), "deviceName");
-        json_object *ebs = json_get_object(json_at(mappings, i), "ebs");
+    json_each(mappings, mapping) {
+        const char *device = json_get_string(mapping, "deviceName");
+        json_object *ebs = json_get_object(mapping, "ebs");
         if (device && ebs && strcmp(device, root) != 0)
             add_volume(preparation, choice, device, ebs);
         else if (number_of(ebs, "volumeSize") > size)

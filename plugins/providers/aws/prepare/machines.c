@@ -29,8 +29,8 @@ static int ask_about(struct preparation *preparation, json_object *names)
     int failed = json_set_string(offers, "LocationType", "availability-zone");
     failed |= questions_filter(offers, "instance-type", json_ref(names));
     failed |= questions_add(questions_of(preparation), ASK_OFFERS, offers);
-    for (size_t i = 0; i < json_count(names); i++)
-        failed |= questions_add_quota(questions_of(preparation), "ec2", machine_quota(json_string_at(names, i)));
+    json_each_string(names, name)
+        failed |= questions_add_quota(questions_of(preparation), "ec2", machine_quota(name));
     return failed;
 }
 
@@ -111,20 +111,18 @@ json_object *machine_type(struct preparation *preparation, const char *name)
 {
     static const enum aws_question lists[] = { ASK_TYPES, ASK_CANDIDATES };
     for (size_t k = 0; k < ARRAY_COUNT(lists); k++) {
-        json_object *types = questions_items(questions_of(preparation), lists[k]);
-        for (size_t i = 0; i < json_count(types); i++)
-            if (!strcmp(machine_name(json_at(types, i)), name))
-                return json_at(types, i);
+        json_each(questions_items(questions_of(preparation), lists[k]), type)
+            if (!strcmp(machine_name(type), name))
+                return type;
     }
     return NULL;
 }
 
 bool machine_is_offered(const struct preparation *preparation, const char *type, const char *zone)
 {
-    json_object *offers = questions_items(questions_of(preparation), ASK_OFFERS);
-    for (size_t i = 0; i < json_count(offers); i++) {
-        const char *name = json_get_string(json_at(offers, i), "instanceType");
-        const char *place = json_get_string(json_at(offers, i), "location");
+    json_each(questions_items(questions_of(preparation), ASK_OFFERS), offer) {
+        const char *name = json_get_string(offer, "instanceType");
+        const char *place = json_get_string(offer, "location");
         if (name && place && !strcmp(name, type) && (!zone || !strcmp(place, zone)))
             return true;
     }
@@ -135,11 +133,10 @@ bool machine_is_offered(const struct preparation *preparation, const char *type,
 static const char *zones_of(struct preparation *preparation, const char *type)
 {
     struct buffer text = plugin_buffer(preparation->call);
-    json_object *offers = questions_items(questions_of(preparation), ASK_OFFERS);
-    for (size_t i = 0; i < json_count(offers); i++) {
-        const char *name = json_get_string(json_at(offers, i), "instanceType");
+    json_each(questions_items(questions_of(preparation), ASK_OFFERS), offer) {
+        const char *name = json_get_string(offer, "instanceType");
         if (name && !strcmp(name, type))
-            buffer_printf(&text, "%s%s", text.length ? ", " : "", json_get_string(json_at(offers, i), "location"));
+            buffer_printf(&text, "%s%s", text.length ? ", " : "", json_get_string(offer, "location"));
     }
     return buffer_text(&text);
 }
@@ -155,12 +152,10 @@ static json_object **fitting(struct preparation *preparation, json_object *hardw
     json_object *types = questions_items(questions_of(preparation), ASK_CANDIDATES);
     json_object **found = plugin_host->allocate(preparation->call, (json_count(types) + 1) * sizeof(json_object *));
     *count = 0;
-    for (size_t i = 0; found && i < json_count(types); i++) {
-        json_object *type = json_at(types, i);
+    json_each_while(types, type, found)
         if (machine_is_usual(machine_has_architecture(type, "x86_64"), machine_memory_mib(type), hardware) &&
             plan_allows(preparation, type) && !machine_shortcoming(preparation->call, type, hardware))
             found[(*count)++] = type;
-    }
     if (found)
         qsort(found, *count, sizeof *found, order_elements);
     return found;
@@ -250,8 +245,8 @@ static void note_missing_metrics(struct preparation *preparation, const struct d
     json_object *alerts = json_get_array(monitoring, "alerts"), *metrics = json_get_array(monitoring, "metrics");
     const char *hypervisor = json_get_string(type, "hypervisor");
     bool wanted = metrics && json_has_string(metrics, "disk_io");
-    for (size_t i = 0; i < json_count(alerts); i++) {
-        const char *watched = json_get_string(json_at(alerts, i), "type");
+    json_each(alerts, alert) {
+        const char *watched = json_get_string(alert, "type");
         wanted |= watched && !strcmp(watched, "disk");
     }
     if (wanted && json_get_bool(monitoring, "enabled", true) && hypervisor && !strcmp(hypervisor, "xen"))

@@ -87,8 +87,7 @@ static bool is_pool(json_object *subnet)
 
 static json_object *find_subnet(json_object *subnets, const char *name, const char *zone, bool pool)
 {
-    for (size_t i = 0; i < json_count(subnets); i++) {
-        json_object *subnet = json_at(subnets, i);
+    json_each(subnets, subnet) {
         const char *of = json_get_string(subnet, "name");
         if (of && !strcmp(of, name) && !strcmp(json_get_string(subnet, "zone"), zone) && is_pool(subnet) == pool)
             return subnet;
@@ -99,9 +98,9 @@ static json_object *find_subnet(json_object *subnets, const char *name, const ch
 /* The first one with a way out through the internet gateway, or without. */
 static json_object *find_kind(json_object *subnets, bool is_public)
 {
-    for (size_t i = 0; i < json_count(subnets); i++)
-        if (json_get_bool(json_at(subnets, i), "public", false) == is_public)
-            return json_at(subnets, i);
+    json_each(subnets, subnet)
+        if (json_get_bool(subnet, "public", false) == is_public)
+            return subnet;
     return NULL;
 }
 
@@ -163,9 +162,7 @@ static const struct range *range_of(const struct ranges *ranges, json_object *su
 /* Earlier subnets keep their addresses; the next one is behind them. */
 static void take_earlier_subnets(struct preparation *preparation, const struct ranges *ranges, struct range *range)
 {
-    json_object *earlier = json_get_array(preparation->earlier, "subnets");
-    for (size_t i = 0; i < json_count(earlier); i++) {
-        json_object *subnet = json_at(earlier, i);
+    json_each(json_get_array(preparation->earlier, "subnets"), subnet) {
         struct block block;
         if (balancer_has_subnet_key(json_get_string(subnet, "key")) ||
             !block_parse(json_get_string(subnet, "cidr"), &block) || range_of(ranges, subnet, block) != range)
@@ -365,18 +362,18 @@ static int32_t check_existing(struct preparation *preparation)
     failed = failed ? failed : questions_error(questions_of(preparation), ASK_INTERFACES);
     if (failed)
         return plugin_host->fail(preparation->call, &failed->error);
-    for (size_t i = 0; vpc && i < json_count(subnets); i++)
-        if (strcmp(json_get_string(json_at(subnets, i), "vpcId"), vpc) != 0)
+    json_each_while(subnets, subnet, vpc)
+        if (strcmp(json_get_string(subnet, "vpcId"), vpc) != 0)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.subnet_ids", "choose subnets of one VPC",
                                "the subnets are not all in one VPC");
     if (wanted && vpc && strcmp(wanted, vpc) != 0)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_id", "correct it, or leave it out",
                            "the subnets are in %s", vpc);
-    for (size_t i = 0; vpc && i < json_count(groups); i++)
-        if (strcmp(json_get_string(json_at(groups, i), "vpcId"), vpc) != 0)
+    json_each_while(groups, group, vpc)
+        if (strcmp(json_get_string(group, "vpcId"), vpc) != 0)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.security_group_ids",
                                "choose security groups of that VPC", "%s is not in %s, which the subnets are in",
-                               json_get_string(json_at(groups, i), "groupId"), vpc);
+                               json_get_string(group, "groupId"), vpc);
     return MEMORIES_OK;
 }
 
@@ -410,13 +407,12 @@ static void take_interface(struct preparation *preparation, json_object *taken, 
     json_object *addresses = json_get_array(interface, "privateIpAddressesSet");
     json_object *prefixes = json_get_array(interface, "ipv4PrefixSet");
     take_address(preparation, taken, json_get_string(interface, "privateIpAddress"));
-    for (size_t i = 0; i < json_count(addresses); i++)
-        take_address(preparation, taken, json_get_string(json_at(addresses, i), "privateIpAddress"));
-    for (size_t i = 0; i < json_count(prefixes); i++) {
+    json_each(addresses, address)
+        take_address(preparation, taken, json_get_string(address, "privateIpAddress"));
+    json_each(prefixes, prefix) {
         struct block block;
         char text[BLOCK_TEXT_BYTES];
-        if (!block_parse(json_get_string(json_at(prefixes, i), "ipv4Prefix"), &block) ||
-            block.prefix < AWS_BLOCK_BITS_LEAST)
+        if (!block_parse(json_get_string(prefix, "ipv4Prefix"), &block) || block.prefix < AWS_BLOCK_BITS_LEAST)
             continue;
         for (uint32_t k = 0; k < block_size(block); k++) {
             block_address_format(block.address + k, text);
@@ -431,8 +427,8 @@ static json_object *all_taken(struct preparation *preparation)
     json_object *taken = addresses_taken(preparation);
     json_object *interfaces = questions_items(questions_of(preparation), ASK_INTERFACES);
     take_address(preparation, taken, json_get_string(json_get_object(preparation->choices, "network"), "nat_address"));
-    for (size_t i = 0; i < json_count(interfaces); i++)
-        take_interface(preparation, taken, json_at(interfaces, i));
+    json_each(interfaces, interface)
+        take_interface(preparation, taken, interface);
     return taken;
 }
 

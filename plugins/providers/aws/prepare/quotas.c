@@ -84,13 +84,10 @@ static double processors_counted(json_object *instance, const char *quota)
 
 static double processors_running(const struct questions *questions, const char *quota)
 {
-    json_object *reservations = questions_items(questions, ASK_RUNNING);
     double running = 0;
-    for (size_t i = 0; i < json_count(reservations); i++) {
-        json_object *instances = json_get_array(json_at(reservations, i), "instancesSet");
-        for (size_t k = 0; k < json_count(instances); k++)
-            running += processors_counted(json_at(instances, k), quota);
-    }
+    json_each(questions_items(questions, ASK_RUNNING), reservation)
+        json_each(json_get_array(reservation, "instancesSet"), instance)
+            running += processors_counted(instance, quota);
     return running;
 }
 
@@ -124,11 +121,9 @@ static struct usage usage_of(struct preparation *preparation, const char *quota)
         if (demand->earlier && machine_is_new(demand))
             preparation->failed |= json_set_string(resized, demand->name, demand->chosen_type);
     }
-    for (size_t i = 0; i < json_count(reservations); i++) {
-        json_object *instances = json_get_array(json_at(reservations, i), "instancesSet");
-        for (size_t k = 0; k < json_count(instances); k++)
-            usage.needed += processors_added(preparation, resized, json_at(instances, k), quota);
-    }
+    json_each(reservations, reservation)
+        json_each(json_get_array(reservation, "instancesSet"), instance)
+            usage.needed += processors_added(preparation, resized, instance, quota);
     return usage;
 }
 

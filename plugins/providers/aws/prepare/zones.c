@@ -22,8 +22,8 @@ int32_t zones_choose(struct preparation *preparation)
     size_t count = 0;
     if (!zones)
         return plugin_no_memory(preparation->call);
-    for (size_t i = 0; i < json_count(items); i++) {
-        const char *zone = json_get_string(json_at(items, i), existing ? "availabilityZone" : "zoneName");
+    json_each(items, item) {
+        const char *zone = json_get_string(item, existing ? "availabilityZone" : "zoneName");
         if (zone && !text_is_among(zone, zones, count))
             zones[count++] = zone;
     }

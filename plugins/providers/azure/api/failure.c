@@ -204,8 +204,8 @@ static void read_error(struct complaint *complaint, json_object *error, int dept
     if (text)
         read_error(complaint, text, depth + 1);
     details = json_get_array(error, "details");
-    for (size_t i = 0; i < json_count(details); i++)
-        read_error(complaint, json_at(details, i), depth + 1);
+    json_each(details, detail)
+        read_error(complaint, detail, depth + 1);
     read_error(complaint, json_get_object(error, "innererror"), depth + 1);
 }
 

@@ -48,9 +48,9 @@ bool is_same_id(const char *one, const char *other)
 
 json_object *id_find(json_object *items, const char *member, const char *id)
 {
-    for (size_t i = 0; i < json_count(items); i++)
-        if (is_same_id(json_get_string(json_at(items, i), member), id))
-            return json_at(items, i);
+    json_each(items, item)
+        if (is_same_id(json_get_string(item, member), id))
+            return item;
     return NULL;
 }
 

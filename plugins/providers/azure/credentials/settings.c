@@ -84,9 +84,7 @@ struct setting azure_variable(const char *name)
 
 json_object *azure_settings_login(const struct azure_settings *settings, const char *cloud)
 {
-    json_object *all = json_get_array(settings->logins, "subscriptions");
-    for (size_t i = 0; i < json_count(all); i++) {
-        json_object *one = json_at(all, i);
+    json_each(json_get_array(settings->logins, "subscriptions"), one) {
         const char *environment = json_get_string(one, "environmentName");
         if (json_get_bool(one, "isDefault", false) && (!environment || !strcmp(environment, cloud)))
             return one;

@@ -90,11 +90,9 @@ static bool check_provider(const struct access *access, const struct area *area,
 
 static bool matches(json_object *patterns, const char *action)
 {
-    for (size_t i = 0; i < json_count(patterns); i++) {
-        const char *pattern = json_string_at(patterns, i);
+    json_each_string(patterns, pattern)
         if (pattern && !fnmatch(pattern, action, FNM_NOESCAPE | FNM_CASEFOLD))
             return true;
-    }
     return false;
 }
 
@@ -106,11 +104,9 @@ const char *azure_permissions_path(struct memories_call *call, const char *scope
 /* An action that one role excludes may still be allowed by another. */
 bool azure_permissions_allow(json_object *granted, const char *action)
 {
-    for (size_t i = 0; i < json_count(granted); i++) {
-        json_object *role = json_at(granted, i);
+    json_each(granted, role)
         if (matches(json_get_array(role, "actions"), action) && !matches(json_get_array(role, "notActions"), action))
             return true;
-    }
     return false;
 }
 
@@ -157,8 +153,7 @@ static void check_actions(const struct access *access, const struct area *area, 
 {
     struct memories_call *call = access->doctor->call;
     struct doctor_rights rights = { .missing = plugin_buffer(call) };
-    for (size_t i = 0; i < json_count(access->actions); i++) {
-        const char *action = json_string_at(access->actions, i);
+    json_each_string(access->actions, action) {
         bool is_here = scope->is_whole || scope->is_group != is_of_subscription(action);
         if (is_here && is_of_area(area, action))
             doctor_note_right(&rights, action, azure_permissions_allow(scope->granted, action));

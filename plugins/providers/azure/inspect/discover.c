@@ -61,10 +61,10 @@ static int32_t read_lists(struct discovery *discovery, struct rest_list *lists, 
     for (size_t i = 0; !code && i < count; i++) {
         if (lists[i].error.code && lists[i].reason != REASON_NOT_FOUND)
             code = plugin_host->fail(discovery->call, &lists[i].error);
-        for (size_t k = 0; !code && k < json_count(lists[i].items); k++) {
-            const char *owner = tag(json_at(lists[i].items, k), TAG_DEPLOYMENT);
+        json_each_while(lists[i].items, item, !code) {
+            const char *owner = tag(item, TAG_DEPLOYMENT);
             if (owner && (!discovery->deployment || !strcmp(owner, discovery->deployment)))
-                discovery->failed |= json_add(found, json_ref(json_at(lists[i].items, k)));
+                discovery->failed |= json_add(found, json_ref(item));
         }
     }
     return code;
@@ -74,8 +74,8 @@ static int32_t read_lists(struct discovery *discovery, struct rest_list *lists, 
 static int note_groups(const struct discovery *discovery, json_object *items, json_object *groups)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(items); i++) {
-        AUTO_JSON json_object *home = home_of(discovery, json_at(items, i));
+    json_each_while(items, item, !failed) {
+        AUTO_JSON json_object *home = home_of(discovery, item);
         const char *group = home ? group_id(discovery->call, home) : NULL;
         failed = group ? json_set_bool(groups, group, true) : 0;
     }
@@ -162,8 +162,7 @@ static int32_t add_found(struct discovery *discovery, json_object *found, struct
     }
     if (home)
         code = view_open(view, provider_of(discovery), discovery->call, home, wanted, VIEW_TELL_WHOLE);
-    for (size_t i = 0; !code && i < json_count(found); i++) {
-        json_object *marked = json_at(found, i);
+    json_each_while(found, marked, !code) {
         const struct kind *kind = kind_seen(marked);
         struct observed observed = { .state = MEMORIES_STATE_READY };
         if (!kind || !tag(marked, TAG_KEY))
@@ -191,15 +190,15 @@ static void add_subnets(struct discovery *discovery, const struct view *view)
 {
     json_object *networks = view->items[kind_index(&kind_network)];
     json_object *subnets = json_set_new_array(discovery->choices, "subnets");
-    for (size_t i = 0; i < json_count(networks); i++) {
-        const char *owner = tag(json_at(networks, i), TAG_DEPLOYMENT);
-        json_object *properties = json_get_object(json_at(networks, i), "properties");
+    json_each(networks, network) {
+        const char *owner = tag(network, TAG_DEPLOYMENT);
+        json_object *properties = json_get_object(network, "properties");
         json_object *list =
             owner && !strcmp(owner, discovery->deployment) ? json_get_array(properties, "subnets") : NULL;
-        for (size_t k = 0; k < json_count(list); k++) {
+        json_each(list, element) {
             json_object *chosen = json_add_new_object(subnets);
-            const char *name = json_get_string(json_at(list, k), "name");
-            const char *cidr = json_get_string(json_get_object(json_at(list, k), "properties"), "addressPrefix");
+            const char *name = json_get_string(element, "name");
+            const char *cidr = json_get_string(json_get_object(element, "properties"), "addressPrefix");
             const char *key = key_of_subnet(discovery->call, list, name ? name : "");
             discovery->failed |= json_set_string(chosen, "key", key) | json_set_string(chosen, "name", name) |
                                  json_set_string(chosen, "cidr", cidr);
@@ -210,10 +209,9 @@ static void add_subnets(struct discovery *discovery, const struct view *view)
 /* NULL: the deployment has created no subnet of this name. */
 static const char *subnet_key(const struct discovery *discovery, const char *name)
 {
-    json_object *subnets = json_get_array(discovery->choices, "subnets");
-    for (size_t i = 0; i < json_count(subnets); i++)
-        if (is_same_id(json_get_string(json_at(subnets, i), "name"), name))
-            return json_get_string(json_at(subnets, i), "key");
+    json_each(json_get_array(discovery->choices, "subnets"), subnet)
+        if (is_same_id(json_get_string(subnet, "name"), name))
+            return json_get_string(subnet, "key");
     return NULL;
 }
 
@@ -252,9 +250,7 @@ static void add_place(struct discovery *discovery, const struct view *view, cons
 /* A disk whose machine is gone still holds its node in the zone. The node's interface may be there, too. */
 static void add_data_disks(struct discovery *discovery, const struct view *view, json_object *nodes)
 {
-    json_object *disks = view->items[kind_index(&kind_disk)];
-    for (size_t i = 0; i < json_count(disks); i++) {
-        json_object *disk = json_at(disks, i);
+    json_each(view->items[kind_index(&kind_disk)], disk) {
         const char *name = tag(disk, TAG_DATA_OF);
         if (!name || !text_equals(tag(disk, TAG_DEPLOYMENT), discovery->deployment))
             continue;
@@ -273,8 +269,8 @@ static void add_nodes(struct discovery *discovery, const struct view *view)
 {
     json_object *machines = view->items[kind_index(&kind_machine)];
     json_object *nodes = json_set_new_object(discovery->choices, "nodes");
-    for (size_t i = 0; i < json_count(machines); i++) {
-        json_object *machine = json_at(machines, i), *properties = json_get_object(machine, "properties");
+    json_each(machines, machine) {
+        json_object *properties = json_get_object(machine, "properties");
         const char *owner = tag(machine, TAG_DEPLOYMENT), *key = tag(machine, TAG_KEY);
         if (!owner || !key || strcmp(owner, discovery->deployment) != 0)
             continue;
@@ -369,16 +365,15 @@ static int32_t compare_all(struct discovery *discovery, json_object *resources)
     struct view view = { 0 };
     bool wanted[KINDS_COUNT] = { false };
     json_object *home = json_get_object(json_get_object(json_at(resources, 0), "outputs"), "home");
-    for (size_t i = 0; i < json_count(resources); i++) {
-        const struct kind *kind = kind_of(json_get_string(json_at(resources, i), "type"));
+    json_each(resources, resource) {
+        const struct kind *kind = kind_of(json_get_string(resource, "type"));
         if (kind)
             wanted[kind_index(kind)] = true;
     }
     if (!home)
         return MEMORIES_OK;
     int32_t code = view_open(&view, provider_of(discovery), discovery->call, home, wanted, VIEW_COMPARE);
-    for (size_t i = 0; !code && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each_while(resources, resource, !code) {
         const struct kind *kind = kind_of(json_get_string(resource, "type"));
         const char *id = json_get_string(json_get_object(resource, "outputs"), "id");
         if (kind)

@@ -64,8 +64,8 @@ static json_object *events_of(const struct reading *reading, json_object *rows)
 {
     AUTO_JSON json_object *events = json_object_new_array(), *counts = json_object_new_object();
     int failed = !events || !counts;
-    for (size_t i = 0; !failed && i < json_count(rows); i++) {
-        json_object *row = json_at(rows, i), *event = json_add_new_object(events);
+    json_each_while(rows, row, !failed) {
+        json_object *event = json_add_new_object(events);
         const char *said = json_object_to_json_string_ext(row, JSON_C_TO_STRING_PLAIN);
         char digest[SHA256_HEX];
         if (!said || !digest_sha256_hex(said, strlen(said), digest))
@@ -125,8 +125,8 @@ static bool read_event(void *context, json_object *event, struct follow_line *li
 
 static void find_places(struct reading *reading, json_object *resources, const char *wanted)
 {
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i), *outputs = json_get_object(resource, "outputs");
+    json_each(resources, resource) {
+        json_object *outputs = json_get_object(resource, "outputs");
         const char *type = json_get_string(resource, "type"), *node = json_get_string(resource, "node");
         if (type && !strcmp(type, AZURE_WORKSPACE))
             reading->workspace = json_get_string(outputs, "customer_id");

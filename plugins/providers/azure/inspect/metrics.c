@@ -136,9 +136,8 @@ static void take_points(struct inquiry *inquiry, const struct part *part, json_o
 
 static void take_series(struct inquiry *inquiry, const struct part *part, json_object *series)
 {
-    json_object *labels = json_get_array(series, "metadatavalues");
-    for (size_t i = 0; i < json_count(labels); i++) {
-        const char *id = json_get_string(json_at(labels, i), "value");
+    json_each(json_get_array(series, "metadatavalues"), label) {
+        const char *id = json_get_string(label, "value");
         json_object *resource = azure_node(inquiry->call, inquiry->nodes, id);
         if (resource)
             take_points(inquiry, part, resource, json_get_array(series, "data"));
@@ -147,8 +146,8 @@ static void take_series(struct inquiry *inquiry, const struct part *part, json_o
 
 static void take_metrics(struct inquiry *inquiry, json_object *metrics)
 {
-    for (size_t i = 0; i < json_count(metrics); i++) {
-        json_object *metric = json_at(metrics, i), *all = json_get_array(metric, "timeseries");
+    json_each(metrics, metric) {
+        json_object *all = json_get_array(metric, "timeseries");
         const char *name = json_get_string(json_get_object(metric, "name"), "value");
         for (size_t j = 0; name && j < ARRAY_COUNT(parts); j++)
             for (size_t k = 0; !strcmp(parts[j].name, name) && k < json_count(all); k++)
@@ -169,9 +168,9 @@ static int32_t ask_sizes(struct inquiry *inquiry, const char *subscription, cons
     int32_t code = azure_collect(inquiry->client, call, &list, 1);
     if (!code && list.error.code)
         code = plugin_host->fail(call, &list.error);
-    for (size_t i = 0; !code && i < json_count(list.items); i++) {
-        const char *name = json_get_string(json_at(list.items, i), "name");
-        double mib = (double)json_get_int(json_at(list.items, i), "memoryInMB", 0);
+    json_each_while(list.items, item, !code) {
+        const char *name = json_get_string(item, "name");
+        double mib = (double)json_get_int(item, "memoryInMB", 0);
         failed |= name ? json_set_new(inquiry->sizes, name, json_object_new_double(mib * 1048576e-9)) : 0;
     }
     rest_lists_clear(&list, 1);
@@ -218,8 +217,8 @@ static int32_t ask_metrics(struct inquiry *inquiry, const char *names, const cha
 static int32_t ask(struct inquiry *inquiry)
 {
     json_object *home = NULL;
-    for (size_t i = 0; !home && i < json_count(inquiry->resources); i++)
-        home = json_get_object(json_get_object(json_at(inquiry->resources, i), "outputs"), "home");
+    json_each_while(inquiry->resources, resource, !home)
+        home = json_get_object(json_get_object(resource, "outputs"), "home");
     const char *subscription = json_get_string(home, "subscription"), *region = json_get_string(home, "region");
     const char *names = names_of(inquiry);
     if (!names)

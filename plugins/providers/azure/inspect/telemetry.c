@@ -11,8 +11,7 @@ json_object *azure_nodes(struct memories_call *call, json_object *resources)
 {
     AUTO_JSON json_object *nodes = json_object_new_object();
     int failed = !nodes;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each_while(resources, resource, !failed) {
         const char *id = json_get_string(json_get_object(resource, "outputs"), "id");
         const char *key = id && json_get_string(resource, "node") ? id_key(call, id) : "";
         failed = !key || (*key && json_set(nodes, key, json_ref(resource)));
@@ -41,8 +40,8 @@ const char *azure_syslog_configuration(struct memories_call *call, json_object *
     struct buffer text = plugin_buffer(call);
     buffer_add(&text, "module(load=\"imfile\")\n");
     add_input(&text, "bootstrap");
-    for (size_t i = 0; i < json_count(services); i++)
-        add_input(&text, json_get_string(json_at(services, i), "name"));
+    json_each(services, service)
+        add_input(&text, json_get_string(service, "name"));
     buffer_add(&text, AZURE_LOG_FACILITY ".* stop\n");
     return buffer_text(&text);
 }

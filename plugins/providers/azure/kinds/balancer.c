@@ -91,8 +91,8 @@ static bool has_ports(const struct object *object, json_object *seen)
 {
     json_object *ports = json_get_array(object->inputs, "ports");
     json_object *rules = json_get_array(properties_of(seen), "loadBalancingRules");
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (!has_rule(rules, json_at(ports, i)))
+    json_each(ports, port)
+        if (!has_rule(rules, port))
             return false;
     return json_count(ports) == json_count(rules);
 }
@@ -171,8 +171,8 @@ static int balancer_fill(const struct objects *objects, const struct object *obj
     failed |= json_set_string(json_set_new_object(body, "sku"), "name", "Standard") |
               add_frontend(object, json_set_new_array(properties, "frontendIPConfigurations")) |
               add_probe(object, json_set_new_array(properties, "probes"));
-    for (size_t i = 0; !failed && i < json_count(ports); i++)
-        failed = add_rule(objects->call, id, json_at(ports, i), rules);
+    json_each_while(ports, port, !failed)
+        failed = add_rule(objects->call, id, port, rules);
     return failed;
 }
 

@@ -36,8 +36,7 @@ static bool came_with_machine(const char *deployment, json_object *item)
 static size_t name_foreign(const char *deployment, json_object *items, struct buffer *names)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_count(items); i++) {
-        json_object *item = json_at(items, i);
+    json_each(items, item) {
         const char *owner = json_get_string(json_get_object(item, "tags"), TAG_DEPLOYMENT);
         const char *name = json_get_string(item, "name"), *type = id_name(json_get_string(item, "type"));
         if (owner ? !strcmp(owner, deployment) : came_with_machine(deployment, item))

@@ -75,8 +75,8 @@ static int address_count_calls(struct memories_call *call, json_object *operatio
 {
     bool any_static = false;
     (void)call;
-    for (size_t i = 0; i < json_count(operations); i++)
-        any_static |= json_get_bool(json_get_object(json_at(operations, i), "inputs"), "static", false);
+    json_each(operations, operation)
+        any_static |= json_get_bool(json_get_object(operation, "inputs"), "static", false);
     json_object *home = json_get_object(json_get_object(json_at(operations, 0), "inputs"), "home");
     return calls_add(calls, "create", "publicIPAddresses.createOrUpdate", json_count(operations)) |
            calls_add(calls, "wait", "publicIPAddresses.list", any_static ? 2 : 0) |

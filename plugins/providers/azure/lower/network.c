@@ -52,8 +52,7 @@ static int add_sources(const struct lowering *lowering, json_object *rule, json_
 {
     json_object *asked = json_get_array(rule, "source_ranges");
     int failed = !sources;
-    for (size_t i = 0; i < json_count(asked); i++) {
-        const char *source = json_string_at(asked, i);
+    json_each_string(asked, source) {
         if (!strcmp(source, "network"))
             failed |= lowering_add_network_ranges(lowering, sources);
         else if (!strchr(source, ':'))
@@ -160,8 +159,8 @@ void lower_network(struct lowering *lowering)
     if (nat)
         resources_set_reference(resources, network, "nat", "nat", "id");
     json_object *subnets = json_set_new_array(network, "subnets");
-    for (size_t i = 0; i < json_count(lowering->subnets); i++) {
-        json_object *chosen = json_at(lowering->subnets, i), *subnet = json_add_new_object(subnets);
+    json_each(lowering->subnets, chosen) {
+        json_object *subnet = json_add_new_object(subnets);
         resources_set_text(resources, subnet, "name", json_get_string(chosen, "name"));
         resources_set_text(resources, subnet, "cidr", json_get_string(chosen, "cidr"));
     }

@@ -46,10 +46,10 @@ static bool is_changing(json_object *seen)
 
 json_object *address_find(json_object *addresses, const char *name)
 {
-    for (size_t i = 0; i < json_count(addresses); i++) {
-        const char *shown = json_get_string(json_at(addresses, i), "name");
+    json_each(addresses, address) {
+        const char *shown = json_get_string(address, "name");
         if (shown && !strncasecmp(shown, name, strlen(name)))
-            return json_at(addresses, i);
+            return address;
     }
     return NULL;
 }

@@ -190,8 +190,8 @@ int machine_count_calls(struct memories_call *call, json_object *operations, jso
 {
     size_t attached = 0;
     (void)call;
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *inputs = json_get_object(json_at(operations, i), "inputs");
+    json_each(operations, operation) {
+        json_object *inputs = json_get_object(operation, "inputs");
         attached += json_get(inputs, "public_address") && brings_interface(inputs);
     }
     return together_count_calls(&machines_together, operations, "virtualMachines.createOrUpdate", calls) |

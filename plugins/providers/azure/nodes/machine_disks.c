@@ -29,9 +29,9 @@ static json_object *storage_of(json_object *machine)
 
 static json_object *find_data_link(json_object *links)
 {
-    for (size_t i = 0; i < json_count(links); i++)
-        if (json_get_int(json_at(links, i), "lun", -1) == DATA_DISK_LUN)
-            return json_at(links, i);
+    json_each(links, link)
+        if (json_get_int(link, "lun", -1) == DATA_DISK_LUN)
+            return link;
     return NULL;
 }
 

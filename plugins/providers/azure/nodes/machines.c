@@ -22,9 +22,8 @@
 static const char *power_of(json_object *seen)
 {
     json_object *view = json_get_object(json_get_object(seen, "properties"), "instanceView");
-    json_object *statuses = json_get_array(view, "statuses");
-    for (size_t i = 0; i < json_count(statuses); i++) {
-        const char *power = text_after(json_get_string(json_at(statuses, i), "code"), "PowerState/");
+    json_each(json_get_array(view, "statuses"), status) {
+        const char *power = text_after(json_get_string(status, "code"), "PowerState/");
         if (power)
             return power;
     }

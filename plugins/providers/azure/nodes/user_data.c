@@ -42,8 +42,8 @@ static const char monitor_accounts[] = "azuremonitoragent azuremetricsext azureo
 static const char *key_lines(struct memories_call *call, json_object *keys)
 {
     struct buffer lines = plugin_buffer(call);
-    for (size_t i = 0; i < json_count(keys); i++)
-        buffer_printf(&lines, "%s\n", json_string_at(keys, i));
+    json_each_string(keys, key)
+        buffer_printf(&lines, "%s\n", key);
     return buffer_text(&lines);
 }
 

@@ -123,8 +123,8 @@ int together_count_calls(const struct together *together, json_object *operation
                          json_object *calls)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_count(operations); i++)
-        count += is_admitted(together, json_get_object(json_at(operations, i), "inputs"));
+    json_each(operations, operation)
+        count += is_admitted(together, json_get_object(operation, "inputs"));
     if (count < together->least)
         count = 0;
     return calls_add(calls, "create", action, json_count(operations) - count) |

@@ -64,13 +64,13 @@ static int join_statuses(struct memories_call *call, json_object *items, json_ob
 {
     AUTO_JSON json_object *by_id = json_object_new_object();
     int failed = !by_id;
-    for (size_t i = 0; !failed && i < json_count(statuses); i++) {
-        const char *id = key_of(call, json_at(statuses, i));
-        failed = !id || json_set(by_id, id, json_ref(json_at(statuses, i)));
+    json_each_while(statuses, status, !failed) {
+        const char *id = key_of(call, status);
+        failed = !id || json_set(by_id, id, json_ref(status));
     }
-    for (size_t i = 0; !failed && i < json_count(items); i++) {
-        const char *id = key_of(call, json_at(items, i));
-        failed = !id || set_status(json_at(items, i), status_of(json_get(by_id, id)));
+    json_each_while(items, item, !failed) {
+        const char *id = key_of(call, item);
+        failed = !id || set_status(item, status_of(json_get(by_id, id)));
     }
     return failed;
 }
@@ -96,11 +96,10 @@ static int32_t ask_statuses(struct view *view, struct azure *azure, struct memor
     size_t count = 0;
     if (!lists)
         return plugin_no_memory(call);
-    for (size_t i = 0; i < json_count(items); i++) {
-        if (!lacks_status(view, json_at(items, i)))
+    json_each(items, item) {
+        if (!lacks_status(view, item))
             continue;
-        lists[count] =
-            azure_list_at(kind_path(call, kinds[k], json_get_string(json_at(items, i), "id"), "/instanceView"));
+        lists[count] = azure_list_at(kind_path(call, kinds[k], json_get_string(item, "id"), "/instanceView"));
         lists[count++].member = NULL; /* the reply is one object */
     }
     int32_t code = azure_collect(&azure->client, call, lists, count);
@@ -145,9 +144,9 @@ static int32_t take_list(struct view *view, struct memories_call *call, size_t k
                          bool is_common)
 {
     int failed = !(view->items[k] = json_object_new_array());
-    for (size_t i = 0; !failed && i < json_count(list->items); i++)
-        if (!is_common || is_same_id(json_get_string(json_at(list->items, i), "type"), kinds[k]->provider))
-            failed = json_add(view->items[k], json_ref(json_at(list->items, i)));
+    json_each_while(list->items, item, !failed)
+        if (!is_common || is_same_id(json_get_string(item, "type"), kinds[k]->provider))
+            failed = json_add(view->items[k], json_ref(item));
     return failed ? plugin_no_memory(call) : take_error(view, call, k, &list->error, list->reason);
 }
 

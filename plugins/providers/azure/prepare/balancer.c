@@ -24,9 +24,8 @@ int balancer_keep_address(const struct preparation *preparation, json_object *ta
 
 static int32_t check_ports(struct preparation *preparation)
 {
-    json_object *ports = json_get_array(balancers_asked(preparation), "ports");
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_get_int(json_at(ports, i), "port", 0) > PORT_MAX)
+    json_each(json_get_array(balancers_asked(preparation), "ports"), port)
+        if (json_get_int(port, "port", 0) > PORT_MAX)
             return plugin_fail(preparation->call, MEMORIES_INVALID, WHERE ".ports", "choose another port",
                                "a load balancer of Azure takes ports up to %d", PORT_MAX);
     return MEMORIES_OK;

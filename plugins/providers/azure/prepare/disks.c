@@ -59,8 +59,7 @@ static int32_t find_present(struct preparation *preparation, const struct demand
         own->disks = question.answer ? question.answer : preparation_keep(preparation, json_object_new_array());
     }
     *disk = (struct present_disk){ id_find(own->disks, "name", name), false };
-    for (size_t i = 0; !disk->seen && i < json_count(own->disks); i++) {
-        json_object *one = json_at(own->disks, i);
+    json_each_while(own->disks, one, !disk->seen) {
         if (is_same_id(id_name(json_get_string(one, "managedBy")), machine) &&
             !json_get(json_get_object(one, "properties"), "osType"))
             *disk = (struct present_disk){ one, true };

@@ -19,12 +19,12 @@
 /* The key of the deployment's group with this name; a new one if it has only groups with other names. */
 static const char *key_among(struct preparation *preparation, json_object *groups, const char *name, bool *is_renamed)
 {
-    for (size_t i = 0; i < json_count(groups); i++) {
-        json_object *tags = json_get_object(json_at(groups, i), "tags");
+    json_each(groups, group) {
+        json_object *tags = json_get_object(group, "tags");
         const char *key = json_get_string(tags, TAG_KEY);
         if (!key || !text_equals(json_get_string(tags, TAG_DEPLOYMENT), preparation->cloud->deployment))
             continue;
-        *is_renamed = !is_same_id(json_get_string(json_at(groups, i), "name"), name);
+        *is_renamed = !is_same_id(json_get_string(group, "name"), name);
         if (!*is_renamed)
             return plugin_copy(preparation->call, key);
     }

@@ -167,11 +167,9 @@ static int32_t ask(struct preparation *preparation)
     if (!code)
         code = take_feature(preparation, &questions[2], &own->can_encrypt);
     own->barred = preparation_keep(preparation, json_object_new_object());
-    for (size_t i = 0; !code && i < json_count(questions[0].answer); i++) {
-        json_object *size = json_at(questions[0].answer, i);
+    json_each_while(questions[0].answer, size, !code)
         preparation->failed |= is_allowed(size) ? json_add(own->sizes, json_ref(size))
                                                 : json_set(own->barred, name_of(size), json_ref(size));
-    }
     own->usages = questions[1].answer;
     return code;
 }
@@ -191,10 +189,8 @@ static json_object *zones_of(json_object *size)
 /* Whether the subscription can use the size in the zone. */
 static bool is_sold(json_object *size, const char *zone)
 {
-    json_object *restrictions = json_get_array(size, "restrictions");
-    for (size_t i = 0; i < json_count(restrictions); i++)
-        if (json_has_string(json_get_array(json_get_object(json_at(restrictions, i), "restrictionInfo"), "zones"),
-                            zone))
+    json_each(json_get_array(size, "restrictions"), restriction)
+        if (json_has_string(json_get_array(json_get_object(restriction, "restrictionInfo"), "zones"), zone))
             return false;
     return !*zone || json_has_string(zones_of(size), zone);
 }
@@ -223,12 +219,9 @@ static bool offers_ultra(json_object *size_or_zones)
 /* Azure writes "Name" where its description has "name". */
 static bool takes_ultra_in(json_object *size, const char *zone)
 {
-    json_object *details = json_get_array(json_at(json_get_array(size, "locationInfo"), 0), "zoneDetails");
-    for (size_t i = 0; i < json_count(details); i++) {
-        json_object *one = json_at(details, i);
+    json_each(json_get_array(json_at(json_get_array(size, "locationInfo"), 0), "zoneDetails"), one)
         if (json_has_string(json_get_array(one, json_get(one, "Name") ? "Name" : "name"), zone) && offers_ultra(one))
             return true;
-    }
     return !*zone && offers_ultra(size);
 }
 
@@ -237,11 +230,9 @@ static bool takes_ultra(json_object *size, const char *zone)
 {
     if (zone || !is_sold_in_zones(size))
         return takes_ultra_in(size, zone ? zone : "");
-    for (size_t i = 0; i < json_count(zones_of(size)); i++) {
-        const char *one = json_string_at(zones_of(size), i);
+    json_each_string(zones_of(size), one)
         if (is_sold(size, one) && takes_ultra_in(size, one))
             return true;
-    }
     return false;
 }
 
@@ -382,12 +373,10 @@ static json_object *best_size(struct preparation *preparation, const struct dema
                               size_t count)
 {
     json_object *sizes = azure_preparing(preparation)->sizes, *best = NULL;
-    for (size_t i = 0; i < json_count(sizes); i++) {
-        json_object *size = json_at(sizes, i);
+    json_each(sizes, size)
         if ((least ? can_replace(size, least) : is_usual(size, demand->hardware)) && (!best || order(size, best) < 0) &&
             suits(preparation, demand, size) && quota_has_room(preparation, size, count))
             best = size;
-    }
     return best;
 }
 
@@ -420,13 +409,11 @@ const char *size_within_quotas(struct preparation *preparation, quota_test *fits
     if (as_large && suits_all(preparation, size_find(preparation, as_large)) &&
         quota_fits_type(preparation, fits, as_large))
         return as_large;
-    for (size_t i = 0; i < json_count(sizes); i++) {
-        json_object *size = json_at(sizes, i);
+    json_each(sizes, size)
         if (size_number(size, "vCPUs") <= size_number(refused, "vCPUs") && (!best || order(size, best) < 0) &&
             quota_has_room(preparation, size, preparation->earlier ? 0 : preparation->count) &&
             suits_all(preparation, size) && quota_fits_type(preparation, fits, name_of(size)))
             best = size;
-    }
     return best ? name_of(best) : NULL;
 }
 

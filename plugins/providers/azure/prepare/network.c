@@ -16,8 +16,8 @@ static int take_neighbours(json_object *subnet, json_object *taken)
 {
     json_object *list = json_get_array(json_get_object(subnet, "properties"), "ipConfigurations");
     int failed = !taken;
-    for (size_t i = 0; !failed && i < json_count(list); i++) {
-        const char *address = json_get_string(json_get_object(json_at(list, i), "properties"), "privateIPAddress");
+    json_each_while(list, element, !failed) {
+        const char *address = json_get_string(json_get_object(element, "properties"), "privateIPAddress");
         failed = address ? json_set_bool(taken, address, true) : 0;
     }
     return failed;

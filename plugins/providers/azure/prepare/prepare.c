@@ -169,14 +169,12 @@ static int32_t choose_group(struct preparation *preparation)
 static int32_t check_protocols(struct preparation *preparation)
 {
     json_object *firewall = json_get_object(json_get_object(preparation->spec, "network"), "firewall");
-    json_object *rules = json_get_array(firewall, "rules");
-    for (size_t i = 0; i < json_count(rules); i++)
-        if (!azure_protocol(json_at(rules, i)))
+    json_each(json_get_array(firewall, "rules"), rule)
+        if (!azure_protocol(rule))
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.security.rules",
                                "name tcp, udp, icmp, esp, ah or all",
                                "the rule %s is for the IP protocol %s, and Azure can't let that in alone",
-                               json_get_string(json_at(rules, i), "name"),
-                               json_get_string(json_at(rules, i), "protocol"));
+                               json_get_string(rule, "name"), json_get_string(rule, "protocol"));
     return MEMORIES_OK;
 }
 

@@ -16,9 +16,9 @@ static const char *const address_quotas[] = { "PublicIPAddresses", "StandardSkuP
 
 static json_object *find_usage(json_object *usages, const char *name)
 {
-    for (size_t i = 0; i < json_count(usages); i++)
-        if (is_same_id(json_get_string(json_get_object(json_at(usages, i), "name"), "value"), name))
-            return json_at(usages, i);
+    json_each(usages, usage)
+        if (is_same_id(json_get_string(json_get_object(usage, "name"), "value"), name))
+            return usage;
     return NULL;
 }
 
@@ -64,9 +64,9 @@ static json_object *machine_of(struct preparation *preparation, const struct dem
     json_object *machines = azure_preparing(preparation)->machines;
     const char *name = azure_machine_name(preparation->call, preparation->cloud->deployment, demand->name);
     preparation->failed |= !name;
-    for (size_t i = 0; i < json_count(machines); i++)
-        if (is_same_id(json_get_string(json_at(machines, i), "name"), name))
-            return json_get_object(json_at(machines, i), "properties");
+    json_each(machines, machine)
+        if (is_same_id(json_get_string(machine, "name"), name))
+            return json_get_object(machine, "properties");
     return NULL;
 }
 
@@ -263,12 +263,12 @@ static void narrow(struct quota_room *room, json_object *usages, const char *nam
 static struct quota_room default_room(json_object *sizes, json_object *usages, json_object *network_usages)
 {
     struct quota_room most = { 0 };
-    for (size_t i = 0; i < json_count(sizes); i++) {
+    json_each(sizes, size) {
         struct quota_room room = { 0 };
-        if (!size_is_default(json_at(sizes, i)))
+        if (!size_is_default(size))
             continue;
         narrow(&room, usages, "cores", DEFAULT_NODE_VCPUS);
-        narrow(&room, usages, json_get_string(json_at(sizes, i), "family"), DEFAULT_NODE_VCPUS);
+        narrow(&room, usages, json_get_string(size, "family"), DEFAULT_NODE_VCPUS);
         narrow(&room, usages, "virtualMachines", 1);
         for (size_t k = 0; k < ARRAY_COUNT(address_quotas); k++)
             narrow(&room, network_usages, address_quotas[k], 1);

@@ -169,8 +169,7 @@ static void read_reply(struct complaint *complaint, json_object *error)
         consider(complaint, json_get_string(json_at(errors, i), "reason"));
         keep(&complaint->message, json_get_string(json_at(errors, i), "message"));
     }
-    for (size_t i = 0; i < json_count(details); i++) {
-        json_object *detail = json_at(details, i);
+    json_each(details, detail) {
         if (json_get_string(detail, "reason"))
             read_info(complaint, detail);
         read_violations(complaint, detail);
@@ -181,16 +180,16 @@ static void read_reply(struct complaint *complaint, json_object *error)
 
 static void read_operation(struct complaint *complaint, json_object *errors)
 {
-    for (size_t i = 0; i < json_count(errors); i++) {
-        json_object *error = json_at(errors, i), *details = json_get_array(error, "errorDetails");
+    json_each(errors, error) {
+        json_object *details = json_get_array(error, "errorDetails");
         const struct reason *before = complaint->reason;
         consider(complaint, json_get_string(error, "code"));
         if (complaint->reason != before) /* the message belongs to the reason */
             complaint->message = NULL;
         keep(&complaint->message, json_get_string(error, "message"));
-        for (size_t j = 0; j < json_count(details); j++) {
-            read_info(complaint, json_get_object(json_at(details, j), "errorInfo"));
-            read_quota(complaint, json_get_object(json_at(details, j), "quotaInfo"));
+        json_each(details, detail) {
+            read_info(complaint, json_get_object(detail, "errorInfo"));
+            read_quota(complaint, json_get_object(detail, "quotaInfo"));
         }
     }
 }

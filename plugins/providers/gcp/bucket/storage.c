@@ -172,8 +172,7 @@ static void read_incomplete(struct bucket_request *request)
 
 static void read_objects(struct cloud *cloud, struct bucket_request *request, json_object *objects)
 {
-    for (size_t i = 0; i < json_count(objects); i++) {
-        json_object *object = json_at(objects, i);
+    json_each(objects, object) {
         const struct bucket_listed listed = { .key = json_get_string(object, "name"),
                                               .bytes = json_get_string(object, "size"),
                                               .modified_ms = rfc3339_parse_ms(json_get_string(object, "timeCreated")) };

@@ -160,11 +160,9 @@ static void check_permissions(const struct access *access, const struct area *ar
 {
     struct memories_call *call = access->doctor->call;
     struct doctor_rights rights = { .missing = plugin_buffer(call) };
-    for (size_t i = 0; i < json_count(access->permissions); i++) {
-        const char *permission = json_string_at(access->permissions, i);
+    json_each_string(access->permissions, permission)
         if (is_of(permission, area))
             doctor_note_right(&rights, permission, json_has_string(granted, permission));
-    }
     doctor_add_rights(access->doctor, &rights, plugin_format(call, "permissions for %s", area->name), area->status,
                       area->use, hint_of(access, area));
 }

@@ -105,8 +105,7 @@ static void add_disk_choices(struct discovery *discovery, const struct rest_list
 {
     json_object *nodes = json_get_object(discovery->choices, "nodes");
     const char *deployment, *key, *token;
-    for (size_t i = 0; i < json_count(disks->items); i++) {
-        json_object *seen = json_at(disks->items, i);
+    json_each(disks->items, seen) {
         const char *name = is_sought(discovery, seen, &deployment, &key, &token) ? text_after(key, DISK_PREFIX) : NULL;
         if (!name)
             continue;
@@ -123,16 +122,12 @@ static void add_choices(struct discovery *discovery, const struct rest_list *sub
     json_object *subnets = json_set_new_array(discovery->choices, "subnets");
     const char *deployment, *key, *token;
     discovery->failed |= !json_set_new_object(discovery->choices, "nodes");
-    for (size_t i = 0; i < json_count(subnetworks->items); i++) {
-        json_object *seen = json_at(subnetworks->items, i);
+    json_each(subnetworks->items, seen)
         if (is_sought(discovery, seen, &deployment, &key, &token))
             add_subnet_choice(discovery, subnets, seen, key);
-    }
-    for (size_t i = 0; i < json_count(instances->items); i++) {
-        json_object *seen = json_at(instances->items, i);
+    json_each(instances->items, seen)
         if (is_sought(discovery, seen, &deployment, &key, &token))
             add_node_choice(discovery, subnets, seen, key);
-    }
     json_object *home = json_set_new_object(discovery->choices, "home");
     discovery->failed |=
         json_set_string(home, "project", discovery->account) | json_set_string(home, "region", discovery->region);
@@ -143,17 +138,17 @@ static void add_reserved(struct discovery *discovery, const struct rest_list *ad
 {
     json_object *reserved = json_set_new_object(discovery->choices, "reserved");
     const char *deployment, *key, *token;
-    for (size_t i = 0; i < json_count(addresses->items); i++)
-        if (is_sought(discovery, json_at(addresses->items, i), &deployment, &key, &token))
+    json_each(addresses->items, item)
+        if (is_sought(discovery, item, &deployment, &key, &token))
             discovery->failed |= json_set_bool(reserved, key, true);
 }
 
 static json_object *find_key(const struct discovery *discovery, const struct rest_list *list, const char *wanted)
 {
     const char *deployment, *key, *token;
-    for (size_t i = 0; i < json_count(list->items); i++)
-        if (is_sought(discovery, json_at(list->items, i), &deployment, &key, &token) && !strcmp(key, wanted))
-            return json_at(list->items, i);
+    json_each(list->items, item)
+        if (is_sought(discovery, item, &deployment, &key, &token) && !strcmp(key, wanted))
+            return item;
     return NULL;
 }
 
@@ -168,8 +163,8 @@ static void add_balancer_choice(struct discovery *discovery, const struct rest_l
     json_object *places = json_set_new_array(choice, "groups");
     if (json_get(address, "subnetwork"))
         discovery->failed |= json_set_string(choice, "private_ip", json_get_string(address, "address"));
-    for (size_t i = 0; i < json_count(groups->items); i++)
-        if (is_sought(discovery, json_at(groups->items, i), &deployment, &key, &token) &&
+    json_each(groups->items, item)
+        if (is_sought(discovery, item, &deployment, &key, &token) &&
             !strncmp(key, BALANCER_GROUP_PREFIX, strlen(BALANCER_GROUP_PREFIX)))
             discovery->failed |= json_add_string(places, key + strlen(BALANCER_GROUP_PREFIX));
 }
@@ -201,8 +196,8 @@ static int32_t list_missing(struct discovery *discovery, json_object *listed, st
 
 static bool has_lasting_disks(const struct rest_list *instances)
 {
-    for (size_t i = 0; i < json_count(instances->items); i++) {
-        json_object *disk = json_find(json_get(json_at(instances->items, i), "disks"), "deviceName", DATA_DEVICE);
+    json_each(instances->items, item) {
+        json_object *disk = json_find(json_get(item, "disks"), "deviceName", DATA_DEVICE);
         if (disk && !json_get_bool(disk, "autoDelete", false))
             return true;
     }
@@ -235,8 +230,8 @@ static bool may_have_addresses(const struct discovery *discovery, const struct r
 {
     json_object *network = json_get_object(discovery->cloud->config, "network");
     bool may_have = !discovery->deployment || json_get_bool(network, "static_ips", false);
-    for (size_t i = 0; !may_have && i < json_count(instances->items); i++)
-        may_have = access_config_is_marked(json_at(instances->items, i));
+    json_each_while(instances->items, item, !may_have)
+        may_have = access_config_is_marked(item);
     return may_have;
 }
 
@@ -286,9 +281,9 @@ static void find_region(struct discovery *discovery, const struct rest_list list
 {
     const char *deployment, *key, *token;
     for (size_t i = 0; i < KINDS_LISTED; i++)
-        for (size_t k = 0; !discovery->region && k < json_count(lists[i].items); k++)
-            if (is_sought(discovery, json_at(lists[i].items, k), &deployment, &key, &token))
-                discovery->region = region_of_seen(discovery->call, json_at(lists[i].items, k));
+        json_each_while(lists[i].items, item, !discovery->region)
+            if (is_sought(discovery, item, &deployment, &key, &token))
+                discovery->region = region_of_seen(discovery->call, item);
 }
 
 static int32_t find_marked(struct discovery *discovery)
@@ -298,8 +293,8 @@ static int32_t find_marked(struct discovery *discovery)
     if (!code)
         find_region(discovery, lists);
     for (size_t i = 0; !code && i < KINDS_LISTED; i++)
-        for (size_t k = 0; k < json_count(lists[i].items); k++)
-            add_resource(discovery, kinds[i], json_at(lists[i].items, k));
+        json_each(lists[i].items, item)
+            add_resource(discovery, kinds[i], item);
     if (!code && discovery->deployment) {
         add_choices(discovery, &lists[kind_index(&kind_subnetwork)], &lists[kind_index(&kind_instance)]);
         add_disk_choices(discovery, &lists[kind_index(&kind_disk)]);
@@ -315,10 +310,10 @@ static int32_t find_marked(struct discovery *discovery)
 
 static json_object *find_path(json_object *items, const char *path)
 {
-    for (size_t i = 0; path && i < json_count(items); i++) {
-        const char *own = seen_path(json_at(items, i));
+    json_each_while(items, item, path) {
+        const char *own = seen_path(item);
         if (own && !strcmp(own, path))
-            return json_at(items, i);
+            return item;
     }
     return NULL;
 }
@@ -343,8 +338,7 @@ static int32_t compare_all(struct discovery *discovery, json_object *resources)
 {
     struct rest_list lists[KINDS_LISTED] = { 0 };
     int32_t code = take_lists(discovery, lists);
-    for (size_t i = 0; !code && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each_while(resources, resource, !code) {
         const struct kind *kind = kind_of(json_get_string(resource, "type"));
         size_t list = kind ? kind_index(kind == &kind_balancer ? &kind_address : kind) : KINDS_LISTED;
         if (list >= KINDS_LISTED)

@@ -111,8 +111,8 @@ static bool read_event(void *context, json_object *event, struct follow_line *li
 static int find_places(struct reading *reading, json_object *resources, const char *wanted)
 {
     int failed = 0;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i), *outputs = json_get_object(resource, "outputs");
+    json_each(resources, resource) {
+        json_object *outputs = json_get_object(resource, "outputs");
         const char *type = json_get_string(resource, "type"), *node = json_get_string(resource, "node");
         const char *id = json_get_string(outputs, "instance_id");
         const char *name = json_get_string(json_get_object(resource, "inputs"), "name");

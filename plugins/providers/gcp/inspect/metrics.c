@@ -92,8 +92,8 @@ static int32_t add_requests(struct inquiry *inquiry, const struct part *part)
     const char *project = NULL;
     int32_t code = MEMORIES_OK;
     size_t count = 0;
-    for (size_t i = 0; !code && i < json_count(inquiry->resources); i++) {
-        json_object *resource = json_at(inquiry->resources, i), *outputs = json_get_object(resource, "outputs");
+    json_each_while(inquiry->resources, resource, !code) {
+        json_object *outputs = json_get_object(resource, "outputs");
         const char *id = instance_with(part, resource);
         project = project ? project : json_get_string(json_get_object(outputs, "home"), "project");
         if (!id)
@@ -119,8 +119,8 @@ static void take_series(struct inquiry *inquiry, const struct part *part, json_o
     json_object *points = json_get_array(series, "points");
     const char *id = json_get_string(labels, "instance_id");
     const char *node = id ? json_get_string(inquiry->nodes, id) : NULL;
-    for (size_t i = 0; node && i < json_count(points); i++) {
-        json_object *point = json_at(points, i), *value = json_get_object(point, "value");
+    json_each_while(points, point, node) {
+        json_object *value = json_get_object(point, "value");
         json_object *number = json_get(value, "doubleValue");
         int64_t end_ms = rfc3339_parse(json_get_string(json_get_object(point, "interval"), "endTime"));
         number = number ? number : json_get(value, "int64Value");
@@ -135,8 +135,8 @@ static int32_t take_list(struct inquiry *inquiry, const struct part *part, const
 {
     if (list->error.code && list->reason != REASON_NOT_FOUND)
         return plugin_host->fail(inquiry->call, &list->error);
-    for (size_t i = 0; i < json_count(list->items); i++)
-        take_series(inquiry, part, json_at(list->items, i));
+    json_each(list->items, item)
+        take_series(inquiry, part, item);
     return MEMORIES_OK;
 }
 

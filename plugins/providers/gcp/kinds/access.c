@@ -92,9 +92,9 @@ static json_object *find_binding(json_object *policy, const char *role, const ch
 {
     json_object *bindings = json_get_array(policy, "bindings"), *found = NULL;
     *place = -1;
-    for (size_t i = 0; !found && i < json_count(bindings); i++)
-        if (json_says(json_at(bindings, i), "role", role) && !json_get(json_at(bindings, i), "condition"))
-            found = json_at(bindings, i);
+    json_each_while(bindings, binding, !found)
+        if (json_says(binding, "role", role) && !json_get(binding, "condition"))
+            found = binding;
     json_object *members = json_get_array(found, "members");
     for (size_t i = 0; i < json_count(members); i++)
         if (!strcmp(json_string_at(members, i), member))
@@ -145,16 +145,16 @@ static void remove_member(json_object *policy, const char *role, const char *mem
 static bool has_any_role(json_object *policy, json_object *roles, const char *member)
 {
     int place = -1;
-    for (size_t i = 0; i < json_count(roles) && place < 0; i++)
-        find_binding(policy, json_string_at(roles, i), member, &place);
+    json_each_string_while(roles, role, place < 0)
+        find_binding(policy, role, member, &place);
     return place >= 0;
 }
 
 static bool has_roles(json_object *policy, json_object *roles, const char *member)
 {
     int place = 0;
-    for (size_t i = 0; i < json_count(roles) && place >= 0; i++)
-        find_binding(policy, json_string_at(roles, i), member, &place);
+    json_each_string_while(roles, role, place >= 0)
+        find_binding(policy, role, member, &place);
     return place >= 0;
 }
 
@@ -187,8 +187,7 @@ static int change_policy(const struct objects *objects, const struct object *obj
     const char *member = member_of(objects, object);
     json_object *roles = roles_of(object);
     int failed = !member;
-    for (size_t i = 0; !failed && i < json_count(roles); i++) {
-        const char *role = json_string_at(roles, i);
+    json_each_string_while(roles, role, !failed) {
         if (wanted)
             failed = add_member(policy, role, member);
         else

@@ -106,8 +106,8 @@ static int service_fill_change(const struct objects *objects, const struct objec
 {
     json_object *groups = json_get_array(object->inputs, "groups"), *backends = json_set_new_array(body, "backends");
     int failed = json_add_string(json_set_new_array(body, "healthChecks"), json_get_string(object->inputs, "check"));
-    for (size_t i = 0; !failed && i < json_count(groups); i++) {
-        const char *link = plugin_format(objects->call, GCP_LINK_PREFIX "%s", json_string_at(groups, i));
+    json_each_string_while(groups, group, !failed) {
+        const char *link = plugin_format(objects->call, GCP_LINK_PREFIX "%s", group);
         json_object *backend = json_add_new_object(backends);
         failed =
             !link || json_set_string(backend, "group", link) || json_set_string(backend, "balancingMode", "CONNECTION");

@@ -54,8 +54,8 @@ typedef void listing_fn(struct objects *objects, struct object *member, bool is_
 
 static bool is_listed(const struct object *member, json_object *items)
 {
-    for (size_t i = 0; i < json_count(items); i++) {
-        const char *instance = json_get_string(json_get_object(json_at(items, i), "networkEndpoint"), "instance");
+    json_each(items, item) {
+        const char *instance = json_get_string(json_get_object(item, "networkEndpoint"), "instance");
         if (text_equals(link_name(instance), instance_of(member)))
             return true;
     }
@@ -175,8 +175,7 @@ static void take_health(struct objects *objects, struct object *member, const st
 {
     json_object *states = json_get_array(reply->document, "healthStatus");
     member->error = reply->error; /* why its health is not known */
-    for (size_t i = 0; !member->answered && i < json_count(states); i++) {
-        json_object *state = json_at(states, i);
+    json_each_while(states, state, !member->answered) {
         bool is_healthy = text_equals(json_get_string(state, "healthState"), "HEALTHY");
         if (text_equals(link_name(json_get_string(state, "instance")), instance_of(member)))
             answer_ready(objects, member, is_healthy ? "healthy" : "unhealthy", NULL);
@@ -220,8 +219,8 @@ static int members_count_calls(struct memories_call *call, json_object *operatio
     AUTO_JSON json_object *names = json_object_new_object();
     int failed = !names;
     (void)call;
-    for (size_t i = 0; !failed && i < json_count(operations); i++) {
-        const char *name = json_get_string(json_get_object(json_at(operations, i), "inputs"), "group");
+    json_each_while(operations, operation, !failed) {
+        const char *name = json_get_string(json_get_object(operation, "inputs"), "group");
         failed = name ? json_set_bool(names, name, true) : 0;
     }
     size_t count = failed ? 0 : (size_t)json_object_object_length(names);

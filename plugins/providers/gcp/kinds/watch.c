@@ -111,10 +111,9 @@ static int policy_fill(const struct objects *objects, const struct object *objec
 
 static int policy_refer(json_object *seen, json_object *referred)
 {
-    json_object *channels = json_get_array(seen, "notificationChannels");
     int failed = 0;
-    for (size_t i = 0; i < json_count(channels); i++)
-        failed |= json_set_bool(referred, json_string_at(channels, i), true);
+    json_each_string(json_get_array(seen, "notificationChannels"), channel)
+        failed |= json_set_bool(referred, channel, true);
     return failed;
 }
 

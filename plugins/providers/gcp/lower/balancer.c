@@ -94,8 +94,8 @@ static void lower_service(struct lowering *lowering)
     lower_set_network(lowering, inputs);
     resources_set_reference(resources, inputs, "check", CHECK_KEY, "path");
     json_object *groups = json_set_new_array(inputs, "groups");
-    for (size_t i = 0; i < json_count(places); i++) {
-        json_object *group = resource_reference(lower_group(lowering, json_string_at(places, i)), "path");
+    json_each_string(places, place) {
+        json_object *group = resource_reference(lower_group(lowering, place), "path");
         resources->failed |= !group || json_add(groups, group);
     }
 }
@@ -130,7 +130,7 @@ void lower_balancer(struct lowering *lowering)
     lower_address(lowering);
     lower_check(lowering);
     lower_service(lowering);
-    for (size_t i = 0; i < json_count(ports); i++)
-        lower_rule(lowering, (int)json_get_int(json_at(ports, i), "port", 0));
+    json_each(ports, port)
+        lower_rule(lowering, (int)json_get_int(port, "port", 0));
     lowering_add_members(lowering, "gcp.balancer_member", complete_member);
 }

@@ -53,8 +53,7 @@ void lower_network(struct lowering *lowering)
     const char *name = gcp_network_name(lowering->call, lowering->spec, lowering->deployment);
     if (!existing_network(lowering))
         resources_set_text(resources, resources_add(resources, "network", "gcp.network"), "name", name);
-    for (size_t i = 0; i < json_count(lowering->subnets); i++) {
-        json_object *chosen = json_at(lowering->subnets, i);
+    json_each(lowering->subnets, chosen) {
         if (json_get(chosen, "id"))
             continue;
         json_object *subnet = resources_add(resources, json_get_string(chosen, "key"), "gcp.subnetwork");
@@ -93,8 +92,7 @@ static json_object *sources_of(const struct lowering *lowering, json_object *rul
     AUTO_JSON json_object *sources = json_object_new_array();
     json_object *asked = json_get_array(rule, "source_ranges");
     int failed = !sources;
-    for (size_t i = 0; i < json_count(asked); i++) {
-        const char *source = json_string_at(asked, i);
+    json_each_string(asked, source) {
         if (!strcmp(source, "network"))
             failed |= ipv6 ? 0 : lowering_add_network_ranges(lowering, sources);
         else if (!strchr(source, ':') == !ipv6)

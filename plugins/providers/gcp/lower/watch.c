@@ -73,8 +73,7 @@ static void lower_channels(struct resources *resources, json_object *spec)
 {
     AUTO_JSON json_object *receivers = monitoring_receivers(spec);
     resources->failed |= !receivers;
-    for (size_t i = 0; i < json_count(receivers); i++) {
-        const char *address = json_string_at(receivers, i);
+    json_each_string(receivers, address) {
         json_object *channel = resources_add(resources, channel_key(resources, address), "gcp.notification_channel");
         resources_set_text(resources, channel, "address", address);
     }

@@ -57,8 +57,8 @@ static int add_logs(struct memories_call *call, json_object *document, json_obje
         return failed;
     failed |= !json_set_new_object(logging, "receivers") || !json_set_new_object(logging, "processors");
     failed |= failed ? 0 : add_log(call, logging, agent, "bootstrap");
-    for (size_t i = 0; !failed && i < json_count(services); i++)
-        failed = add_log(call, logging, agent, json_get_string(json_at(services, i), "name"));
+    json_each_while(services, service, !failed)
+        failed = add_log(call, logging, agent, json_get_string(service, "name"));
     return failed;
 }
 

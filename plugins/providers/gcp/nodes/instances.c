@@ -50,9 +50,9 @@ static int instance_refer(json_object *seen, json_object *referred)
 {
     json_object *interfaces = json_get_array(seen, "networkInterfaces"), *disks = json_get_array(seen, "disks");
     int failed = 0;
-    for (size_t i = 0; i < json_count(interfaces); i++) {
-        const char *network = link_path(json_get_string(json_at(interfaces, i), "network"));
-        const char *subnet = link_path(json_get_string(json_at(interfaces, i), "subnetwork"));
+    json_each(interfaces, interface) {
+        const char *network = link_path(json_get_string(interface, "network"));
+        const char *subnet = link_path(json_get_string(interface, "subnetwork"));
         failed |= network ? json_set_bool(referred, network, true) : 0;
         failed |= subnet ? json_set_bool(referred, subnet, true) : 0;
     }

@@ -32,8 +32,8 @@ static int add_exception(json_object *exceptions, int64_t port, int64_t node_por
 
 static bool is_needed(json_object *ports)
 {
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_get_int(json_at(ports, i), "port", 0) != json_get_int(json_at(ports, i), "node_port", 0))
+    json_each(ports, port)
+        if (json_get_int(port, "port", 0) != json_get_int(port, "node_port", 0))
             return true;
     return false;
 }
@@ -46,9 +46,8 @@ int redirect_set(json_object *inputs, json_object *balancer)
         return 0;
     json_object *exceptions = json_set_new_array(inputs, "redirect");
     int failed = add_exception(exceptions, check_port, check_port);
-    for (size_t i = 0; i < json_count(ports); i++)
-        failed |= add_exception(exceptions, json_get_int(json_at(ports, i), "port", 0),
-                                json_get_int(json_at(ports, i), "node_port", 0));
+    json_each(ports, port)
+        failed |= add_exception(exceptions, json_get_int(port, "port", 0), json_get_int(port, "node_port", 0));
     return failed;
 }
 
@@ -73,9 +72,9 @@ const char *redirect_commands(struct memories_call *call, json_object *inputs)
     json_object *exceptions = json_get_array(inputs, "redirect");
     struct buffer text = plugin_buffer(call);
     buffer_add(&text, PROLOGUE "redirect() { balanced --dport \"$1\" -j DNAT --to-destination \"${own%% *}:$2\"; }\n");
-    for (size_t i = 0; i < json_count(exceptions); i++)
-        buffer_printf(&text, "redirect %d %d\n", (int)json_get_int(json_at(exceptions, i), "port", 0),
-                      (int)json_get_int(json_at(exceptions, i), "node_port", 0));
+    json_each(exceptions, exception)
+        buffer_printf(&text, "redirect %d %d\n", (int)json_get_int(exception, "port", 0),
+                      (int)json_get_int(exception, "node_port", 0));
     buffer_printf(&text, "redirect %d:65535 %d-%d/%d\n", SHIFT_BASE, SHIFT_FIRST, SHIFT_LAST, SHIFT_BASE);
     return buffer_text(&text);
 }

@@ -32,8 +32,8 @@ int32_t kinds_list(struct gcp *gcp, struct memories_call *call, const char *proj
     }
     int32_t code = gcp_collect(&gcp->client, call, lists, count);
     for (size_t i = 0; i < count; i++)
-        for (size_t k = 0; !code && k < json_count(lists[i].items); k++)
-            if (seen_complete(call, wanted[i], project, json_at(lists[i].items, k)))
+        json_each_while(lists[i].items, item, !code)
+            if (seen_complete(call, wanted[i], project, item))
                 code = plugin_no_memory(call);
     return code;
 }
@@ -45,11 +45,9 @@ static json_object *find_seen(const struct objects *objects, const struct object
     /* Not from the inputs: a deletion has none if the request for several instances has given outputs. */
     const char *node = path ? NULL : node_of_key(object->operation->key);
     const char *name = node ? marks_instance_name(objects->call, objects->cloud->deployment, node) : NULL;
-    for (size_t i = 0; i < json_count(items); i++) {
-        json_object *seen = json_at(items, i);
+    json_each(items, seen)
         if (path ? text_equals(seen_path(seen), path) : marks_fit(seen, object, name))
             return seen;
-    }
     return NULL;
 }
 

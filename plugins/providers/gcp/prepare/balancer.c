@@ -25,8 +25,8 @@ static void add_group(struct preparation *preparation, json_object *groups, cons
 static void choose_groups(struct preparation *preparation, json_object *groups)
 {
     json_object *earlier = json_get_array(balancers_earlier(preparation), "groups"), *member;
-    for (size_t i = 0; i < json_count(earlier); i++) {
-        const char *place = json_string_at(earlier, i), *slash = place ? strchr(place, '/') : NULL;
+    json_each_string(earlier, place) {
+        const char *slash = place ? strchr(place, '/') : NULL;
         if (slash && subnets_find(json_get_array(preparation->choices, "subnets"), slash + 1))
             preparation->failed |= json_add_string(groups, place);
     }

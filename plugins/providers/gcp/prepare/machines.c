@@ -134,9 +134,9 @@ static bool wants_gpu(const struct preparation *preparation)
 static int keep_own(const struct preparation *preparation, json_object *kept, json_object *items)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(items); i++)
-        if (prepare_has_zone(preparation, zone_of(json_at(items, i))))
-            failed = json_add(kept, json_ref(json_at(items, i)));
+    json_each_while(items, item, !failed)
+        if (prepare_has_zone(preparation, zone_of(item)))
+            failed = json_add(kept, json_ref(item));
     return failed;
 }
 
@@ -218,9 +218,9 @@ static int32_t ask(struct preparation *preparation, bool with_named, const char 
     if (!questions)
         return plugin_no_memory(preparation->call);
     size_t count = with_named ? machines_ask_ahead(preparation, questions) : 0;
-    for (size_t i = 0; processors && i < json_count(zones); i++) {
-        const char *path = plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes", own->project,
-                                         link_name(json_string_at(zones, i)));
+    json_each_string_while(zones, zone, processors) {
+        const char *path =
+            plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes", own->project, link_name(zone));
         questions[count++] = (struct question){ .action = "machineTypes.list",
                                                 .path = url_query(preparation->call, path, "filter", processors,
                                                                   "maxResults", "500", NULL),
@@ -234,8 +234,8 @@ static int32_t ask(struct preparation *preparation, bool with_named, const char 
 
 static bool has_in(json_object *list, const char *name, const char *zone)
 {
-    for (size_t i = 0; i < json_count(list); i++)
-        if (!strcmp(name_of(json_at(list, i)), name) && !strcmp(zone_of(json_at(list, i)), zone))
+    json_each(list, element)
+        if (!strcmp(name_of(element), name) && !strcmp(zone_of(element), zone))
             return true;
     return false;
 }
@@ -306,8 +306,7 @@ static bool takes_disks(struct preparation *preparation, const char *type, const
 static int32_t choose_by_hardware(struct preparation *preparation, struct demand *demand)
 {
     json_object *types = gcp_preparing(preparation)->types, *best = NULL;
-    for (size_t i = 0; i < json_count(types); i++) {
-        json_object *type = json_at(types, i);
+    json_each(types, type) {
         bool is_x86_64 = !strcmp(architecture_of(type), "x86_64");
         if (machine_is_usual(is_x86_64, number(type, "memoryMb"), demand->hardware) &&
             (!best || order(type, best) < 0) && !shortcoming(preparation->call, type, demand->hardware) &&
@@ -425,8 +424,7 @@ int32_t machines_find_smaller(struct preparation *preparation, quota_test *fits,
     int32_t code =
         ask(preparation, false, plugin_format(preparation->call, "(guestCpus >= 1) (guestCpus <= %.0f)", most));
     json_object *types = gcp_preparing(preparation)->types, *best = NULL;
-    for (size_t i = 0; !code && i < json_count(types); i++) {
-        json_object *one = json_at(types, i);
+    json_each_while(types, one, !code) {
         bool is_repeated = machine_find_type(preparation, name_of(one)) != one; /* for a further zone */
         if (!is_repeated && series_rank(name_of(one)) != SERIES_SPECIAL && (!best || order(one, best) < 0) &&
             suits_all(preparation, one) && quota_fits_type(preparation, fits, name_of(one)))

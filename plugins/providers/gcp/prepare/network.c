@@ -159,11 +159,9 @@ static int32_t ask_network(struct preparation *preparation, const char *path)
     if (!code)
         take_mtu(preparation, "config.vpc_network", &questions[0]);
     own->foreign = preparation_keep(preparation, json_object_new_array());
-    for (size_t i = 0; !code && i < json_count(questions[1].answer); i++) {
-        json_object *subnet = json_at(questions[1].answer, i);
+    json_each_while(questions[1].answer, subnet, !code)
         if (text_equals(link_path(json_get_string(subnet, "network")), path))
             preparation->failed |= json_add(own->foreign, json_ref(subnet));
-    }
     return code;
 }
 
@@ -196,8 +194,8 @@ static void ask_for_free_block(struct preparation *preparation)
     bool asked = preparation->earlier || json_get_string(network, "cidr");
     struct block whole, block;
     char text[BLOCK_TEXT_BYTES];
-    for (size_t i = 0; i < json_count(subnets); i++)
-        asked |= json_get_string(json_at(subnets, i), "cidr") != NULL;
+    json_each(subnets, subnet)
+        asked |= json_get_string(subnet, "cidr") != NULL;
     block_parse("10.0.0.0/9", &whole);
     for (uint32_t i = 0; !asked && block_part(whole, 16, i, &block); i++) {
         if (find_taker(preparation, block))
@@ -215,11 +213,10 @@ static bool is_earlier(const struct preparation *preparation, const char *key)
 
 static int32_t check_subnets_free(struct preparation *preparation)
 {
-    json_object *subnets = json_get_array(preparation->choices, "subnets");
-    for (size_t i = 0; i < json_count(subnets); i++) {
-        const char *cidr = json_get_string(json_at(subnets, i), "cidr"), *taker;
+    json_each(json_get_array(preparation->choices, "subnets"), subnet) {
+        const char *cidr = json_get_string(subnet, "cidr"), *taker;
         struct block block;
-        if (is_earlier(preparation, json_get_string(json_at(subnets, i), "key")) || !block_parse(cidr, &block))
+        if (is_earlier(preparation, json_get_string(subnet, "key")) || !block_parse(cidr, &block))
             continue;
         taker = find_taker(preparation, block);
         if (taker)
@@ -251,12 +248,12 @@ static int take_neighbours(const struct preparation *preparation, json_object *t
 {
     json_object *neighbours = gcp_preparing(preparation)->neighbours;
     int failed = !taken;
-    for (size_t i = 0; !failed && i < json_count(neighbours); i++) {
-        json_object *interfaces = json_get_array(json_at(neighbours, i), "networkInterfaces");
-        const char *address = json_get_string(json_at(neighbours, i), "address");
+    json_each_while(neighbours, neighbour, !failed) {
+        json_object *interfaces = json_get_array(neighbour, "networkInterfaces");
+        const char *address = json_get_string(neighbour, "address");
         failed = address ? json_set_bool(taken, address, true) : 0;
-        for (size_t k = 0; !failed && k < json_count(interfaces); k++) {
-            address = json_get_string(json_at(interfaces, k), "networkIP");
+        json_each_while(interfaces, interface, !failed) {
+            address = json_get_string(interface, "networkIP");
             failed = address ? json_set_bool(taken, address, true) : 0;
         }
     }

@@ -106,8 +106,7 @@ static int32_t choose_project(struct preparation *preparation)
 static int32_t judge_networks(struct preparation *preparation, const struct question *question, const char *name)
 {
     const char *deployment = preparation->cloud->deployment;
-    for (size_t i = 0; i < json_count(question->answer); i++) {
-        json_object *network = json_at(question->answer, i);
+    json_each(question->answer, network) {
         const char *own = json_get_string(network, "name");
         const char *of = marks_get(preparation->call, network, MARK_DEPLOYMENT);
         if (text_equals(of, deployment))

@@ -130,9 +130,9 @@ static void add_network(struct preparation *preparation, json_object *needed)
     AUTO_JSON json_object *resources =
         gcp_network_resources(preparation->call, preparation->spec, preparation->choices);
     preparation->failed |= !resources;
-    for (size_t i = 0; i < json_count(resources); i++)
+    json_each(resources, resource)
         for (size_t k = 0; k < ARRAY_COUNT(network_quotas); k++)
-            if (text_equals(json_get_string(json_at(resources, i), "type"), network_quotas[k].type))
+            if (text_equals(json_get_string(resource, "type"), network_quotas[k].type))
                 add(preparation, needed, network_quotas[k].metric, 1);
 }
 

@@ -273,8 +273,8 @@ static int32_t clear_the_way(const struct local *local, json_object *record, jso
     if (!has_namespaces(record))
         return check_ports(json_get_string(inputs, "address"), ports, own, problem);
     AUTO_JSON json_object *numbers = json_object_new_array();
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_add(numbers, json_ref(json_get(json_at(ports, i), "port"))))
+    json_each(ports, port)
+        if (json_add(numbers, json_ref(json_get(port, "port"))))
             return problem_no_memory(problem);
     struct fabric_guest guest = guest_of(record);
     guest.ports = numbers;

@@ -46,8 +46,8 @@ static const char *word(const char *text, const char *allowed, struct problem *p
 
 static void write_sources(struct buffer *text, json_object *sources, struct problem *problem)
 {
-    for (size_t i = 0; i < json_count(sources); i++)
-        buffer_printf(text, "    acl allowed src %s\n", word(json_string_at(sources, i), ADDRESS_CHARACTERS, problem));
+    json_each_string(sources, source)
+        buffer_printf(text, "    acl allowed src %s\n", word(source, ADDRESS_CHARACTERS, problem));
     if (json_count(sources))
         buffer_add(text, "    tcp-request connection reject unless allowed\n");
 }
@@ -113,15 +113,15 @@ char *balancer_configuration(json_object *record, struct problem *problem)
     AUTO_BUFFER struct buffer text = { 0 };
     const char *address = word(json_get_string(inputs, "private_address"), ADDRESS_CHARACTERS, problem);
     buffer_add(&text, head);
-    for (size_t i = 0; i < json_count(ports); i++)
-        write_frontend(&text, address, json_at(ports, i), problem);
+    json_each(ports, port)
+        write_frontend(&text, address, port, problem);
     buffer_printf(&text, "\nbackend " BALANCER_BACKEND "\n    balance roundrobin\n    option httpchk GET %s\n%s",
                   word(json_get_string(inputs, "check_path"), PATH_CHARACTERS, problem), checks);
     write_servers(&text, address, members, (int)json_get_int(inputs, "check_port", 0), problem);
     buffer_add(&text, "\nbackend everybody\n    balance roundrobin\n");
     write_servers(&text, address, members, 0, problem);
-    for (size_t i = 0; i < json_count(ports); i++)
-        write_primary(&text, address, json_at(ports, i), members, problem);
+    json_each(ports, port)
+        write_primary(&text, address, port, members, problem);
     return finish(&text, problem);
 }
 

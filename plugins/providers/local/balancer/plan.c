@@ -28,8 +28,7 @@
  * address anyway. */
 static int note_shared_ports(json_object *notes, json_object *ports)
 {
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *port = json_at(ports, i);
+    json_each(ports, port) {
         int number = (int)json_get_int(port, "port", 0);
         if (number == json_get_int(port, "to", 0) && !text_equals(json_get_string(port, "scheme"), "https"))
             return notes_add(notes, WHERE,
@@ -114,8 +113,7 @@ static int add_sources(const struct lowering *lowering, json_object *sources, js
     const char *network = json_get_string(json_get_object(lowering->choices, "network"), "cidr");
     bool has_relay = strcmp(lowering->address, lowering->private_address) != 0;
     int failed = sources ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < json_count(ranges); i++) {
-        const char *range = json_string_at(ranges, i);
+    json_each_string(ranges, range) {
         struct block block;
         failed |= json_add_string(sources, strcmp(range, "network") ? range : network);
         if (has_relay && block_parse(range, &block) && block_holds(block, LOCAL_ACCESS_POOL))
@@ -197,8 +195,8 @@ int balancer_admit(json_object *spec, json_object *choices, json_object *firewal
     failed |= json_set_string(rule, "protocol", "tcp");
     json_object *ports = json_set_new_array(rule, "ports");
     failed |= add_rule_port(ports, json_get_int(wanted, "check_port", 0));
-    for (size_t i = 0; i < json_count(balanced); i++) {
-        json_object *entry = json_at(balanced, i), *check = json_get(entry, "primary_check");
+    json_each(balanced, entry) {
+        json_object *check = json_get(entry, "primary_check");
         failed |= add_rule_port(ports, json_get_int(entry, "node_port", 0));
         if (check) {
             failed |= add_rule_port(ports, json_get_int(entry, "to", 0));
@@ -222,7 +220,7 @@ int balancer_lower(json_object *spec, json_object *choices, json_object *resourc
         return 0;
     json_object *nodes = json_get_array(lowering.wanted, "nodes");
     int failed = lower_balancer(&lowering, json_add_new_object(resources));
-    for (size_t i = 0; i < json_count(nodes); i++)
-        failed |= lower_member(&lowering, json_add_new_object(resources), json_string_at(nodes, i));
+    json_each_string(nodes, node)
+        failed |= lower_member(&lowering, json_add_new_object(resources), node);
     return failed;
 }

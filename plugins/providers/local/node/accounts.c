@@ -226,10 +226,10 @@ static int give_data(const struct accounts *accounts, const FTSENT *entry)
 static const struct service_definition *find_owner(const struct node_definition *definition, const char *path)
 {
     const char *name = NULL;
-    for (size_t i = 0; !name && i < json_count(definition->files); i++) {
-        const char *its_path = json_get_string(json_at(definition->files, i), "path");
+    json_each_while(definition->files, file, !name) {
+        const char *its_path = json_get_string(file, "path");
         if (its_path && !strcmp(its_path, path))
-            name = json_get_string(json_at(definition->files, i), "service");
+            name = json_get_string(file, "service");
     }
     for (size_t i = 0; name && i < definition->service_count; i++)
         if (!strcmp(definition->services[i].name, name))

@@ -82,8 +82,8 @@ void monitoring_refresh(struct monitoring *monitoring, int directory, struct log
         return;
     }
     size_t count = 0;
-    for (size_t i = 0; i < json_count(list); i++)
-        if (read_alert(json_at(list, i), &alerts[count]))
+    json_each(list, element)
+        if (read_alert(element, &alerts[count]))
             keep_state(monitoring, &alerts[count++]);
     monitoring_close(monitoring);
     monitoring->alerts = alerts;

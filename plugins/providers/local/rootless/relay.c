@@ -234,12 +234,12 @@ static void add_listener(struct relay *relay, const char *node, in_addr_t addres
 static json_object *missing_ports(const struct relay *relay, const char *node, json_object *ports)
 {
     json_object *missing = json_object_new_array();
-    for (size_t i = 0; i < json_count(ports); i++) {
+    json_each(ports, port) {
         const struct listener *one = relay->listeners;
-        while (one && !is_of(one, node, (in_port_t)json_object_get_int(json_at(ports, i))))
+        while (one && !is_of(one, node, (in_port_t)json_object_get_int(port)))
             one = one->next;
         if (!one)
-            json_add(missing, json_ref(json_at(ports, i)));
+            json_add(missing, json_ref(port));
     }
     return missing;
 }
