@@ -280,7 +280,7 @@ int print_table(const struct program *program, struct table *table, int status)
 
 void print_other_fields(json_object *json, const char *const *known)
 {
-    json_object_object_foreach(json, name, value) {
+    json_each_member(json, name, value) {
         bool is_list = json_object_is_type(value, json_type_array);
         size_t count = is_list ? json_object_array_length(value) : 1;
         if (!value || !count || text_is_listed(name, known))

@@ -354,10 +354,8 @@ static void forget_backups(struct visit *visit)
     act_forget(visit);
     incident_end(visit_subject(visit), DIRECTORY_INCIDENT);
     thinning_forget(visit);
-    json_object_object_foreach(visit->state, key, value) {
-        (void)value;
+    json_each_member(visit->state, key, value)
         json_object_object_del(visit->state, key);
-    }
 }
 
 void backup_run(struct visit *visit)

@@ -66,11 +66,9 @@ static bool drop_unknown_keys(memories_context *context, memories_config *config
     json_object *keys = json_get_object(original, "config");
     if (!known || !keys)
         return false;
-    json_object_object_foreach(keys, key, value) {
-        (void)value;
+    json_each_member(keys, key, value)
         if (!json_get(known, key) && !set_key(config, key, "null", error))
             return false;
-    }
     return true;
 }
 

@@ -96,11 +96,9 @@ static json_object *ask_metrics(struct visit *visit)
 static void forget_others(struct visit *visit, json_object *wanted, const char *ending)
 {
     incidents_dismiss(visit_subject(visit), KEY_PREFIX, wanted, ending);
-    json_object_object_foreach(visit->state, key, unused) {
-        (void)unused;
+    json_each_member(visit->state, key, unused)
         if (!json_get(wanted, key))
             json_object_object_del(visit->state, key);
-    }
 }
 
 void alerts_run(struct visit *visit)
@@ -117,7 +115,7 @@ void alerts_run(struct visit *visit)
     AUTO_JSON json_object *report = needs_metrics ? ask_metrics(visit) : json_ref(visit->status);
     AUTO_JSON json_object *raised = report ? group_by_key(json_get_array(report, "alerts")) : NULL;
     AUTO_JSON json_object *in_status = group_by_key(json_get_array(visit->status, "alerts"));
-    json_object_object_foreach(wanted, key, rules) {
+    json_each_member(wanted, key, rules) {
         json_object *source = json_find(rules, "type", "space") ? in_status : raised;
         if (source)
             judge(visit, key, rules, json_get(source, key));

@@ -39,8 +39,7 @@ static size_t count_told(const struct visit *visit, const char *key)
     size_t count = 0;
     if (!nodes)
         return 0;
-    json_object_object_foreach(nodes, name, history) {
-        (void)name;
+    json_each_member(nodes, name, history) {
         const char *told = json_get_string(history, "told");
         count += told && key ? strcmp(told, key) == 0 : told == key;
     }

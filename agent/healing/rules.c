@@ -36,10 +36,8 @@ void history_interrupt(json_object *state)
     if (!nodes)
         return;
     json_object_object_del(state, "looked_ms");
-    json_object_object_foreach(nodes, name, history) {
-        (void)name;
+    json_each_member(nodes, name, history)
         json_set_int(history, "for_ms", 0);
-    }
 }
 
 void history_count_remedy(const struct patient *patient, int count)

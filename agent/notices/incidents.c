@@ -249,10 +249,9 @@ void incidents_dismiss(struct subject subject, const char *prefix, json_object *
     AUTO_FREE char *first = name_of(subject, prefix);
     if (!first || !enter(subject))
         return;
-    json_object_object_foreach(book.open, name, incident) {
+    json_each_member(book.open, name, incident)
         if (strncmp(name, first, strlen(first)) == 0 && !json_get(kept, json_get_string(incident, "key")))
             end(name, ending);
-    }
     leave();
 }
 
@@ -260,12 +259,10 @@ void incidents_dismiss(struct subject subject, const char *prefix, json_object *
 static json_object *routes_in_use(void)
 {
     AUTO_JSON json_object *used = outbox_heads(book.outbox);
-    json_object_object_foreach(book.open, name, incident) {
-        (void)name;
+    json_each_member(book.open, name, incident)
         json_each_string(json_get_array(incident, "routes"), route)
             if (json_set_bool(used, route, true))
                 return NULL;
-    }
     return STEAL(used);
 }
 
@@ -273,7 +270,7 @@ void incidents_end_deleted(json_object *records)
 {
     if (!enter((struct subject){ 0 }))
         return;
-    json_object_object_foreach(book.open, name, incident) {
+    json_each_member(book.open, name, incident) {
         const char *id = json_get_string(incident, "deployment_id");
         if (id && !json_get(records, id))
             end(name, "the deployment was deleted");
@@ -295,8 +292,7 @@ json_object *incidents_list(void)
     json_object *list = json_object_new_array();
     if (!list || !enter((struct subject){ 0 }))
         return list;
-    json_object_object_foreach(book.open, name, incident) {
-        (void)name;
+    json_each_member(book.open, name, incident) {
         AUTO_JSON json_object *entry = json_object_new_object();
         int failed = json_set_string(entry, "since", clock_time_text(json_get_int(incident, "since_ms", 0)).text);
         for (size_t i = 0; i < ARRAY_COUNT(copied); i++)
@@ -321,7 +317,7 @@ static json_object *list_deliveries(void)
     AUTO_JSON json_object *deliveries = json_object_new_object();
     if (!heads)
         return NULL;
-    json_object_object_foreach(heads, route, notice) {
+    json_each_member(heads, route, notice) {
         json_object *delivery = json_set_new_object(deliveries, route);
         AUTO_FREE char *id = notice_id(notice);
         const char *url;
@@ -354,10 +350,9 @@ void incidents_settle(const char *id, const char *route, bool is_delivered)
         return;
     outbox_settle(book.outbox, id, route);
     book.has_changed = true;
-    json_object_object_foreach(book.open, name, incident) {
+    json_each_member(book.open, name, incident)
         if (key && strcmp(json_get_string(incident, "key"), key) == 0 && (is_delivered || !is_waited_for(route)))
             end(name, is_delivered ? NULL : "the notifications were given up");
-    }
     leave();
 }
 

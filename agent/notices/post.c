@@ -177,11 +177,10 @@ static int64_t begin_deliveries(void)
     int64_t now_ms = clock_monotonic_ms(), next_ms = incidents_save() ? NEVER : now_ms + SAVE_AGAIN_MS;
     if (!deliveries)
         return now_ms + SAVE_AGAIN_MS;
-    json_object_object_foreach(deliveries, route, delivery) {
+    json_each_member(deliveries, route, delivery)
         if (json_get_int(json_get(post.failing, route), "due_ms", 0) <= now_ms)
             deliver(route, delivery);
-    }
-    json_object_object_foreach(post.failing, failing_route, entry) {
+    json_each_member(post.failing, failing_route, entry) {
         int64_t due_ms = json_get_int(entry, "due_ms", 0);
         if (!json_get(deliveries, failing_route))
             json_object_object_del(post.failing, failing_route);
@@ -226,12 +225,9 @@ static bool take_over(void)
         if (!await(clock_monotonic_ms() + SHORTEST_PAUSE_MS))
             return false;
     AUTO_JSON json_object *deliveries = incidents_deliveries();
-    if (!deliveries)
-        return true;
-    json_object_object_foreach(deliveries, route, delivery) {
+    json_each_member(deliveries, route, delivery)
         if (receipts_have(post.receipts, json_get_string(delivery, "id"), route))
             conclude(route, delivery, OUTCOME_DELIVERED, NULL);
-    }
     return true;
 }
 

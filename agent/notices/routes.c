@@ -55,16 +55,12 @@ bool routes_learn(struct routes *routes, struct subject subject)
 
 void routes_forget_deleted(struct routes *routes, json_object *existing, json_object *used)
 {
-    json_object_object_foreach(used, route, unused) {
-        (void)unused;
+    json_each_member(used, route, unused) {
         const char *id = text_after(route, WEBHOOK_PREFIX);
         if (id && !json_get(existing, id))
             json_set_bool(entry_of(routes, id), "is_deleted", true);
     }
-    if (!routes->deployments)
-        return;
-    json_object_object_foreach(routes->deployments, id, entry) {
-        (void)entry;
+    json_each_member(routes->deployments, id, entry) {
         if (json_get(existing, id))
             continue;
         AUTO_FREE char *own = text_format(WEBHOOK_PREFIX "%s", id);
@@ -128,9 +124,8 @@ void routes_add(const struct routes *routes, struct subject subject, json_object
         add(routes, array, ROUTE_EVENTS, "");
         add_deployment(routes, array, json_get_string(subject.record, "id"));
     } else if (routes->deployments) {
-        json_object_object_foreach(routes->deployments, id, entry) {
+        json_each_member(routes->deployments, id, entry)
             if (!json_get_bool(entry, "is_deleted", false))
                 add_deployment(routes, array, id);
-        }
     }
 }

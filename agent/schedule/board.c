@@ -15,13 +15,9 @@ void board_put_records(const char *records, json_object *ids)
     all_records = strdup(records);
     if (!visits)
         visits = json_object_new_object();
-    if (visits) {
-        json_object_object_foreach(visits, id, unused) {
-            (void)unused;
-            if (!json_object_object_get_ex(ids, id, NULL))
-                json_object_object_del(visits, id);
-        }
-    }
+    json_each_member(visits, id, unused)
+        if (!json_object_object_get_ex(ids, id, NULL))
+            json_object_object_del(visits, id);
     pthread_mutex_unlock(&lock);
 }
 

@@ -110,8 +110,7 @@ static bool use_records(struct schedule *schedule, json_object *by_id)
         (*link)->record = json_ref(json_get(by_id, (*link)->id));
         json_object_object_del(by_id, (*link)->id);
     }
-    json_object_object_foreach(by_id, id, record) {
-        (void)id;
+    json_each_member(by_id, id, record) {
         if (!(*link = deployment_new(record)))
             return false;
         link = &(*link)->next;

@@ -44,11 +44,10 @@ static json_object *read_document(const struct saved *saved, const char *id)
 static char *text_of(json_object *document)
 {
     AUTO_JSON json_object *kept = json_object_new_object();
-    json_object_object_foreach(document, duty, state) {
+    json_each_member(document, duty, state)
         if (json_object_is_type(state, json_type_object) && json_object_object_length(state) &&
             json_set(kept, duty, json_ref(state)))
             return NULL;
-    }
     return kept ? json_write(kept, JSON_C_TO_STRING_PLAIN) : NULL;
 }
 

@@ -148,10 +148,7 @@ static void add_backup_time(const struct family *family, struct buffer *text, js
 
 static void add_attempts(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
-    json_object *duties = json_get_object(entry, "duties");
-    if (!duties)
-        return;
-    json_object_object_foreach(duties, duty, state) {
+    json_each_member(json_get_object(entry, "duties"), duty, state) {
         if (!json_get(state, "attempts"))
             continue;
         begin_sample(family, text, entry);

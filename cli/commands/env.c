@@ -51,9 +51,8 @@ static void advise(const struct program *program, json_object *document)
     if (!json_object_object_get_ex(document, "hosts", &hosts))
         return;
     report_advice(program, "Certificates have the nodes' names, not their public addresses. Add to /etc/hosts:");
-    json_object_object_foreach(hosts, node, address) {
+    json_each_member(hosts, node, address)
         report_advice(program, "%s %s", json_object_get_string(address), node);
-    }
     report_advice(program, "Or give the nodes addresses that stay: memories update %s --set network.static_ips=true",
                   id);
 }

@@ -159,17 +159,14 @@ static void compare_inputs(struct planner *planner, struct item *item)
     json_object *wanted = json_get_object(item->wanted, "inputs");
     json_object *recorded = json_get_object(item->recorded, "inputs");
     if (wanted) {
-        json_object_object_foreach(wanted, name, value) {
-            (void)value;
+        json_each_member(wanted, name, value)
             if (input_changed(planner, item, name))
                 note_change(planner, item, name);
-        }
     }
     if (recorded) {
-        json_object_object_foreach(recorded, name, value) {
+        json_each_member(recorded, name, value)
             if (value && !json_object_object_get_ex(wanted, name, NULL))
                 note_change(planner, item, name);
-        }
     }
 }
 

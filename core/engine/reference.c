@@ -29,11 +29,9 @@ int reference_each(json_object *value, reference_fn *found, void *user_data)
     if (is_reference(value, "$output", &reference))
         return found(reference.key, user_data);
     if (json_object_is_type(value, json_type_object)) {
-        json_object_object_foreach(value, name, inner) {
-            (void)name;
+        json_each_member(value, name, inner)
             if (!failed)
                 failed = reference_each(inner, found, user_data);
-        }
     } else if (json_object_is_type(value, json_type_array)) {
         for (size_t i = 0; !failed && i < json_object_array_length(value); i++)
             failed = reference_each(json_object_array_get_idx(value, i), found, user_data);
@@ -65,7 +63,7 @@ static int resolve_reference(const struct resolution *resolution, const struct r
 static int resolve_object(const struct resolution *resolution, json_object *object, json_object **resolved)
 {
     AUTO_JSON json_object *copy = json_object_new_object();
-    json_object_object_foreach(object, name, value) {
+    json_each_member(object, name, value) {
         json_object *inner = NULL;
         int failed = resolve(resolution, value, &inner);
         if (!failed && json_set(copy, name, inner))

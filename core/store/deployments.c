@@ -284,7 +284,7 @@ static int update_column(struct store *store, const char *id, const struct colum
 static int update(struct store *store, const char *id, int64_t fence, json_object *changes, memories_error **error)
 {
     int failed = lease_check(store, id, fence, error);
-    json_object_object_foreach(changes, name, value) {
+    json_each_member(changes, name, value) {
         const struct column *column = find_column(name);
         if (!failed)
             failed = column ? update_column(store, id, column, value, error)

@@ -373,10 +373,8 @@ memories_metrics *metrics_new(json_object *json, memories_error **error)
         error_no_memory(error);
         return NULL;
     }
-    json_object_object_foreach(json, name, unused) {
-        (void)unused;
+    json_each_member(json, name, unused)
         metrics->names[metrics->count++] = name;
-    }
     return metrics;
 }
 

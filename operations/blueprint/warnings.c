@@ -90,7 +90,7 @@ int warnings_of_choices(struct blueprint *blueprint)
     }
     if (failed)
         return MEMORIES_NO_MEMORY;
-    json_object_object_foreach(kept, key, value) {
+    json_each_member(kept, key, value) {
         AUTO_FREE char *text = text_format("%s is not given any more: nodes keep %s until another one is named", key,
                                            json_object_get_string(value));
         if (notes_add(blueprint->notes, NULL, text))

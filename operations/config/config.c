@@ -178,10 +178,9 @@ static int take_config(memories_config *config, json_object *root, memories_erro
 
 static int take_whole_file(memories_config *config, json_object *root, memories_error **error)
 {
-    json_object_object_foreach(root, key, value) {
+    json_each_member(root, key, value)
         if (!text_is_among(key, file_keys, ARRAY_COUNT(file_keys)))
             return fail_unknown_key(config, key, value, error);
-    }
     int failed = take_string(config, root, "topology", memories_config_set_topology, error);
     if (!failed)
         failed = take_string(config, root, "provider", memories_config_set_provider, error);

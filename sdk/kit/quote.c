@@ -157,15 +157,13 @@ void quote_unit_service(struct buffer *text, json_object *environment, json_obje
 {
     struct buffer others = plugin_buffer(text->pool);
     const char *program = json_string_at(command, 0);
-    if (environment) {
-        json_object_object_foreach(environment, name, value) {
-            const char *string = json_object_get_string(value);
-            bool taken = environment_takes(name, string, false);
-            struct buffer *to = taken ? text : &others;
-            buffer_add(to, taken ? "Environment=" : " ");
-            append_variable(to, name, string, !taken);
-            buffer_add(to, taken ? "\n" : "");
-        }
+    json_each_member(environment, name, value) {
+        const char *string = json_object_get_string(value);
+        bool taken = environment_takes(name, string, false);
+        struct buffer *to = taken ? text : &others;
+        buffer_add(to, taken ? "Environment=" : " ");
+        append_variable(to, name, string, !taken);
+        buffer_add(to, taken ? "\n" : "");
     }
     const char *variables = buffer_text(&others);
     text->failed |= !variables;

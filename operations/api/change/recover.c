@@ -199,10 +199,7 @@ static int require_found(const struct recovery *recovery, json_object *answer)
 static int require_secrets(struct recovery *recovery)
 {
     json_object *secrets = recovery->blueprint.secrets;
-    if (!secrets)
-        return 0;
-    json_object_object_foreach(secrets, name, value) {
-        (void)value;
+    json_each_member(secrets, name, value) {
         if (!uses_is_own_secret(name) || json_get(recovery->config->secrets, name))
             continue;
         error_set(recovery->error, MEMORIES_INVALID, "the value of the secret %s is not on record any more", name);
@@ -303,10 +300,9 @@ static int keep_secrets(struct recovery *recovery, json_object *found)
     int failed = 0;
     if (!found)
         return 0;
-    json_object_object_foreach(found, reference, text) {
+    json_each_member(found, reference, text)
         if (!failed)
             failed = secrets_put(recovery->session->secrets, reference, json_object_get_string(text), recovery->error);
-    }
     return failed;
 }
 

@@ -320,7 +320,7 @@ int32_t definition_renew_hosts(const struct local *local, struct problem *proble
     if (local_nodes_list(local, &nodes, problem))
         return problem->code;
     size_t count = 0;
-    json_object_object_foreach(known, name, address)
+    json_each_member(known, name, address)
         hosts[count++] = (struct host_name){ name, json_object_get_string(address) };
     for (size_t i = 0; !problem->code && i < nodes.count; i++)
         renew_file(local, nodes.names[i], hosts, count, problem);

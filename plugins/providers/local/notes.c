@@ -239,7 +239,7 @@ static int walk(const struct walk *walk, json_object *value, const char *key, co
 static int walk_members(const struct walk *all, json_object *object, const char *parent, const char *where)
 {
     int failed = 0;
-    json_object_object_foreach(object, key, value) {
+    json_each_member(object, key, value) {
         AUTO_FREE char *path = text_format("%s.%s", where, key);
         note_fn *note = value ? find_rule(parent, key) : NULL;
         if (!path)

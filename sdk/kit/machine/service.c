@@ -34,14 +34,12 @@ static json_object *variables_of(struct memories_call *call, const struct layout
     json_object *environment = json_get_object(service, "environment");
     AUTO_JSON json_object *object = json_object_new_object();
     int failed = object ? 0 : MEMORIES_NO_MEMORY;
-    if (environment) {
-        json_object_object_foreach(environment, name, value) {
-            const char *expanded = layout_expand(call, layout, json_object_get_string(value));
-            if (!expanded)
-                return NULL;
-            if (in_file == (layout_hides_variables(layout) && quote_file_takes(name, expanded)))
-                failed |= json_set_string(object, name, expanded);
-        }
+    json_each_member(environment, name, value) {
+        const char *expanded = layout_expand(call, layout, json_object_get_string(value));
+        if (!expanded)
+            return NULL;
+        if (in_file == (layout_hides_variables(layout) && quote_file_takes(name, expanded)))
+            failed |= json_set_string(object, name, expanded);
     }
     return failed ? NULL : STEAL(object);
 }
@@ -146,9 +144,8 @@ const char *setup_service_variables(struct memories_call *call, const struct lay
     if (!variables)
         return NULL;
     struct buffer text = plugin_buffer(call);
-    json_object_object_foreach(variables, name, value) {
+    json_each_member(variables, name, value)
         quote_file_variable(&text, name, json_object_get_string(value));
-    }
     return buffer_text(&text);
 }
 

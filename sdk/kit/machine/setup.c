@@ -50,12 +50,8 @@ static int put_access_address(struct memories_call *call, json_object *value, co
     int failed = 0;
     for (size_t i = 0; i < json_count(value); i++)
         failed |= put_access_address(call, json_at(value, i), address);
-    if (json_object_is_type(value, json_type_object)) {
-        json_object_object_foreach(value, name, member) {
-            (void)name;
-            failed |= put_access_address(call, member, address);
-        }
-    }
+    json_each_member(value, name, member)
+        failed |= put_access_address(call, member, address);
     if (!json_object_is_type(value, json_type_string) || !strstr(json_object_get_string(value), "%r"))
         return failed;
     struct buffer text = plugin_buffer(call);

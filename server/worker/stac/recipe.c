@@ -85,7 +85,7 @@ static int read_measures(json_object *measures, struct recipe *recipe, struct pr
         return 0;
     if (!json_object_is_type(measures, json_type_object))
         return problem_invalid(problem, "measures", "give a formula and bands under each measure's name");
-    json_object_object_foreach(measures, name, entry) {
+    json_each_member(measures, name, entry) {
         if (recipe_find_measure(recipe, name))
             continue;
         if (recipe->measure_count == MEASURES_MAX)

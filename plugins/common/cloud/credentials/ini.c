@@ -144,12 +144,10 @@ static int spread_defaults(json_object *sections)
     if (!defaults)
         return 0;
     json_object_object_del(sections, "DEFAULT");
-    json_object_object_foreach(sections, name, section) {
-        (void)name;
-        json_object_object_foreach(defaults, key, value) {
+    json_each_member(sections, name, section) {
+        json_each_member(defaults, key, value)
             if (!json_get(section, key))
                 failed |= json_set(section, key, json_ref(value));
-        }
     }
     return failed;
 }

@@ -77,7 +77,7 @@ static int add_noted(struct cloud *cloud, json_object *calls)
 {
     int failed = 0;
     pthread_mutex_lock(&cloud->lock);
-    json_object_object_foreach(cloud->called, action, count)
+    json_each_member(cloud->called, action, count)
         failed |= calls_add(calls, "prepare", action, (size_t)json_object_get_int64(count));
     pthread_mutex_unlock(&cloud->lock);
     return failed;

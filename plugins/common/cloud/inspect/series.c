@@ -74,7 +74,7 @@ static int compare_points(const void *one, const void *other)
 static json_object *points_of(struct series *series, json_object *by_time)
 {
     json_object *points = json_object_new_array();
-    json_object_object_foreach(by_time, key, value) {
+    json_each_member(by_time, key, value) {
         int64_t at_ms = strtoll(key, NULL, 10);
         if (at_ms >= series->end_ms)
             continue;
@@ -95,7 +95,7 @@ int32_t series_finish(struct series *series)
         series->failed |= !list;
         if (!nodes)
             continue;
-        json_object_object_foreach(nodes, node, by_time) {
+        json_each_member(nodes, node, by_time) {
             json_object *entry = json_add_new_object(list);
             series->failed |= json_set_string(entry, "node", node);
             series->failed |= json_set_new(entry, "points", points_of(series, by_time));

@@ -208,11 +208,10 @@ int32_t user_data_check_longest(const struct resources *resources, json_object *
     int32_t code = MEMORIES_OK;
     if (!roles)
         return plugin_no_memory(resources->call);
-    json_object_object_foreach(roles, role, node) {
+    json_each_member(roles, role, node) {
         const char *name = json_get_string(node, "name");
         json_object *inputs = resources_find(resources, "node/", name);
         AUTO_JSON json_object *checked = is_first ? with_later_files(inputs) : json_ref(inputs);
-        (void)role;
         if (!code)
             code = inputs && !checked ? plugin_no_memory(resources->call) : check(resources->call, checked, name);
     }

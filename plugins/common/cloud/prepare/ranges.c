@@ -184,10 +184,8 @@ int32_t ranges_check_room(struct preparation *preparation)
         const char *key = json_get_string(subnet, "key"), *zone = json_get_string(subnet, "zone");
         struct block block;
         uint32_t count = 0;
-        json_object_object_foreach(nodes, name, node) {
-            (void)name;
+        json_each_member(nodes, name, node)
             count += !strcmp(json_get_string(node, "subnet"), key);
-        }
         if (!block_parse(json_get_string(subnet, "cidr"), &block) || count + kept <= block_size(block))
             continue;
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.subnets",

@@ -44,7 +44,7 @@ static void add(struct form *form, const char *name, json_object *value)
     if (json_object_is_type(value, json_type_array)) {
         add_list(form, name, value);
     } else if (json_object_is_type(value, json_type_object)) {
-        json_object_object_foreach(value, member, inner)
+        json_each_member(value, member, inner)
             add(form, joined(form, name, member), inner);
     } else if (value) {
         add_scalar(form, name, value);

@@ -40,7 +40,7 @@ static int merge(json_object *to, const char *name, json_object *from)
     if (!section)
         section = json_set_new_object(to, name);
     int failed = section ? 0 : MEMORIES_NO_MEMORY;
-    json_object_object_foreach(from, key, value)
+    json_each_member(from, key, value)
         failed |= json_set(section, key, json_ref(value));
     return failed;
 }
@@ -105,7 +105,7 @@ static int32_t load_config(struct settings *settings, struct memories_call *call
     int failed = 0;
     if (code || !sections)
         return code;
-    json_object_object_foreach(sections, section, members)
+    json_each_member(sections, section, members)
         failed |= add_config_section(settings, section, members);
     return failed ? plugin_no_memory(call) : MEMORIES_OK;
 }

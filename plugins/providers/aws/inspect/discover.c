@@ -30,10 +30,8 @@ static const char *zone_in(json_object *value)
 {
     const char *zone = json_get_string(value, "zone");
     if (!zone && json_object_is_type(value, json_type_object)) {
-        json_object_object_foreach(value, name, inner) {
-            (void)name;
+        json_each_member(value, name, inner)
             zone = zone ? zone : zone_in(inner);
-        }
     }
     for (size_t i = 0; !zone && json_object_is_type(value, json_type_array) && i < json_count(value); i++)
         zone = zone_in(json_at(value, i));

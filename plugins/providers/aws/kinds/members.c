@@ -95,7 +95,7 @@ static bool is_of_another(const struct objects *objects, const struct object *ob
     struct aws *aws = aws_of(objects);
     bool is_taken = false;
     pthread_mutex_lock(&aws->cloud.lock);
-    json_object_object_foreach(aws->members, key, other)
+    json_each_member(aws->members, key, other)
         is_taken |= strcmp(key, object->operation->key) && text_equals(json_object_get_string(other), address);
     pthread_mutex_unlock(&aws->cloud.lock);
     return is_taken;

@@ -69,9 +69,8 @@ static int write_launches(struct aws *aws)
 {
     AUTO_JSON json_object *list = json_object_new_array(), *listed = json_object_new_object();
     int failed = !list || !listed;
-    json_object_object_foreach(aws->launches, node, launch) {
+    json_each_member(aws->launches, node, launch) {
         const char *token = json_get_string(launch, "token");
-        (void)node;
         if (!failed && !json_get(listed, token))
             failed = json_set_bool(listed, token, true) | json_add(list, json_ref(launch));
     }

@@ -50,7 +50,7 @@ static json_object *group_missing(const struct snapshot *snapshot, enum snapshot
     int failed = !groups || !known || !open;
     if (failed)
         return NULL;
-    json_object_object_foreach(wanted, id, zone) {
+    json_each_member(wanted, id, zone) {
         const char *name = json_object_get_string(zone);
         json_object *group = json_get_array(open, name);
         if (json_get(known, id))

@@ -82,8 +82,7 @@ static bool must_ask(const struct preparation *preparation)
         return true;
     for (size_t i = 0; i < preparation->count; i++)
         any_new |= is_to_be_made(preparation, &preparation->demands[i]);
-    json_object_object_foreach(images, architecture, choice) {
-        (void)architecture;
+    json_each_member(images, architecture, choice) {
         known |= asked && !strcmp(id_of(choice), asked);
         withdrawn |= is_withdrawn(preparation, choice);
     }
@@ -176,10 +175,7 @@ static void read_parameters(struct preparation *preparation, json_object *images
 /* A recovered deployment keeps the images of its instances, even if newer ones were published since. */
 static void keep_present_images(struct preparation *preparation, json_object *images)
 {
-    json_object *present = json_get_object(preparation->earlier, "images_present");
-    if (!present)
-        return;
-    json_object_object_foreach(present, architecture, id) {
+    json_each_member(json_get_object(preparation->earlier, "images_present"), architecture, id) {
         json_object *choice = json_get_object(images, architecture);
         if (choice && json_object_is_type(id, json_type_string))
             preparation->failed |= json_set(choice, "id", json_ref(id));
@@ -190,7 +186,7 @@ static void keep_present_images(struct preparation *preparation, json_object *im
  * available any more. */
 static void renew(struct preparation *preparation, json_object *images, json_object *found)
 {
-    json_object_object_foreach(found, architecture, choice) {
+    json_each_member(found, architecture, choice) {
         json_object *recorded = json_get_object(images, architecture);
         if (recorded && !asked_image(preparation) && !is_withdrawn(preparation, recorded))
             continue;
@@ -224,11 +220,8 @@ int32_t images_choose(struct preparation *preparation)
     read_parameters(preparation, found);
     if (!recorded)
         keep_present_images(preparation, found);
-    if (recorded) {
-        json_object_object_foreach(recorded, architecture, choice) {
-            preparation->failed |= json_set(images, architecture, json_ref(choice));
-        }
-    }
+    json_each_member(recorded, architecture, choice)
+        preparation->failed |= json_set(images, architecture, json_ref(choice));
     renew(preparation, images, found);
     return code;
 }

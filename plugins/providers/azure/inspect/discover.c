@@ -108,10 +108,8 @@ static int32_t list_marked(struct discovery *discovery, json_object *found)
     if (!lists)
         return code || !count ? code : plugin_no_memory(call);
     count = 0;
-    json_object_object_foreach(groups, group, unused) {
-        (void)unused;
+    json_each_member(groups, group, unused)
         lists[count++] = azure_list_at(resources_path(call, group, "resources", NULL));
-    }
     code = read_lists(discovery, lists, count, found);
     rest_lists_clear(lists, count);
     return code;

@@ -33,7 +33,7 @@ static bool has_rules(json_object *wanted, json_object *seen)
             json_object *other = json_get_object(json_at(seen, k), "properties");
             bool equal =
                 is_same_id(json_get_string(json_at(wanted, i), "name"), json_get_string(json_at(seen, k), "name"));
-            json_object_object_foreach(one, name, value)
+            json_each_member(one, name, value)
                 equal = equal && json_object_equal(json_get(other, name), value);
             same += equal;
         }

@@ -202,7 +202,7 @@ static struct shortage find_shortage(struct preparation *preparation)
         preparation->failed |= add(needed, address_quotas[i], (double)count_new_addresses(preparation));
     if (preparation->failed)
         return (struct shortage){ 0 };
-    json_object_object_foreach(needed, name, value) {
+    json_each_member(needed, name, value) {
         json_object *usage = find_usage(own->usages, name);
         struct shortage shortage = { usage ? usage : find_usage(own->network_usages, name),
                                      json_object_get_double(value) };

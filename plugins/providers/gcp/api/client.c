@@ -150,13 +150,13 @@ static int note_unreachable(struct rest_list *list, const char *place)
 static int take_places(struct rest_list *list, json_object *places)
 {
     int failed = 0;
-    json_object_object_foreach(places, place, content) {
+    json_each_member(places, place, content) {
         const char *warning = json_get_string(json_get_object(content, "warning"), "code");
         if (warning && strcmp(warning, "NO_RESULTS_ON_PAGE") != 0)
             failed |= note_unreachable(list, place);
         if (!json_object_is_type(content, json_type_object))
             continue;
-        json_object_object_foreach(content, name, objects)
+        json_each_member(content, name, objects)
             failed |= *name ? json_add_all(list->items, objects) : 0;
     }
     return failed;

@@ -52,9 +52,7 @@ static int32_t headers_of(const struct credential_search *search, json_object *s
 {
     json_object *given = json_get_object(source, "headers");
     size_t count = 0;
-    if (!given)
-        return MEMORIES_OK;
-    json_object_object_foreach(given, name, value) {
+    json_each_member(given, name, value) {
         const char *text = json_object_get_string(value);
         if (count == HEADERS_MAX || strpbrk(name, ":\r\n") || !text || strpbrk(text, "\r\n"))
             return plugin_fail(search->call, MEMORIES_DENIED, search->where, NULL,

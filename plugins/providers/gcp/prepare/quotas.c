@@ -204,7 +204,7 @@ struct shortage {
 /* owner: the region or the project, as Google tells it. */
 static struct shortage shortage_in(json_object *needed, json_object *owner, const char *place)
 {
-    json_object_object_foreach(needed, metric, value) {
+    json_each_member(needed, metric, value) {
         json_object *quota = find_quota(owner, metric);
         double count = json_object_get_double(value), limit = amount(quota, "limit");
         if (quota && limit >= 0 && count > 0 && amount(quota, "usage") + count > limit)

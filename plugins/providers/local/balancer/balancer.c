@@ -401,7 +401,7 @@ int32_t balancer_settle(const struct local *local, struct problem *problem)
 static int change_members(json_object *members, json_object *changes)
 {
     int failed = 0;
-    json_object_object_foreach(changes, node, address) {
+    json_each_member(changes, node, address) {
         if (address)
             failed |= json_set(members, node, json_ref(address));
         else
@@ -414,11 +414,9 @@ static bool only_removes(json_object *inputs, json_object *members)
 {
     if (inputs || !members)
         return false;
-    json_object_object_foreach(members, node, address) {
-        (void)node;
+    json_each_member(members, node, address)
         if (address)
             return false;
-    }
     return true;
 }
 

@@ -80,7 +80,7 @@ static void write_primary(struct buffer *text, const char *source, json_object *
                   "    default-server " GATEWAY_CHECKS " " GATEWAY_PRIMARY_CHECKS "\n",
                   (int)json_get_int(port, "port", 0), word(json_get_string(check, "path"), PATH_CHARACTERS, problem),
                   (int)json_get_int(check, "port", 0));
-    json_object_object_foreach(members, node, address)
+    json_each_member(members, node, address)
         buffer_printf(text, "    server %s %s:%d source %s\n", word(node, LOCAL_NODE_NAME_CHARACTERS, problem),
                       word(json_object_get_string(address), ADDRESS_CHARACTERS, problem),
                       (int)json_get_int(port, "to", 0), source);
@@ -90,7 +90,7 @@ static void write_primary(struct buffer *text, const char *source, json_object *
 static void write_servers(struct buffer *text, const char *source, json_object *members, int check_port,
                           struct problem *problem)
 {
-    json_object_object_foreach(members, node, address) {
+    json_each_member(members, node, address) {
         buffer_printf(text, "    server %s %s source %s send-proxy-v2", word(node, LOCAL_NODE_NAME_CHARACTERS, problem),
                       word(json_object_get_string(address), ADDRESS_CHARACTERS, problem), source);
         if (check_port)
@@ -131,7 +131,7 @@ char *balancer_states(json_object *record, json_object *seen, struct problem *pr
 {
     AUTO_BUFFER struct buffer text = { 0 };
     buffer_add(&text, "1\n");
-    json_object_object_foreach(json_get(record, "members"), node, address) {
+    json_each_member(json_get(record, "members"), node, address) {
         int state = json_get_bool(json_get(seen, node), "passes", false) ? STATE_RUNNING : STATE_STOPPED;
         buffer_printf(&text, "0 " BALANCER_BACKEND " 0 %s %s %d 0 1 1 0 1 0 0 6 0 0 0 - 0 -\n", node,
                       json_object_get_string(address), state);

@@ -129,7 +129,7 @@ static char **read_environment(struct reader *reader, json_object *from, const c
     if (!variables)
         return environment;
     size_t count = 0;
-    json_object_object_foreach(variables, name, value) {
+    json_each_member(variables, name, value) {
         if (!*name || strchr(name, '=') || !json_object_is_type(value, json_type_string))
             wrong(reader, where, "environment", "an object of variables and their texts");
         else if ((environment[count] = text_format("%s=%s", name, json_object_get_string(value))))
@@ -278,7 +278,7 @@ static void read_hosts(struct reader *reader, json_object *from, struct node_def
         no_memory(reader);
         return;
     }
-    json_object_object_foreach(hosts, name, address) {
+    json_each_member(hosts, name, address) {
         if (!json_object_is_type(address, json_type_string)) {
             wrong(reader, "hosts", name, "an address");
             return;
