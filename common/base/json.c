@@ -60,6 +60,12 @@ bool json_says(json_object *object, const char *key, const char *text)
     return text_equals(json_get_string(object, key), text);
 }
 
+const char *json_get_string_or(json_object *object, const char *key, const char *otherwise)
+{
+    const char *text = json_get_string(object, key);
+    return text ? text : otherwise;
+}
+
 size_t json_count(json_object *array)
 {
     return array && json_object_is_type(array, json_type_array) ? json_object_array_length(array) : 0;

@@ -4,6 +4,9 @@
 
 #include <memories/kit/json.h>
 
+/* As json_get_string, with `otherwise` in place of NULL. */
+const char *json_get_string_or(json_object *object, const char *key, const char *otherwise);
+
 /* json_equal for two objects, where NULL counts as an empty one. */
 bool json_same_members(json_object *a, json_object *b);
 /* Whether an element equals the value, as by json_equal. */

@@ -55,8 +55,7 @@ int update_check_ask(struct session *session, struct blueprint *blueprint, memor
 
 static const char *text_of(json_object *loss, const char *key)
 {
-    const char *text = json_get_string(loss, key);
-    return text ? text : "";
+    return json_get_string_or(loss, key, "");
 }
 
 int update_check_refuse_losses(json_object *check, memories_error **error)

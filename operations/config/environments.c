@@ -9,8 +9,7 @@
 
 static const char *environment_of(json_object *tree)
 {
-    const char *name = json_get_string(tree, ENVIRONMENT_KEY);
-    return name ? name : MEMORIES_ENVIRONMENT_BASE;
+    return json_get_string_or(tree, ENVIRONMENT_KEY, MEMORIES_ENVIRONMENT_BASE);
 }
 
 /* JSON Merge Patch (RFC 7396). What the overlay touches gets its line (config_line). */

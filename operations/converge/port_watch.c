@@ -90,7 +90,7 @@ static char *describe(const struct port_finding *finding, json_object *awaited)
 {
     const char *service = json_get_string(finding->socket, "service"), *node = json_get_string(awaited, "node");
     if (!strcmp(service, LISTENERS_UNNAMED))
-        service = json_get_string(awaited, "service") ? json_get_string(awaited, "service") : "a program";
+        service = json_get_string_or(awaited, "service", "a program");
     AUTO_FREE char *place = balancer_endpoint(NULL, json_get_string(finding->socket, "address"),
                                               (int)json_get_int(finding->socket, "port", 0));
     if (!place)

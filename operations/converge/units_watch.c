@@ -23,8 +23,7 @@
 /* The unit that sets a node up: it installs the packages, and then starts the services. */
 static bool is_setup(json_object *program)
 {
-    const char *name = json_get_string(program, "name");
-    return name && !strcmp(name, "bootstrap");
+    return json_says(program, "name", "bootstrap");
 }
 
 static bool is_being_set_up(json_object *seen)

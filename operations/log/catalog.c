@@ -261,8 +261,7 @@ bool catalog_from_json(json_object *json, struct catalog *catalog)
     json_each(logs, log)
         if (!read_log(log, catalog))
             return false;
-    const char *dropped = json_get_string(json, "dropped");
-    snprintf(catalog->dropped, sizeof catalog->dropped, "%s", dropped ? dropped : "");
+    snprintf(catalog->dropped, sizeof catalog->dropped, "%s", json_get_string_or(json, "dropped", ""));
     int64_t oldest_key = json_get_int(json, "oldest_key", 0);
     catalog->oldest_key = (uint32_t)oldest_key;
     catalog->version = json_get_int(json, "version", 0);

@@ -135,8 +135,7 @@ static int read_node(struct reading *reading, const char *node, memories_error *
     if (!sizes || !arguments)
         return error_no_memory(error);
     struct unit_logs_parser parser = { .environment = &reading->session->environment, .node = node, .sizes = sizes };
-    const char *shown = json_get_string(reading->shown, node);
-    snprintf(parser.shown, sizeof parser.shown, "%s", shown ? shown : "");
+    snprintf(parser.shown, sizeof parser.shown, "%s", json_get_string_or(reading->shown, node, ""));
     const struct node_command command = { .node = node,
                                           .resources = reading->resources,
                                           .words = arguments,

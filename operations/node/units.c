@@ -35,8 +35,7 @@ const char *units_prefix(const struct session *session)
 
 const char *units_log_directory(const struct session *session)
 {
-    const char *chosen = json_get_string(record_choices(session->record), "service_logs");
-    return chosen ? chosen : "/var/log/memories";
+    return json_get_string_or(record_choices(session->record), "service_logs", "/var/log/memories");
 }
 
 /* ---- The script's output ---- */

@@ -89,8 +89,7 @@ bool config_changes_programs(json_object *before, json_object *after)
 
 static const char *input_of(json_object *line)
 {
-    const char *input = json_get_string(line, "input");
-    return input ? input : "";
+    return json_get_string_or(line, "input", "");
 }
 
 /* What follows `beginning` in a path, if that ends with a whole key: "", ".a" or "[1]". Otherwise NULL. */

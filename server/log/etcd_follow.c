@@ -245,8 +245,7 @@ static int take_event(struct watch *watch, json_object *event, struct problem *p
     struct pair pair;
     if (read_pair(json, &watch->batch.arena, &pair, problem))
         return problem->status;
-    const char *type = json_get_string(event, "type");
-    bool is_deletion = type && !strcmp(type, "DELETE");
+    bool is_deletion = json_says(event, "type", "DELETE");
     watch->batch_revision = revision;
     watch->is_batch_ours |= is_below(&pair, ETCD_PREFIX);
     if (is_head(&pair)) {

@@ -109,8 +109,7 @@ static int32_t add_subnet(struct chooser *chooser, json_object *subnets, const c
 
 static const char *subnet_name(json_object *subnet)
 {
-    const char *name = json_get_string(subnet, "name");
-    return name ? name : DEFAULT_SUBNET;
+    return json_get_string_or(subnet, "name", DEFAULT_SUBNET);
 }
 
 /* Subnets with a CIDR in the configuration come first. The others get the remaining addresses. */

@@ -141,8 +141,7 @@ static int32_t write_ruleset(FILE *out, json_object *firewall, const char *netwo
     json_each(json_get_array(firewall, "rules"), rule) {
         int32_t failed = write_rule(out, rule, network_cidr, problem);
         if (failed) {
-            const char *name = json_get_string(rule, "name");
-            problem_where(problem, "firewall rule %s", name ? name : "without a name");
+            problem_where(problem, "firewall rule %s", json_get_string_or(rule, "name", "without a name"));
             return failed;
         }
     }

@@ -78,8 +78,7 @@ json_object *node_outputs(const struct local *local, json_object *definition)
 {
     json_object *inputs = json_get_object(definition, "inputs");
     const char *private_address = json_get_string(definition, "address");
-    const char *access_address = json_get_string(inputs, "access_address");
-    const char *address = access_address ? access_address : private_address;
+    const char *address = json_get_string_or(inputs, "access_address", private_address);
     const char *name = json_get_string(definition, "name");
     AUTO_FREE char *directory = name ? local_node_directory(local, name) : NULL;
     AUTO_FREE char *data = directory ? text_format("%s/data", directory) : NULL;

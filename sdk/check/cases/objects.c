@@ -223,8 +223,7 @@ static bool any_power(const struct rehearsal *rehearsal)
 
 static const char *identity(const struct object *object)
 {
-    const char *id = json_get_string(object->outputs, "instance_id");
-    return id ? id : "";
+    return json_get_string_or(object->outputs, "instance_id", "");
 }
 
 static void switch_and_look(struct rehearsal *rehearsal)

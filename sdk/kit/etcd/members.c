@@ -113,8 +113,7 @@ static void take_health(struct cluster *cluster, struct member *member, const st
     if (!member->answered)
         return;
     AUTO_JSON json_object *body = json_tokener_parse(response->body ? response->body : "");
-    const char *health = json_get_string(body, "health");
-    member->healthy = member->is_current = response->status == 200 && health && !strcmp(health, "true");
+    member->healthy = member->is_current = response->status == 200 && json_says(body, "health", "true");
     if (member->healthy)
         return;
     const char *complaint = find_complaint(member);

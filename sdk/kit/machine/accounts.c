@@ -160,8 +160,7 @@ static void append_file(struct buffer *script, const struct layout *layout, cons
 static void append_files(struct buffer *script, const struct layout *layout, json_object *files, json_object *services)
 {
     json_each(files, file) {
-        const char *given = json_get_string(file, "path");
-        const char *path = layout_expand(script->pool, layout, given ? given : "");
+        const char *path = layout_expand(script->pool, layout, json_get_string_or(file, "path", ""));
         script->failed |= !path;
         if (path && is_closed_configuration(layout, path, file))
             append_file(script, layout, path, file, services);

@@ -24,8 +24,7 @@ static const struct {
 /* The spec's schema sees to it that there is one. */
 const char *setup_name_of(json_object *element)
 {
-    const char *name = json_get_string(element, "name");
-    return name ? name : "";
+    return json_get_string_or(element, "name", "");
 }
 
 bool setup_brings(const char *package)

@@ -67,8 +67,7 @@ const char *machine_lacks(struct memories_call *call, const struct machine *mach
 
 const char *hardware_architecture(json_object *hardware)
 {
-    const char *asked = json_get_string(json_get_object(hardware, "cpu"), "architecture");
-    return asked ? asked : "x86_64";
+    return json_get_string_or(json_get_object(hardware, "cpu"), "architecture", "x86_64");
 }
 
 struct processor_range hardware_processors(json_object *hardware, double gb_per_processor)

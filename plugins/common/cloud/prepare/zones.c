@@ -33,8 +33,7 @@ struct placing {
 
 static const char *role_of(const struct demand *demand)
 {
-    const char *role = json_get_string(demand->node, "role");
-    return role ? role : "";
+    return json_get_string_or(demand->node, "role", "");
 }
 
 static bool is_available(const struct placing *placing, const char *zone)

@@ -271,8 +271,7 @@ static void nat_look(const struct snapshot *snapshot, const struct object *objec
     if (state && !strcmp(state, "deleted"))
         observed->reason_code = state;
     if (state && !strcmp(state, "failed")) { /* it is not billed, and AWS deletes it by itself */
-        const char *code = json_get_string(nat, "failureCode");
-        observed->reason_code = code ? code : state;
+        observed->reason_code = json_get_string_or(nat, "failureCode", state);
         observed->reason = json_get_string(nat, "failureMessage");
     }
     if (!state || observed->reason_code)

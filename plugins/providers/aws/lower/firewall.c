@@ -50,8 +50,7 @@ static const char *protocol_name(const char *protocol)
 static void write_key(json_object *rule, char key[KEY_BYTES])
 {
     char text[KEY_BYTES / 2];
-    const char *source = json_get_string(rule, "source");
-    write_source(source ? source : "", text, sizeof text);
+    write_source(json_get_string_or(rule, "source", ""), text, sizeof text);
     snprintf(key, KEY_BYTES, "%s %lld-%lld %s", protocol_name(json_get_string(rule, "protocol")),
              (long long)json_get_int(rule, "from", NO_PORTS), (long long)json_get_int(rule, "to", NO_PORTS), text);
 }

@@ -19,8 +19,7 @@ static const char *network_name(const struct lowering *lowering)
 
 const char *subnet_key(json_object *chosen)
 {
-    const char *key = json_get_string(chosen, "key");
-    return key ? key : "";
+    return json_get_string_or(chosen, "key", "");
 }
 
 /* Whether the nodes' subnets have a way out through the internet gateway. All nodes are in one subnet of the spec. */

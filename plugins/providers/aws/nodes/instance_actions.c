@@ -77,8 +77,7 @@ int32_t instances_ask_present(struct objects *objects, const char *action, struc
 
 static const char *zone_of(const struct object *object)
 {
-    const char *zone = json_get_string(object->outputs, "zone");
-    return zone ? zone : "";
+    return json_get_string_or(object->outputs, "zone", "");
 }
 
 static int compare_zones(const void *a, const void *b)

@@ -52,8 +52,7 @@ json_object *instance_outputs(json_object *instance)
 
 static const char *state_of(json_object *instance)
 {
-    const char *state = json_get_string(json_get_object(instance, "instanceState"), "name");
-    return state ? state : "";
+    return json_get_string_or(json_get_object(instance, "instanceState"), "name", "");
 }
 
 /* The part NAME:TOKEN of a list of members that stands at `wanted`, *index being that of the first; NULL: it is not
@@ -209,6 +208,5 @@ void instance_look(const struct snapshot *snapshot, const struct object *object,
         observed->outputs = instance_outputs(instance);
         return;
     }
-    const char *code = json_get_string(reason, "code");
-    observed->reason_code = code ? code : "terminated";
+    observed->reason_code = json_get_string_or(reason, "code", "terminated");
 }

@@ -94,8 +94,7 @@ static const char *agent_configuration(struct memories_call *call, json_object *
 static const char *agent_installation(struct memories_call *call, json_object *inputs)
 {
     const char *region = json_get_string(json_get_object(inputs, "home"), "region");
-    const char *architecture = json_get_string(inputs, "architecture");
-    bool is_arm = architecture && !strcmp(architecture, "arm64");
+    bool is_arm = json_says(inputs, "architecture", "arm64");
     return plugin_format(
         call,
         "sed -i \"s/" NAME_HERE "/$(hostname)/g\" " AGENT_CONFIGURATION "\n"

@@ -37,8 +37,7 @@ static json_object *earlier_images(const struct preparation *preparation)
 
 static const char *id_of(json_object *choice)
 {
-    const char *id = json_get_string(choice, "id");
-    return id ? id : "";
+    return json_get_string_or(choice, "id", "");
 }
 
 /* ---- What is there ---- */

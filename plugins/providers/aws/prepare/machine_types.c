@@ -30,14 +30,12 @@ double machine_memory_mib(json_object *type)
 
 const char *machine_name(json_object *type)
 {
-    const char *name = json_get_string(type, "instanceType");
-    return name ? name : "";
+    return json_get_string_or(type, "instanceType", "");
 }
 
 static bool is_true(json_object *type, const char *key)
 {
-    const char *text = json_get_string(type, key);
-    return text && !strcmp(text, "true");
+    return json_says(type, key, "true");
 }
 
 bool machine_has_architecture(json_object *type, const char *architecture)

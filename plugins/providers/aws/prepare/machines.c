@@ -246,8 +246,7 @@ static void note_missing_metrics(struct preparation *preparation, const struct d
     const char *hypervisor = json_get_string(type, "hypervisor");
     bool wanted = metrics && json_has_string(metrics, "disk_io");
     json_each(alerts, alert) {
-        const char *watched = json_get_string(alert, "type");
-        wanted |= watched && !strcmp(watched, "disk");
+        wanted |= json_says(alert, "type", "disk");
     }
     if (wanted && json_get_bool(monitoring, "enabled", true) && hypervisor && !strcmp(hypervisor, "xen"))
         preparation_note(preparation, preparation_where(preparation, demand),

@@ -118,8 +118,7 @@ static void add_last_rules(struct lowering *lowering, json_object *rules)
 
 const char *firewall_key(const struct lowering *lowering)
 {
-    const char *key = json_get_string(json_get_object(lowering->choices, "firewall"), "key");
-    return key ? key : FIREWALL_KEY;
+    return json_get_string_or(json_get_object(lowering->choices, "firewall"), "key", FIREWALL_KEY);
 }
 
 void lower_firewall(struct lowering *lowering)

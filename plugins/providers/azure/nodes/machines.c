@@ -32,8 +32,7 @@ static const char *power_of(json_object *seen)
 
 static const char *provisioning_of(json_object *seen)
 {
-    const char *state = json_get_string(json_get_object(seen, "properties"), "provisioningState");
-    return state ? state : "";
+    return json_get_string_or(json_get_object(seen, "properties"), "provisioningState", "");
 }
 
 /* `address` is the address by which this machine reaches the node. */

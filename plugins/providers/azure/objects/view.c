@@ -49,8 +49,7 @@ static const char *status_path(struct memories_call *call, const struct kind *ki
 
 static const char *key_of(struct memories_call *call, json_object *item)
 {
-    const char *id = json_get_string(item, "id");
-    return id_key(call, id ? id : "");
+    return id_key(call, json_get_string_or(item, "id", ""));
 }
 
 static int set_status(json_object *item, json_object *status)

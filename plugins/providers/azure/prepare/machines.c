@@ -43,8 +43,7 @@ double size_number(json_object *size, const char *name)
 
 static const char *name_of(json_object *size)
 {
-    const char *name = json_get_string(size, "name");
-    return name ? name : "";
+    return json_get_string_or(size, "name", "");
 }
 
 static const char *architecture_of(json_object *size)

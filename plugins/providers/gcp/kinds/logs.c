@@ -23,8 +23,7 @@ static int bucket_fill(const struct objects *objects, const struct object *objec
 /* Google keeps a deleted one for a week. */
 static void bucket_judge(json_object *seen, struct observed *observed)
 {
-    const char *state = json_get_string(seen, "lifecycleState");
-    if (state && !strcmp(state, "DELETE_REQUESTED"))
+    if (json_says(seen, "lifecycleState", "DELETE_REQUESTED"))
         observed->state = MEMORIES_STATE_ABSENT;
 }
 

@@ -43,8 +43,7 @@ void lower_set_subnet(struct lowering *lowering, json_object *inputs, const char
 
 const char *gcp_network_name(struct memories_call *call, json_object *spec, const char *deployment)
 {
-    const char *name = json_get_string(json_get_object(spec, "network"), "name");
-    return resource_name(call, name ? name : deployment, GCP_NAME_MAX);
+    return resource_name(call, json_get_string_or(json_get_object(spec, "network"), "name", deployment), GCP_NAME_MAX);
 }
 
 void lower_network(struct lowering *lowering)

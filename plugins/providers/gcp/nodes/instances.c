@@ -14,8 +14,7 @@
 
 const char *instance_status(json_object *seen)
 {
-    const char *status = json_get_string(seen, "status");
-    return status ? status : "";
+    return json_get_string_or(seen, "status", "");
 }
 
 bool instance_has_account(json_object *seen, const char *email)

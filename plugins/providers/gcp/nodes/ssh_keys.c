@@ -46,8 +46,7 @@ static bool has_own_keys(json_object *items, const char *wanted)
 
 static const char *wanted_keys(json_object *inputs)
 {
-    const char *keys = json_get_string(inputs, "ssh_keys");
-    return keys ? keys : "";
+    return json_get_string_or(inputs, "ssh_keys", "");
 }
 
 bool ssh_keys_fit(struct memories_call *call, json_object *seen, json_object *inputs)

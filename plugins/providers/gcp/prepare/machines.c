@@ -27,8 +27,7 @@
 
 static const char *name_of(json_object *type)
 {
-    const char *name = json_get_string(type, "name");
-    return name ? name : "";
+    return json_get_string_or(type, "name", "");
 }
 
 static const char *zone_of(json_object *type)

@@ -77,8 +77,7 @@ static bool begin_start(struct starting *starting, struct node_job *job, const c
 
 static const char *text_of(json_object *report, const char *key)
 {
-    const char *text = json_get_string(report, key);
-    return text ? text : "";
+    return json_get_string_or(report, key, "");
 }
 
 /* The launcher's last line is its report. If it is not, the output may be from the dynamic linker or a sanitizer. */
