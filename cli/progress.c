@@ -230,7 +230,7 @@ static void put_line(struct progress *progress, const char *line, uint64_t gist,
 static void *thread_main(void *user_data)
 {
     struct progress *progress = user_data;
-    pthread_mutex_lock(&progress->lock);
+    LOCK_SCOPE(&progress->lock);
     for (; !progress->stop; progress->spin++) {
         if (progress->live)
             paint(progress, interrupt_news(progress), true);
@@ -241,7 +241,6 @@ static void *thread_main(void *user_data)
     }
     if (progress->live)
         paint(progress, interrupt_news(progress), false);
-    pthread_mutex_unlock(&progress->lock);
     return NULL;
 }
 
@@ -546,8 +545,7 @@ void progress_event(const struct memories_event *event, void *user_data)
 {
     struct progress *progress = user_data;
     interrupt_repeat();
-    pthread_mutex_lock(&progress->lock);
+    LOCK_SCOPE(&progress->lock);
     note(progress, event);
     show(progress, event);
-    pthread_mutex_unlock(&progress->lock);
 }

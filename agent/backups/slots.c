@@ -22,7 +22,6 @@ bool slots_take(struct slots *slots, struct visit *visit)
 
 void slots_give_back(struct slots *slots)
 {
-    pthread_mutex_lock(&slots->lock);
+    LOCK_SCOPE(&slots->lock);
     slots->taken--;
-    pthread_mutex_unlock(&slots->lock);
 }

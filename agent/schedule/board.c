@@ -10,7 +10,7 @@ static json_object *visits; /* {id: {"seen", "error", "seen_ms", a lane's name: 
 
 void board_put_records(const char *records, json_object *ids)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     free(all_records);
     all_records = strdup(records);
     if (!visits)
@@ -18,12 +18,11 @@ void board_put_records(const char *records, json_object *ids)
     json_each_member(visits, id, unused)
         if (!json_object_object_get_ex(ids, id, NULL))
             json_object_object_del(visits, id);
-    pthread_mutex_unlock(&lock);
 }
 
 void board_put_visit(const char *id, enum lane lane, const struct lane_memory *memory)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     json_object *visit = json_ensure_object(visits, id);
     json_set_string(visit, lane_name(lane), memory->saved.text);
     if (memory->status_ms) {
@@ -32,7 +31,6 @@ void board_put_visit(const char *id, enum lane lane, const struct lane_memory *m
         json_set_int(visit, "seen_ms", memory->status_ms);
         json_set_bool(visit, "is_cheap", !memory->is_costly);
     }
-    pthread_mutex_unlock(&lock);
 }
 
 void board_clear(void)
@@ -43,10 +41,8 @@ void board_clear(void)
 
 bool board_has_records(void)
 {
-    pthread_mutex_lock(&lock);
-    bool has_records = all_records != NULL;
-    pthread_mutex_unlock(&lock);
-    return has_records;
+    LOCK_SCOPE(&lock);
+    return all_records != NULL;
 }
 
 static json_object *parse_member(json_object *object, const char *key)

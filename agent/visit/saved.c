@@ -16,10 +16,9 @@ static pthread_mutex_t text_lock = PTHREAD_MUTEX_INITIALIZER;
 
 static void set_text(struct saved *saved, char *text)
 {
-    pthread_mutex_lock(&text_lock);
+    LOCK_SCOPE(&text_lock);
     free(saved->text);
     saved->text = text;
-    pthread_mutex_unlock(&text_lock);
 }
 
 static char *path_of(const struct settings *settings, const char *id, const char *lane)

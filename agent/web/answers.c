@@ -60,13 +60,12 @@ static struct kept *take_or_reserve(const char *key, struct buffer *answer)
 /* text: NULL if there is nothing to keep. */
 static void settle(struct kept *kept, const char *text, int64_t keep_ms)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     kept->text = text ? strdup(text) : NULL;
     kept->until_ms = clock_monotonic_ms() + keep_ms;
     if (!kept->text)
         forget(kept);
     pthread_cond_broadcast(&answered);
-    pthread_mutex_unlock(&lock);
 }
 
 int answers_get(const char *key, int64_t keep_ms, answer_fn *ask, void *question, struct buffer *answer,
@@ -82,11 +81,10 @@ int answers_get(const char *key, int64_t keep_ms, answer_fn *ask, void *question
 
 static void forget_before(int64_t ms)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     for (struct kept *kept = all; kept < all + ANSWERS_MAX; kept++)
         if (kept->until_ms < ms)
             forget(kept);
-    pthread_mutex_unlock(&lock);
 }
 
 void answers_expire(void)

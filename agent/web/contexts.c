@@ -53,7 +53,7 @@ static int fill(struct slot *slot, enum context_use use, struct problem *problem
 memories_context *contexts_borrow(enum context_use use, struct problem *problem)
 {
     struct slot *slot = &slots[use * LENT_MAX], *end = slot + LENT_MAX;
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     while (slot < end && slot->is_lent)
         slot++;
     memories_context *context = NULL;
@@ -63,26 +63,23 @@ memories_context *contexts_borrow(enum context_use use, struct problem *problem)
         slot->is_lent = true;
         context = slot->context;
     }
-    pthread_mutex_unlock(&lock);
     return context;
 }
 
 void contexts_give_back(memories_context *context)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     for (size_t i = 0; i < ARRAY_COUNT(slots); i++)
         if (slots[i].context == context)
             slots[i] = (struct slot){ .context = context, .returned_ms = clock_monotonic_ms() };
-    pthread_mutex_unlock(&lock);
 }
 
 size_t contexts_count_lent(enum context_use use)
 {
     size_t count = 0;
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     for (size_t i = 0; i < LENT_MAX; i++)
         count += slots[use * LENT_MAX + i].is_lent;
-    pthread_mutex_unlock(&lock);
     return count;
 }
 

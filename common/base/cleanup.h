@@ -3,6 +3,7 @@
 #define COMMON_BASE_CLEANUP_H
 
 #include <json-c/json.h>
+#include <pthread.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -19,6 +20,16 @@ static inline void cleanup_fd(int *fd)
         close(*fd);
     *fd = -1;
 }
+
+static inline void cleanup_lock(pthread_mutex_t **mutex)
+{
+    pthread_mutex_unlock(*mutex);
+}
+
+/* Holds a mutex from here to the end of the scope. The value of a `return` is computed while it is held. */
+#define LOCK_SCOPE(mutex)                                                      \
+    __attribute__((cleanup(cleanup_lock))) pthread_mutex_t *locked_ = (mutex); \
+    pthread_mutex_lock(locked_)
 
 /* "unused": clang warns about a variable that is only there to be cleaned up. */
 #define AUTO_FREE __attribute__((cleanup(cleanup_free), unused))

@@ -302,11 +302,10 @@ static int write_outcomes(struct job *job, memories_error **error)
 static void complete(struct job *job)
 {
     struct executor *executor = job->executor;
-    pthread_mutex_lock(&executor->lock);
+    LOCK_SCOPE(&executor->lock);
     job->next = executor->completed;
     executor->completed = job;
     pthread_cond_signal(&executor->completion);
-    pthread_mutex_unlock(&executor->lock);
 }
 
 static void lose_answers(struct job *job)

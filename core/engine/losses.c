@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "common/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 
@@ -52,19 +53,16 @@ void losses_take(struct losses *losses, const char *type, struct operation_answe
     for (size_t i = 0; i < count; i++)
         if (answers[i].error)
             return;
-    pthread_mutex_lock(&losses->lock);
+    LOCK_SCOPE(&losses->lock);
     if (!json_get(losses->types, type) && !json_set_bool(losses->types, type, true)) {
         for (size_t i = 0; i < count; i++)
             lose(&answers[i]);
         losses->count += count;
     }
-    pthread_mutex_unlock(&losses->lock);
 }
 
 size_t losses_count(struct losses *losses)
 {
-    pthread_mutex_lock(&losses->lock);
-    size_t count = losses->count;
-    pthread_mutex_unlock(&losses->lock);
-    return count;
+    LOCK_SCOPE(&losses->lock);
+    return losses->count;
 }

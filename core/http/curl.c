@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <stdbool.h>
 
+#include "common/base/cleanup.h"
 #include "core/base/error.h"
 
 /* This name has been the same since 2006: https://curl.se/libcurl/abi.html */
@@ -39,9 +40,8 @@ static int load(memories_error **error)
 
 int curl_load(memories_error **error)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     int failed = loaded ? 0 : load(error);
     loaded = !failed;
-    pthread_mutex_unlock(&lock);
     return failed;
 }

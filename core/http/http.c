@@ -73,10 +73,9 @@ static void finish(struct http_client *client, struct transfer *transfer, CURLco
     deactivate(client, transfer);
     transfer_fill_response(transfer, result, cancelled);
     curl.multi_remove_handle(client->multi, transfer->easy);
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     if (--transfer->batch->left == 0)
         pthread_cond_broadcast(&client->completion);
-    pthread_mutex_unlock(&client->lock);
 }
 
 static void finish_completed(struct http_client *client)
@@ -118,10 +117,8 @@ static void take_queued(struct http_client *client)
 
 static bool is_stopping(struct http_client *client)
 {
-    pthread_mutex_lock(&client->lock);
-    bool stopping = client->stopping;
-    pthread_mutex_unlock(&client->lock);
-    return stopping;
+    LOCK_SCOPE(&client->lock);
+    return client->stopping;
 }
 
 static void *drive(void *argument)
@@ -180,7 +177,7 @@ static int start(struct http_client *client, memories_error **error)
     int failed = curl_load(error);
     if (failed)
         return failed;
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     if (!client->started) {
         client->multi = curl.multi_init();
         if (client->multi) {
@@ -191,7 +188,6 @@ static int start(struct http_client *client, memories_error **error)
         client->started = client->multi && pthread_create(&client->thread, NULL, drive, client) == 0;
         failed = client->started ? 0 : error_no_memory(error);
     }
-    pthread_mutex_unlock(&client->lock);
     return failed;
 }
 
@@ -237,7 +233,7 @@ static void start_all(struct http_client *client, struct http_router *router, st
 
 static bool wait_for(struct http_client *client, struct batch *batch, const atomic_int *cancel)
 {
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     while (batch->left) {
         struct timespec until = condition_deadline(CANCEL_LOOK_MS);
         pthread_cond_timedwait(&client->completion, &client->lock, &until);
@@ -247,9 +243,7 @@ static bool wait_for(struct http_client *client, struct batch *batch, const atom
         }
     }
     /* The batch may have been over before the first look. */
-    bool cancelled = batch->cancelled || (cancel && atomic_load(cancel));
-    pthread_mutex_unlock(&client->lock);
-    return cancelled;
+    return batch->cancelled || (cancel && atomic_load(cancel));
 }
 
 /* What the requests of one call have in common. */

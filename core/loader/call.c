@@ -136,9 +136,8 @@ void call_defect(struct memories_call *call, const char *format, ...)
     va_start(arguments, format);
     memories_error *error = defect_error(call, format, arguments);
     va_end(arguments);
-    pthread_mutex_lock(&call->lock);
+    LOCK_SCOPE(&call->lock);
     error_move(&call->defect, error);
-    pthread_mutex_unlock(&call->lock);
 }
 
 static bool is_stopping(const struct call_environment *environment)

@@ -72,10 +72,9 @@ static struct call_memory *memory_new(size_t bytes)
 
 static void keep_memory(struct memories_call *call, struct call_memory *memory)
 {
-    pthread_mutex_lock(&call->lock);
+    LOCK_SCOPE(&call->lock);
     memory->next = call->memory;
     call->memory = memory;
-    pthread_mutex_unlock(&call->lock);
 }
 
 void *call_allocate(void *call, size_t bytes)
@@ -158,10 +157,8 @@ static memories_error *take_detail(struct memories_call *call, const struct memo
 
 int32_t call_report(struct memories_call *call, memories_error *error)
 {
-    pthread_mutex_lock(&call->lock);
-    int32_t code = error_move(&call->failure, error);
-    pthread_mutex_unlock(&call->lock);
-    return code;
+    LOCK_SCOPE(&call->lock);
+    return error_move(&call->failure, error);
 }
 
 static int32_t host_fail(struct memories_call *call, const struct memories_error_detail *detail)
@@ -186,12 +183,11 @@ static const char *host_secret(struct memories_call *call, const char *reference
         return NULL;
     }
     const char *text = call->environment->get_secret(secrets, reference, bytes, &error);
-    pthread_mutex_lock(&call->lock);
+    LOCK_SCOPE(&call->lock);
     if (text)
         run_remember_secret(call, text);
     else
         error_move(&call->failure, error);
-    pthread_mutex_unlock(&call->lock);
     return text;
 }
 
@@ -376,11 +372,10 @@ static int32_t host_stream(struct memories_call *call, const char *node, const c
 /* Keeps an answer. It replaces an earlier one for the same operation. */
 static int32_t answer(struct memories_call *call, size_t index, const struct operation_answer *answer)
 {
-    pthread_mutex_lock(&call->lock);
+    LOCK_SCOPE(&call->lock);
     operation_answer_clear(&call->answers[index]);
     call->answers[index] = *answer;
     call->answers[index].answered = true;
-    pthread_mutex_unlock(&call->lock);
     return 0;
 }
 

@@ -243,11 +243,10 @@ static int32_t ensure_instance(struct remote *remote, struct remote_instance *in
 static int32_t ensure(struct remote *remote, const struct invocation *invocation, struct memories_call *call,
                       struct target *target)
 {
-    pthread_mutex_lock(&remote->start_lock);
+    LOCK_SCOPE(&remote->start_lock);
     int32_t code = ensure_started(remote, invocation->shape == INVOCATION_INIT, call, target);
     if (!code && invocation->instance)
         code = ensure_instance(remote, invocation->instance, call, target);
-    pthread_mutex_unlock(&remote->start_lock);
     return code;
 }
 
@@ -394,9 +393,8 @@ void isolate_begin_use(const struct plugin *plugin)
     struct remote *remote = remote_of(plugin);
     if (!remote)
         return;
-    pthread_mutex_lock(&remote->lock);
+    LOCK_SCOPE(&remote->lock);
     remote->users++;
-    pthread_mutex_unlock(&remote->lock);
 }
 
 void isolate_end_use(const struct plugin *plugin)
@@ -404,9 +402,8 @@ void isolate_end_use(const struct plugin *plugin)
     struct remote *remote = remote_of(plugin);
     if (!remote)
         return;
-    pthread_mutex_lock(&remote->lock);
+    LOCK_SCOPE(&remote->lock);
     plugin_process_forget_inherited(&remote->process);
     if (!--remote->users && remote->process.pid)
         plugin_process_end(&remote->process);
-    pthread_mutex_unlock(&remote->lock);
 }

@@ -490,10 +490,9 @@ static int append_decoration(const char *name, decorator_maker *make, void *data
 
 int loader_decorate(const char *name, decorator_maker *make, void *data, memories_error **error)
 {
-    pthread_mutex_lock(&loader_lock);
+    LOCK_SCOPE(&loader_lock);
     int failed = check_not_loaded(name, error);
     if (!failed)
         failed = append_decoration(name, make, data, error);
-    pthread_mutex_unlock(&loader_lock);
     return failed;
 }

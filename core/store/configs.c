@@ -50,8 +50,6 @@ int store_config_each(struct store *store, store_config_fn *visit, void *user_da
     /* In a file, another process may move a configuration from one table to another. */
     if (!store->replica)
         return TRANSACTION(store, COMMIT_NOW, visit_all(store, visit, user_data, error), error);
-    pthread_mutex_lock(&store->lock);
-    int failed = visit_all(store, visit, user_data, error);
-    pthread_mutex_unlock(&store->lock);
-    return failed;
+    LOCK_SCOPE(&store->lock);
+    return visit_all(store, visit, user_data, error);
 }

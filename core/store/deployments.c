@@ -250,11 +250,10 @@ json_object *store_deployment_list(struct store *store, bool brief, memories_err
     AUTO_FREE char *sql = select_sql(brief, "ORDER BY created_at_ms, id");
     if (!sql)
         return error_null(error);
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     sqlite3_stmt *statement = database_prepare(store, sql, error);
     json_object *list = statement ? rows(store, statement, brief, error) : NULL;
     sqlite3_finalize(statement);
-    pthread_mutex_unlock(&store->lock);
     return list;
 }
 

@@ -28,10 +28,8 @@ static json_object *list(struct store *store, const char *deployment, const char
 
 json_object *store_file_list(struct store *store, const char *deployment, const char *prefix, memories_error **error)
 {
-    pthread_mutex_lock(&store->lock);
-    json_object *files = list(store, deployment, prefix, error);
-    pthread_mutex_unlock(&store->lock);
-    return files;
+    LOCK_SCOPE(&store->lock);
+    return list(store, deployment, prefix, error);
 }
 
 int files_change(struct store *store, const char *deployment, int64_t fence, json_object *files, memories_error **error)

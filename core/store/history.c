@@ -1,6 +1,8 @@
 /* history.c - keeps the audit trail and the journal within their bounds, see history.h */
 #include "core/store/history.h"
 
+#include "common/base/cleanup.h"
+
 /* An audit trail is trimmed when it has this many entries too many, so that most entries cost one transaction. */
 #define AUDIT_SLACK 50
 
@@ -18,11 +20,10 @@ static sqlite3_stmt *prepare(struct store *store, const char *sql, const char *d
 /* The sequence number that a query gives; 0: it gives none. */
 static int64_t find_sequence(struct store *store, const char *sql, const char *deployment, int64_t number)
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     sqlite3_stmt *statement = prepare(store, sql, deployment, number);
     int64_t sequence = statement && sqlite3_step(statement) == SQLITE_ROW ? sqlite3_column_int64(statement, 0) : 0;
     sqlite3_finalize(statement);
-    pthread_mutex_unlock(&store->lock);
     return sequence;
 }
 

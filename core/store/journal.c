@@ -66,7 +66,7 @@ static json_object *collect(struct store *store, sqlite3_stmt *statement, json_o
 static json_object *list_limited(struct store *store, const char *sql, const char *deployment, int64_t limit,
                                  json_object *(*read_row)(sqlite3_stmt *), memories_error **error)
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
     json_object *list = NULL;
     if (statement) {
@@ -76,7 +76,6 @@ static json_object *list_limited(struct store *store, const char *sql, const cha
         list = collect(store, statement, read_row, error);
     }
     sqlite3_reset(statement);
-    pthread_mutex_unlock(&store->lock);
     return list;
 }
 

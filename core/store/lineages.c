@@ -37,10 +37,8 @@ static json_object *find(struct store *store, const char *deployment, memories_e
 
 json_object *store_lineages_find(struct store *store, const char *deployment, memories_error **error)
 {
-    pthread_mutex_lock(&store->lock);
-    json_object *found = find(store, deployment, error);
-    pthread_mutex_unlock(&store->lock);
-    return found;
+    LOCK_SCOPE(&store->lock);
+    return find(store, deployment, error);
 }
 
 static int put(struct store *store, const char *deployment, json_object *lineages, memories_error **error)

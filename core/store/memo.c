@@ -9,13 +9,12 @@
 /* A number that grows with each change. The pragma counts only those of other connections. -1: it is not known. */
 static int64_t read_version(struct store *store)
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     sqlite3_stmt *statement = database_prepare_kept(store, "PRAGMA data_version", NULL);
     int64_t version = statement && sqlite3_step(statement) == SQLITE_ROW
                           ? sqlite3_column_int64(statement, 0) + sqlite3_total_changes(store->database)
                           : -1;
     sqlite3_reset(statement);
-    pthread_mutex_unlock(&store->lock);
     return version;
 }
 

@@ -135,10 +135,8 @@ int store_release_find(struct store *store, const char *deployment, int64_t numb
                        memories_error **error)
 {
     *release = NULL;
-    pthread_mutex_lock(&store->lock);
-    int failed = find(store, deployment, number, release, error);
-    pthread_mutex_unlock(&store->lock);
-    return failed;
+    LOCK_SCOPE(&store->lock);
+    return find(store, deployment, number, release, error);
 }
 
 static json_object *list_origins(struct store *store, const char *deployment, memories_error **error)
@@ -162,8 +160,6 @@ static json_object *list_origins(struct store *store, const char *deployment, me
 
 json_object *store_release_origins(struct store *store, const char *deployment, memories_error **error)
 {
-    pthread_mutex_lock(&store->lock);
-    json_object *origins = list_origins(store, deployment, error);
-    pthread_mutex_unlock(&store->lock);
-    return origins;
+    LOCK_SCOPE(&store->lock);
+    return list_origins(store, deployment, error);
 }

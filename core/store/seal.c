@@ -151,7 +151,7 @@ static void unhex_text(sqlite3_context *context, int count, sqlite3_value **valu
 /* The value of an SQL expression with one parameter. */
 static char *evaluate(struct store *store, const char *sql, const char *text, memories_error **error)
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     sqlite3_stmt *statement = database_prepare(store, sql, error);
     char *result = NULL;
     if (statement) {
@@ -162,7 +162,6 @@ static char *evaluate(struct store *store, const char *sql, const char *text, me
             error_no_memory(error);
     }
     sqlite3_finalize(statement);
-    pthread_mutex_unlock(&store->lock);
     return result;
 }
 

@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
+#include "common/base/cleanup.h"
 #include "operations/config/config.h"
 
 struct known_line {
@@ -46,11 +47,9 @@ static void forget(json_object *value, void *unused)
 
 unsigned config_line(json_object *value)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     const struct known_line *entry = find(value);
-    unsigned line = entry ? entry->line : 0;
-    pthread_mutex_unlock(&lock);
-    return line;
+    return entry ? entry->line : 0;
 }
 
 /* A null is no object, and json-c needs the deleter of a number with a fraction itself. Without memory a value has no
@@ -64,8 +63,7 @@ void config_set_line(json_object *value, size_t line)
     if (!entry)
         return;
     *entry = (struct known_line){ (uintptr_t)value, (unsigned)line };
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     if (!tsearch(entry, &entries, compare))
         free(entry);
-    pthread_mutex_unlock(&lock);
 }

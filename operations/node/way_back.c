@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "common/base/child.h"
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "core/base/error.h"
@@ -56,23 +57,21 @@ static void send_sign(struct way_back *way)
 static void on_look(void *user_data)
 {
     struct way_back *way = user_data;
-    pthread_mutex_lock(&way->lock);
+    LOCK_SCOPE(&way->lock);
     if (way->ends_on_cancel && atomic_load(&way->session->context->cancel))
         send_line(way, "end\n");
     else if (clock_monotonic_ms() - way->sent_ms >= SIGN_EVERY_MS)
         send_sign(way);
-    pthread_mutex_unlock(&way->lock);
 }
 
 /* A login may print other things too. */
 static int on_output(const char *bytes, size_t count, void *user_data)
 {
     struct way_back *way = user_data;
-    pthread_mutex_lock(&way->lock);
+    LOCK_SCOPE(&way->lock);
     for (size_t i = 0; i < count; i++)
         way->answered += bytes[i] == ACK;
     pthread_cond_signal(&way->changed);
-    pthread_mutex_unlock(&way->lock);
     return 0;
 }
 
@@ -80,10 +79,9 @@ static void *run(void *argument)
 {
     struct way_back *way = argument;
     child_run(&way->child, &way->result);
-    pthread_mutex_lock(&way->lock);
+    LOCK_SCOPE(&way->lock);
     way->is_over = true;
     pthread_cond_signal(&way->changed);
-    pthread_mutex_unlock(&way->lock);
     return NULL;
 }
 
@@ -103,7 +101,7 @@ static enum wait_end await(struct way_back *way, enum wait_for what, int64_t tim
 {
     int64_t began_ms = clock_monotonic_ms();
     enum wait_end end = WAIT_OVER;
-    pthread_mutex_lock(&way->lock);
+    LOCK_SCOPE(&way->lock);
     if (what == FOR_ANSWER)
         send_sign(way);
     for (size_t awaited = way->sent; end == WAIT_OVER && !way->is_over;) {
@@ -117,7 +115,6 @@ static enum wait_end await(struct way_back *way, enum wait_for what, int64_t tim
         else
             pthread_cond_timedwait(&way->changed, &way->lock, &until);
     }
-    pthread_mutex_unlock(&way->lock);
     return end;
 }
 
@@ -216,9 +213,8 @@ int way_back_confirm(struct way_back *way, memories_error **error)
 
 void way_back_end_on_cancel(struct way_back *way)
 {
-    pthread_mutex_lock(&way->lock);
+    LOCK_SCOPE(&way->lock);
     way->ends_on_cancel = true;
-    pthread_mutex_unlock(&way->lock);
 }
 
 void way_back_leave(struct way_back *way)

@@ -61,10 +61,9 @@ static struct row *find_row(const struct state *state, const char *mark)
 /* Its number is 0 if there is none. */
 static struct last_seen recall(const struct state *state, const char *mark)
 {
-    pthread_mutex_lock(&mutex);
+    LOCK_SCOPE(&mutex);
     const struct row *row = find_row(state, mark);
     struct last_seen last = row ? row->last : (struct last_seen){ 0 };
-    pthread_mutex_unlock(&mutex);
     return last;
 }
 
@@ -74,7 +73,7 @@ static void remember(const struct state *state, const char *mark, struct last_se
     if (!care_lock_is_ours())
         return;
     size_t bytes = strlen(state->directory) + 1;
-    pthread_mutex_lock(&mutex);
+    LOCK_SCOPE(&mutex);
     struct row *row = find_row(state, mark);
     if (!row && (row = calloc(1, sizeof *row + bytes))) {
         memcpy(row->mark, mark, strlen(mark));
@@ -84,7 +83,6 @@ static void remember(const struct state *state, const char *mark, struct last_se
     }
     if (row)
         row->last = last;
-    pthread_mutex_unlock(&mutex);
 }
 
 void idle_saw_catalog(const struct state *state, bool is_read)

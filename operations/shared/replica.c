@@ -110,10 +110,8 @@ void replicas_close(struct state *state)
 
 int64_t replica_number(struct replica *replica)
 {
-    pthread_mutex_lock(rows_lock(replica->store));
-    int64_t number = replica->position.number;
-    pthread_mutex_unlock(rows_lock(replica->store));
-    return number;
+    LOCK_SCOPE(rows_lock(replica->store));
+    return replica->position.number;
 }
 
 /* ---- Reading ---- */

@@ -261,13 +261,12 @@ static void end_lease_of_log(struct replica *replica)
 
 static void end_lease(struct replica *replica)
 {
-    pthread_mutex_lock(rows_lock(replica->store));
+    LOCK_SCOPE(rows_lock(replica->store));
     replica->is_holder = false;
     if (!replica->holds_draft)
         end_lease_of_log(replica);
     replica->holds_draft = false;
     state_unlock(&replica->lock);
-    pthread_mutex_unlock(rows_lock(replica->store));
 }
 
 /* ---- Without the lease ---- */
@@ -429,10 +428,8 @@ static bool has_lost_lease(struct replica *replica)
     int64_t until_ms = replica->trusted_until_ms;
     if (!until_ms || clock_boot_ms() < until_ms)
         return false;
-    pthread_mutex_lock(rows_lock(replica->store));
-    bool is_lost = replica->is_holder && check_lease(replica, NULL);
-    pthread_mutex_unlock(rows_lock(replica->store));
-    return is_lost;
+    LOCK_SCOPE(rows_lock(replica->store));
+    return replica->is_holder && check_lease(replica, NULL);
 }
 
 const struct replica_ops writer_ops = {
@@ -447,11 +444,10 @@ const struct replica_ops writer_ops = {
 
 int replica_compact(struct replica *replica, memories_error **error)
 {
-    pthread_mutex_lock(rows_lock(replica->store));
+    LOCK_SCOPE(rows_lock(replica->store));
     int failed = replica->is_holder ? flush(replica, error) : 0;
     if (!failed)
         failed = compact(replica, error);
-    pthread_mutex_unlock(rows_lock(replica->store));
     return failed;
 }
 
@@ -475,7 +471,7 @@ static int replace_log(struct replica *replica, int64_t fence, memories_error **
 
 int replica_replace_log(struct replica *replica, int64_t fence, memories_error **error)
 {
-    pthread_mutex_lock(rows_lock(replica->store));
+    LOCK_SCOPE(rows_lock(replica->store));
     int failed = replace_log(replica, fence, error);
     if (failed) { /* the rows have changes that no entry has */
         buffer_clear(&replica->draft);
@@ -483,7 +479,6 @@ int replica_replace_log(struct replica *replica, int64_t fence, memories_error *
         cache_read(replica->state, &replica->log, replica->store, &replica->position);
     }
     replica_outdate(replica);
-    pthread_mutex_unlock(rows_lock(replica->store));
     return failed;
 }
 

@@ -65,21 +65,20 @@ static int set_up(struct tunnels *tunnels, struct tunnel *tunnel, memories_error
 /* What fails here fails again at the first request. */
 void tunnels_expect_requests(struct tunnels *tunnels)
 {
-    pthread_mutex_lock(&tunnels->lock);
+    LOCK_SCOPE(&tunnels->lock);
     for (size_t i = 0; i < tunnels->count && tunnels->count <= EXPECTED_NODES_MAX; i++)
         if (tunnels->list[i]->is_ready && !set_up(tunnels, tunnels->list[i], NULL) &&
             json_get(tunnels->list[i]->way, "shared_socket"))
             tunnels->list[i]->expected_ms = clock_monotonic_ms();
     if (tunnels->is_serving)
         eventfd_write(tunnels->waker, 1);
-    pthread_mutex_unlock(&tunnels->lock);
 }
 
 static int choose(struct http_router *router, const char *address, enum http_manner manner, char **proxy,
                   memories_error **error)
 {
     struct tunnels *tunnels = tunnels_of(router);
-    pthread_mutex_lock(&tunnels->lock);
+    LOCK_SCOPE(&tunnels->lock);
     struct tunnel *tunnel = find_tunnel(tunnels, address);
     int failed = tunnel ? set_up(tunnels, tunnel, error) : 0;
     if (!failed && tunnel && has_command(tunnel)) {
@@ -90,21 +89,19 @@ static int choose(struct http_router *router, const char *address, enum http_man
         if ((tunnel->is_wanted = link_may_start(&tunnel->link)))
             eventfd_write(tunnels->waker, 1);
     }
-    pthread_mutex_unlock(&tunnels->lock);
     return failed;
 }
 
 static void await(struct http_router *router, const char *address, const atomic_int *cancel)
 {
     struct tunnels *tunnels = tunnels_of(router);
-    pthread_mutex_lock(&tunnels->lock);
+    LOCK_SCOPE(&tunnels->lock);
     const struct tunnel *tunnel = find_tunnel(tunnels, address);
     while (((tunnel->is_wanted && tunnel_is_likely_up(tunnel)) || tunnel_is_logging_in(tunnel)) &&
            !(cancel && atomic_load(cancel))) {
         struct timespec until = condition_deadline(CANCEL_LOOK_MS);
         pthread_cond_timedwait(&tunnels->settled, &tunnels->lock, &until);
     }
-    pthread_mutex_unlock(&tunnels->lock);
 }
 
 static const char *problem_of(const struct link *link)
@@ -115,27 +112,23 @@ static const char *problem_of(const struct link *link)
 static char *explain(struct http_router *router, const char *address, int port)
 {
     struct tunnels *tunnels = tunnels_of(router);
-    pthread_mutex_lock(&tunnels->lock);
+    LOCK_SCOPE(&tunnels->lock);
     struct tunnel *tunnel = find_tunnel(tunnels, address);
     const char *reason = problem_of(&tunnel->link);
     tunnel->has_failed = reason;
     if (!reason && port)
         reason = json_get_string(tunnel->refusals, port_text(port).digits);
-    char *copy = reason ? strdup(reason) : NULL;
-    pthread_mutex_unlock(&tunnels->lock);
-    return copy;
+    return reason ? strdup(reason) : NULL;
 }
 
 char *tunnels_problem(struct tunnels *tunnels, const char *address)
 {
     if (!tunnels)
         return NULL;
-    pthread_mutex_lock(&tunnels->lock);
+    LOCK_SCOPE(&tunnels->lock);
     const struct tunnel *tunnel = find_tunnel(tunnels, address);
     const char *problem = tunnel && tunnel->has_failed ? problem_of(&tunnel->link) : NULL;
-    char *copy = problem ? strdup(problem) : NULL;
-    pthread_mutex_unlock(&tunnels->lock);
-    return copy;
+    return problem ? strdup(problem) : NULL;
 }
 
 struct http_router *tunnels_router(struct tunnels *tunnels)
@@ -206,10 +199,9 @@ int tunnels_learn(struct tunnels *tunnels, json_object *nodes, json_object *redi
 
 void tunnels_forget_commands(struct tunnels *tunnels)
 {
-    pthread_mutex_lock(&tunnels->lock);
+    LOCK_SCOPE(&tunnels->lock);
     for (size_t i = 0; i < tunnels->count; i++)
         json_object_put(STEAL(tunnels->list[i]->way));
-    pthread_mutex_unlock(&tunnels->lock);
 }
 
 /* ---- The whole ---- */

@@ -42,10 +42,9 @@ static const struct plugin *plugin;
 static void ask(struct memories_call *call, const struct message *question, struct message *answer)
 {
     struct served_call *served = call->environment->user_data;
-    pthread_mutex_lock(&served->lock);
+    LOCK_SCOPE(&served->lock);
     if (channel_send(served->fd, question) || channel_receive(served->fd, answer))
         _exit(1);
-    pthread_mutex_unlock(&served->lock);
 }
 
 static int64_t ask_number(struct memories_call *call, const struct message *question)

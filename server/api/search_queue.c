@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/service/http/service.h"
@@ -110,17 +111,14 @@ int search_queue_enter(struct search_queue *queue, const char *space, struct que
 
 void search_queue_leave(struct search_queue *queue, struct queued_search *search)
 {
-    pthread_mutex_lock(&queue->lock);
+    LOCK_SCOPE(&queue->lock);
     TAILQ_REMOVE(&queue->running, search, link);
     queue->figures.running--;
     admit(queue);
-    pthread_mutex_unlock(&queue->lock);
 }
 
 struct queue_figures search_queue_figures(struct search_queue *queue)
 {
-    pthread_mutex_lock(&queue->lock);
-    struct queue_figures figures = queue->figures;
-    pthread_mutex_unlock(&queue->lock);
-    return figures;
+    LOCK_SCOPE(&queue->lock);
+    return queue->figures;
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "server/embedding/filler.h"
@@ -45,10 +46,9 @@ static void pause_until(struct embedder *embedder, int64_t until_ms)
     if (left_ms <= 0)
         return;
     struct timespec deadline = condition_deadline(left_ms);
-    pthread_mutex_lock(&embedder->mutex);
+    LOCK_SCOPE(&embedder->mutex);
     while (!embedder->is_stopping && !pthread_cond_timedwait(&embedder->stopped, &embedder->mutex, &deadline))
         continue;
-    pthread_mutex_unlock(&embedder->mutex);
 }
 
 static void change_model(struct embedder *embedder, const struct model *model)
@@ -61,10 +61,9 @@ static void change_model(struct embedder *embedder, const struct model *model)
     embedder->filler = (struct filler){ embedder->store, embedder->log, embedder->relay, .model = *model };
     embedder->step_ms = 0;
     embedder->is_filler_failing = false;
-    pthread_mutex_lock(&embedder->mutex);
+    LOCK_SCOPE(&embedder->mutex);
     embedder->model = *model;
     embedder->query_failure.status = 0;
-    pthread_mutex_unlock(&embedder->mutex);
 }
 
 /* While the worker is away, which the relay reports, its last model stands. */
@@ -154,10 +153,9 @@ void embedder_interrupt(struct embedder *embedder)
 {
     if (!embedder)
         return;
-    pthread_mutex_lock(&embedder->mutex);
+    LOCK_SCOPE(&embedder->mutex);
     embedder->is_stopping = true;
     pthread_cond_signal(&embedder->stopped);
-    pthread_mutex_unlock(&embedder->mutex);
 }
 
 void embedder_close(struct embedder *embedder)
@@ -174,23 +172,20 @@ static struct model present_model(struct embedder *embedder)
 {
     if (!embedder)
         return (struct model){ 0 };
-    pthread_mutex_lock(&embedder->mutex);
-    struct model model = embedder->model;
-    pthread_mutex_unlock(&embedder->mutex);
-    return model;
+    LOCK_SCOPE(&embedder->mutex);
+    return embedder->model;
 }
 
 /* After a failure one query in each pause finds out whether it lasts, and the others get that failure. */
 static int admit_query(struct embedder *embedder, struct problem *problem)
 {
     int64_t now_ms = clock_monotonic_ms();
-    pthread_mutex_lock(&embedder->mutex);
+    LOCK_SCOPE(&embedder->mutex);
     int status = now_ms < embedder->query_ms ? embedder->query_failure.status : 0;
     if (status)
         *problem = embedder->query_failure;
     else if (embedder->query_failure.status)
         embedder->query_ms = now_ms + QUERY_PAUSE_MS;
-    pthread_mutex_unlock(&embedder->mutex);
     return status;
 }
 
@@ -199,13 +194,12 @@ static void record_query(struct embedder *embedder, int status, const struct pro
 {
     bool is_failure = status && status != 400 && status != 413 && status != 422;
     int64_t asked_ms = retry_after_s * 1000;
-    pthread_mutex_lock(&embedder->mutex);
+    LOCK_SCOPE(&embedder->mutex);
     embedder->query_failure.status = 0;
     if (is_failure) /* the endpoint's own words may quote the query, which is not for other clients */
         problem_set(&embedder->query_failure, status, "model_failing", "it has failed a moment ago (%s)",
                     problem->code);
     embedder->query_ms = clock_monotonic_ms() + (asked_ms > QUERY_PAUSE_MS ? asked_ms : QUERY_PAUSE_MS);
-    pthread_mutex_unlock(&embedder->mutex);
 }
 
 int embedder_complete_query(struct embedder *embedder, struct query *query, struct arena *arena,

@@ -1,5 +1,6 @@
 /* index.c - opens and closes the index, notes the store's changes, and lets searches in; see index.h */
 #include "common/base/array.h"
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "server/index/manifest.h"
@@ -84,13 +85,12 @@ static void observe(const struct commit *commit, void *context)
 {
     struct index *index = context;
     int64_t now_ms = clock_monotonic_ms();
-    pthread_mutex_lock(&index->lock);
+    LOCK_SCOPE(&index->lock);
     index->generation = commit->generation;
     if (commit->is_reset)
         note_reset(index, now_ms);
     for (size_t i = 0; i < commit->count; i++)
         note_effect(index, &commit->effects[i], now_ms);
-    pthread_mutex_unlock(&index->lock);
 }
 
 /* ---- Opening, before any other thread knows the index ---- */
@@ -239,11 +239,9 @@ bool index_is_behind(struct index *index, const char *name)
     if (reader_borrow(index->factory.store, &reader, &(struct problem){ 0 }))
         return false;
     size_t number = (size_t)rows_find_space(&reader->database, name);
-    pthread_mutex_lock(&index->lock);
+    LOCK_SCOPE(&index->lock);
     const struct space *space = number < index->count ? index->spaces[number] : NULL;
-    bool is_behind =
-        space && space->is_tended &&
-        (space->is_building || !space->journal.is_kept || space->journal.count >= index->factory.settings.batch_notes);
-    pthread_mutex_unlock(&index->lock);
-    return is_behind;
+    return space && space->is_tended &&
+           (space->is_building || !space->journal.is_kept ||
+            space->journal.count >= index->factory.settings.batch_notes);
 }

@@ -67,10 +67,8 @@ bool saving_flush(struct index *index, struct space *space)
 /* With `drafting`, or alone: the generation at which the space has just the notes of its snapshot. */
 static int64_t exact_generation(struct index *index, const struct space *space)
 {
-    pthread_mutex_lock(&index->lock);
-    int64_t generation = journal_is_clean(&space->journal, NEVER) ? index->generation : NO_GENERATION;
-    pthread_mutex_unlock(&index->lock);
-    return generation;
+    LOCK_SCOPE(&index->lock);
+    return journal_is_clean(&space->journal, NEVER) ? index->generation : NO_GENERATION;
 }
 
 static bool sync_new_files(int directory, const struct snapshot *snapshot, bool are_kept_synced)
@@ -133,12 +131,9 @@ bool saving_save(struct index *index, struct space *space)
 
 static bool is_nearly_indexed(struct index *index, const struct space *space)
 {
-    pthread_mutex_lock(&index->lock);
-    bool is_near = space->journal.is_kept &&
-                   space->journal.count <= BRIEF_BATCHES_MAX * index->factory.settings.batch_notes &&
-                   clock_monotonic_ms() >= space->disordered_until_ms;
-    pthread_mutex_unlock(&index->lock);
-    return is_near;
+    LOCK_SCOPE(&index->lock);
+    return space->journal.is_kept && space->journal.count <= BRIEF_BATCHES_MAX * index->factory.settings.batch_notes &&
+           clock_monotonic_ms() >= space->disordered_until_ms;
 }
 
 /* A manifest that is still true gets the last generation, which spares the next start a comparison. A failure costs

@@ -35,7 +35,7 @@ void space_replace(struct index *index, struct space *space, struct snapshot *dr
     bool needs_upkeep = saving_is_worthwhile(index, draft);
     int64_t soon_ms = clock_monotonic_ms() + index->factory.settings.quiet_ms;
     AUTO_SNAPSHOT struct snapshot *former = space->snapshot;
-    pthread_mutex_lock(&index->lock);
+    LOCK_SCOPE(&index->lock);
     space->snapshot = snapshot_hold(draft);
     for (size_t i = 0; outdated && i < outdated->count; i++)
         journal_add(&space->journal, outdated->items[i], 0);
@@ -45,14 +45,12 @@ void space_replace(struct index *index, struct space *space, struct snapshot *dr
         if (!journal_is_clean(&space->journal, NEVER))
             threads_schedule(index, space, DUTY_CATCH_UP, soon_ms);
     }
-    pthread_mutex_unlock(&index->lock);
 }
 
 static void give_up_journal(struct index *index, struct space *space)
 {
-    pthread_mutex_lock(&index->lock);
+    LOCK_SCOPE(&index->lock);
     journal_give_up(&space->journal);
-    pthread_mutex_unlock(&index->lock);
 }
 
 static void report_loss(const char *how)
@@ -114,14 +112,13 @@ static int follow_reset(struct index *index, struct space *space, struct problem
 /* Returns whether it was not kept so far. From now on it has all that a reader which is borrowed later doesn't see. */
 static bool begin_journal(struct index *index, struct space *space)
 {
-    pthread_mutex_lock(&index->lock);
+    LOCK_SCOPE(&index->lock);
     bool is_new = !space->journal.is_kept;
     if (is_new) {
         space->journal = (struct journal){ .is_kept = true };
         space->is_building = true;
         space->generation = NEVER;
     }
-    pthread_mutex_unlock(&index->lock);
     return is_new;
 }
 
@@ -162,14 +159,13 @@ static int refresh_space(struct index *index, struct space *space, struct refres
     if (count)
         space_replace(index, space, refresh->draft, NULL);
 
-    pthread_mutex_lock(&index->lock);
+    LOCK_SCOPE(&index->lock);
     if (space->generation == NEVER)
         space->generation = refresh->reader->state.generation;
     if (count >= index->factory.settings.batch_notes / 2) { /* as in each commit of an import */
         space->loading_until_ms = clock_monotonic_ms() + index->factory.settings.quiet_ms;
         threads_schedule(index, space, DUTY_UPKEEP, clock_monotonic_ms());
     }
-    pthread_mutex_unlock(&index->lock);
     return 0;
 }
 
@@ -194,21 +190,17 @@ static int run_round(struct index *index, struct space *space, bool is_pinned, s
 int space_catch_up(struct index *index, struct space *space, struct visit *visit, struct problem *problem)
 {
     int status, rounds = 0;
-    pthread_mutex_lock(&space->drafting);
+    LOCK_SCOPE(&space->drafting);
     do
         status = run_round(index, space, rounds++ >= LOOSE_ROUNDS_MAX, visit, problem);
     while (!status && (visit ? !visit->snapshot : snapshot_is_damaged(space->snapshot)));
-    pthread_mutex_unlock(&space->drafting);
     return status;
 }
 
 static bool has_brief_journal(struct index *index, const struct space *space)
 {
-    pthread_mutex_lock(&index->lock);
-    bool is_brief =
-        space->journal.is_kept && space->journal.count <= BRIEF_BATCHES_MAX * index->factory.settings.batch_notes;
-    pthread_mutex_unlock(&index->lock);
-    return is_brief;
+    LOCK_SCOPE(&index->lock);
+    return space->journal.is_kept && space->journal.count <= BRIEF_BATCHES_MAX * index->factory.settings.batch_notes;
 }
 
 int64_t space_catch_up_briefly(struct index *index, struct space *space)

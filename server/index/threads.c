@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <sys/resource.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "server/index/private.h"
@@ -131,9 +132,8 @@ static bool awaits(const struct index *index, const struct space *space, enum du
 size_t index_pending(struct index *index)
 {
     size_t count = 0;
-    pthread_mutex_lock(&index->lock);
+    LOCK_SCOPE(&index->lock);
     for (const struct space *space = index->first_tended; space; space = space->next_tended)
         count += space->is_unsettled || awaits(index, space, DUTY_CATCH_UP) || awaits(index, space, DUTY_BUILD);
-    pthread_mutex_unlock(&index->lock);
     return count;
 }

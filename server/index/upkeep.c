@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "server/index/merge.h"
 #include "server/index/policy.h"
@@ -239,12 +240,11 @@ static void settle(const struct upkeep *upkeep)
     upkeep->space->rest_until_ms = 0;
     if (upkeep->loading_until_ms)
         malloc_trim(0); /* a load has needed many times the heap of an index at rest */
-    pthread_mutex_lock(&upkeep->index->lock);
+    LOCK_SCOPE(&upkeep->index->lock);
     if (upkeep->space->snapshot == upkeep->snapshot) {
         upkeep->space->is_unsettled = false;
         upkeep->space->loading_until_ms = 0;
     }
-    pthread_mutex_unlock(&upkeep->index->lock);
 }
 
 int64_t upkeep_step(struct index *index, struct space *space)

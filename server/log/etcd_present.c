@@ -90,7 +90,7 @@ static void ask_for_all(struct etcd *etcd, int64_t deadline_ms)
 static int share_question(struct etcd *etcd, int64_t deadline_ms, struct etcd_present *present, struct problem *problem)
 {
     struct etcd_questions *questions = &etcd->questions;
-    pthread_mutex_lock(&questions->mutex);
+    LOCK_SCOPE(&questions->mutex);
     uint64_t mine = questions->begun + 1;
     for (int64_t left_ms; questions->ended < mine && (left_ms = deadline_ms - clock_monotonic_ms()) > 0;) {
         struct timespec deadline = condition_deadline(left_ms);
@@ -105,7 +105,6 @@ static int share_question(struct etcd *etcd, int64_t deadline_ms, struct etcd_pr
         status = problem_set(problem, 503, "unavailable", "got no reply from etcd in time");
     else if (status)
         *problem = questions->problem;
-    pthread_mutex_unlock(&questions->mutex);
     return status;
 }
 

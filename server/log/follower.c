@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 
@@ -144,18 +145,15 @@ void follower_stop(struct follower *follower)
 
 struct checkpoint follower_reached(struct follower *follower)
 {
-    pthread_mutex_lock(&follower->mutex);
-    struct checkpoint reached = follower->reached;
-    pthread_mutex_unlock(&follower->mutex);
-    return reached;
+    LOCK_SCOPE(&follower->mutex);
+    return follower->reached;
 }
 
 void follower_advance(struct follower *follower, const struct checkpoint *reached)
 {
-    pthread_mutex_lock(&follower->mutex);
+    LOCK_SCOPE(&follower->mutex);
     follower->reached = *reached;
     pthread_cond_broadcast(&follower->changed);
-    pthread_mutex_unlock(&follower->mutex);
 }
 
 int follower_check_copy(struct follower *follower, struct problem *problem)
@@ -184,7 +182,7 @@ int follower_end_load(struct follower *follower, const struct checkpoint *reache
 
 void follower_is_in_touch(struct follower *follower, int64_t latest)
 {
-    pthread_mutex_lock(&follower->mutex);
+    LOCK_SCOPE(&follower->mutex);
     if (follower->failing_since_ms)
         fprintf(stderr, "memories-server: following %s again\n", follower->name);
     follower->is_in_touch = true;
@@ -192,7 +190,6 @@ void follower_is_in_touch(struct follower *follower, int64_t latest)
     follower->failing_since_ms = 0;
     follower->latest = latest;
     pthread_cond_broadcast(&follower->changed);
-    pthread_mutex_unlock(&follower->mutex);
 }
 
 /* With the mutex. Returns 0 if nothing is amiss. */
@@ -219,10 +216,8 @@ static int explain(const struct follower *follower, struct problem *problem)
 
 int follower_check_attached(struct follower *follower, struct problem *problem)
 {
-    pthread_mutex_lock(&follower->mutex);
-    int status = follower->is_detached ? explain(follower, problem) : 0;
-    pthread_mutex_unlock(&follower->mutex);
-    return status;
+    LOCK_SCOPE(&follower->mutex);
+    return follower->is_detached ? explain(follower, problem) : 0;
 }
 
 struct log_figures follower_figures(struct log *log)
@@ -255,36 +250,32 @@ static bool has_met(const struct follower *follower, const struct goal *goal)
 
 int follower_await(struct follower *follower, const struct goal *goal, int64_t deadline_ms, struct problem *problem)
 {
-    pthread_mutex_lock(&follower->mutex);
+    LOCK_SCOPE(&follower->mutex);
     while (!has_met(follower, goal) && wait_for_change(follower, patient_until_ms(follower, deadline_ms)))
         continue;
     int status = 0;
     if (!has_met(follower, goal) && !(status = explain(follower, problem)))
         status = log_is_behind(goal->checkpoint.revision, follower->reached.revision, problem);
-    pthread_mutex_unlock(&follower->mutex);
     return status;
 }
 
 bool follower_pause(struct follower *follower, int64_t deadline_ms)
 {
-    pthread_mutex_lock(&follower->mutex);
+    LOCK_SCOPE(&follower->mutex);
     int64_t until_ms = clock_monotonic_ms() + 2 * PAUSE_MIN_MS;
-    bool goes_on = until_ms < patient_until_ms(follower, deadline_ms) && wait_for_change(follower, until_ms);
-    pthread_mutex_unlock(&follower->mutex);
-    return goes_on;
+    return until_ms < patient_until_ms(follower, deadline_ms) && wait_for_change(follower, until_ms);
 }
 
 /* Once the log has been away for the whole time of holding, no request waits any more. */
 bool follower_hold(struct log *log, int64_t began_ms)
 {
     struct follower *follower = (struct follower *)log;
-    pthread_mutex_lock(&follower->mutex);
+    LOCK_SCOPE(&follower->mutex);
     int64_t failing_ms = follower->failing_since_ms, now_ms = clock_monotonic_ms();
     int64_t since_ms = failing_ms && failing_ms < began_ms ? failing_ms : began_ms;
     bool goes_on = now_ms - since_ms < log->hold_ms && follower->held < HELD_MAX;
     follower->held++;
     goes_on = goes_on && wait_for_change(follower, now_ms + 2 * PAUSE_MIN_MS);
     follower->held--;
-    pthread_mutex_unlock(&follower->mutex);
     return goes_on;
 }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <sys/param.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/condition.h"
 #include "server/store/private.h"
 #include "server/store/rows.h"
@@ -18,25 +19,22 @@ static bool pause_for(struct store *store, int64_t ms)
 {
     struct checker *checker = &store->checker;
     struct timespec deadline = condition_deadline(ms);
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     while (!checker->must_stop && !pthread_cond_timedwait(&checker->changed, &store->lock, &deadline))
         continue;
-    bool goes_on = !checker->must_stop;
-    pthread_mutex_unlock(&store->lock);
-    return goes_on;
+    return !checker->must_stop;
 }
 
 /* False if the check must not begin, or was broken off. */
 static bool set_reading(struct store *store, sqlite3 *connection)
 {
     struct checker *checker = &store->checker;
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     bool goes_on = !checker->must_stop && !checker->is_interrupted;
     checker->is_interrupted = false;
     checker->reading = goes_on ? connection : NULL;
     store->writer.room.has_long_reader = checker->reading;
     pthread_cond_broadcast(&checker->changed);
-    pthread_mutex_unlock(&store->lock);
     return goes_on;
 }
 
@@ -92,14 +90,13 @@ int checker_start(struct store *store)
 void checker_postpone(struct store *store)
 {
     struct checker *checker = &store->checker;
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     while (checker->reading) { /* SQLite forgets an interruption that comes between two statements */
         struct timespec deadline = condition_deadline(INTERRUPT_PAUSE_MS);
         checker->is_interrupted = true;
         sqlite3_interrupt(checker->reading);
         pthread_cond_timedwait(&checker->changed, &store->lock, &deadline);
     }
-    pthread_mutex_unlock(&store->lock);
 }
 
 void checker_stop(struct store *store)

@@ -1,6 +1,7 @@
 /* readers.c - lends connections for reading, see inside.h */
 #include <inttypes.h>
 
+#include "common/base/cleanup.h"
 #include "server/store/private.h"
 #include "server/store/rows.h"
 
@@ -30,19 +31,17 @@ static struct reader_slot *take_slot(struct store *store)
 static void give_back(struct reader *reader)
 {
     struct store *store = reader->store;
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     ((struct reader_slot *)reader)->is_lent = false;
     pthread_cond_signal(&store->reader_returned);
-    pthread_mutex_unlock(&store->lock);
 }
 
 /* SQLite shows a commit a moment before the observer is told of it. */
 static void await_observer(struct store *store, int64_t generation)
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     while (store->is_committing && store->state.generation < generation)
         pthread_cond_wait(&store->committed, &store->lock);
-    pthread_mutex_unlock(&store->lock);
 }
 
 void store_refuse_reads_while_loading(struct store *store)

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "server/store/history.h"
@@ -110,17 +111,14 @@ void store_close(struct store *store)
 
 struct checkpoint store_checkpoint(struct store *store)
 {
-    pthread_mutex_lock(&store->lock);
-    struct checkpoint checkpoint = store->state.checkpoint;
-    pthread_mutex_unlock(&store->lock);
-    return checkpoint;
+    LOCK_SCOPE(&store->lock);
+    return store->state.checkpoint;
 }
 
 const char *store_lineage(struct store *store, char lineage[HISTORY_BYTES])
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     memcpy(lineage, store->state.lineage, HISTORY_BYTES);
-    pthread_mutex_unlock(&store->lock);
     return lineage;
 }
 
@@ -148,10 +146,8 @@ int store_compare_stamps(struct store *store, int64_t stamped_revision, struct p
 
 int64_t store_mark(struct store *store)
 {
-    pthread_mutex_lock(&store->lock);
-    int64_t mark = store->state.last_number;
-    pthread_mutex_unlock(&store->lock);
-    return mark;
+    LOCK_SCOPE(&store->lock);
+    return store->state.last_number;
 }
 
 void store_set_forked(struct store *store, bool is_forked)
@@ -194,31 +190,27 @@ int store_check_progress(struct store *store, int64_t limit_ms, struct problem *
 bool store_await(struct store *store, int64_t revision, int64_t timeout_ms)
 {
     struct timespec deadline = condition_deadline(timeout_ms > 0 ? timeout_ms : 0);
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     while (store->state.checkpoint.revision < revision && !store->is_interrupted)
         if (pthread_cond_timedwait(&store->committed, &store->lock, &deadline))
             break;
-    bool is_reached = store->state.checkpoint.revision >= revision;
-    pthread_mutex_unlock(&store->lock);
-    return is_reached;
+    return store->state.checkpoint.revision >= revision;
 }
 
 void store_interrupt(struct store *store)
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     store->is_interrupted = true;
     pthread_cond_broadcast(&store->committed);
-    pthread_mutex_unlock(&store->lock);
 }
 
 void store_observe(struct store *store, commit_observer *observe, void *context)
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     while (store->is_committing)
         pthread_cond_wait(&store->committed, &store->lock);
     store->observe = observe;
     store->observer = context;
-    pthread_mutex_unlock(&store->lock);
 }
 
 struct store_figures store_figures(struct store *store)

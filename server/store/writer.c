@@ -176,7 +176,7 @@ static void *serve(void *context)
 {
     struct store *store = context;
     const struct writer *writer = &store->writer;
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     while (store->first_job || !store->is_closing) {
         int64_t now_ms = clock_monotonic_ms(), wipe_in_ms = writer->wipe_at_ms - now_ms;
         bool must_wipe = writer->wipe_at_ms && wipe_in_ms <= 0;
@@ -192,7 +192,6 @@ static void *serve(void *context)
             pthread_cond_wait(&store->job_added, &store->lock);
         }
     }
-    pthread_mutex_unlock(&store->lock);
     return NULL;
 }
 

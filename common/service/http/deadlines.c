@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <sys/socket.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 
 #define NEVER INT64_MAX
@@ -21,11 +22,10 @@ struct client *deadlines_add(struct deadlines *deadlines, int fd)
         return NULL;
     client->fd = fd;
     atomic_init(&client->deadline_ms, NEVER);
-    pthread_mutex_lock(&deadlines->lock);
+    LOCK_SCOPE(&deadlines->lock);
     client->previous = deadlines->clients.previous;
     client->next = &deadlines->clients;
     client->previous->next = client->next->previous = client;
-    pthread_mutex_unlock(&deadlines->lock);
     return client;
 }
 
@@ -51,7 +51,7 @@ void client_excuse(struct client *client)
 int64_t deadlines_enforce(struct deadlines *deadlines, int64_t pause_ms)
 {
     int64_t now_ms = clock_monotonic_ms();
-    pthread_mutex_lock(&deadlines->lock);
+    LOCK_SCOPE(&deadlines->lock);
     for (struct client *client = deadlines->clients.next; client != &deadlines->clients; client = client->next) {
         int64_t left_ms = client->deadline_ms - now_ms;
         if (left_ms <= 0)
@@ -59,6 +59,5 @@ int64_t deadlines_enforce(struct deadlines *deadlines, int64_t pause_ms)
         else if (left_ms < pause_ms)
             pause_ms = left_ms;
     }
-    pthread_mutex_unlock(&deadlines->lock);
     return pause_ms;
 }

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "common/base/cleanup.h"
+
 const int64_t tally_limits_us[TALLY_BUCKETS - 1] = {
     250, 1000, 2500, 5000, 10000, 25000, 100000, 250000, 1000000, 5000000, 30000000,
 };
@@ -31,22 +33,20 @@ void tally_add(struct tally *tally, const struct route *route, int status, int64
     size_t bucket = 0;
     while (bucket < TALLY_BUCKETS - 1 && time_us > tally_limits_us[bucket])
         bucket++;
-    pthread_mutex_lock(&tally->lock);
+    LOCK_SCOPE(&tally->lock);
     struct tally_row *row = ensure_row(tally, route, status);
     if (row) {
         row->buckets[bucket]++;
         row->total_us += (uint64_t)time_us;
     }
-    pthread_mutex_unlock(&tally->lock);
 }
 
 const struct tally_row *tally_read(struct tally *tally, struct arena *arena, size_t *count)
 {
-    pthread_mutex_lock(&tally->lock);
+    LOCK_SCOPE(&tally->lock);
     *count = tally->count;
     struct tally_row *rows = arena_take(arena, *count, sizeof *rows);
     if (rows)
         memcpy(rows, tally->rows, *count * sizeof *rows);
-    pthread_mutex_unlock(&tally->lock);
     return rows;
 }

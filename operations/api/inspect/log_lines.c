@@ -161,15 +161,13 @@ static bool has_only_time(const struct sender *sender)
 static int take(struct sender *sender, const char *node, const char *bytes, size_t count)
 {
     struct reader *reader = sender->reader;
-    pthread_mutex_lock(&reader->lock);
+    LOCK_SCOPE(&reader->lock);
     char *log = has_only_time(sender) ? NULL : log_header_name(bytes, count);
     if (log || !sender->node || strcmp(sender->node, node) != 0)
         turn_to(reader, sender, node, log);
     if (!log)
         take_text(reader, sender, bytes, count);
-    int stopped = reader->stopped;
-    pthread_mutex_unlock(&reader->lock);
-    return stopped;
+    return reader->stopped;
 }
 
 /* An empty piece means that all following lines are new. */
@@ -178,15 +176,13 @@ static int on_nodes(const char *node, const char *bytes, size_t count, void *use
     struct reader *reader = user_data;
     if (count && take(&reader->provider, node, bytes, count))
         return 1;
-    pthread_mutex_lock(&reader->lock);
+    LOCK_SCOPE(&reader->lock);
     bool was_live = is_live(reader);
     reader->provider.is_new = reader->provider.is_new || !count;
     /* if there are services, new lines are sent after these were asked */
     if (is_live(reader) && (!was_live || !service_logs_has(reader->session)))
         hand_out(reader, INT64_MAX);
-    int stopped = reader->stopped;
-    pthread_mutex_unlock(&reader->lock);
-    return stopped;
+    return reader->stopped;
 }
 
 static int on_services(const char *node, const char *bytes, size_t count, void *user_data)
@@ -201,13 +197,12 @@ static int on_services(const char *node, const char *bytes, size_t count, void *
 static void end_round(void *user_data, int64_t began_ms)
 {
     struct reader *reader = user_data;
-    pthread_mutex_lock(&reader->lock);
+    LOCK_SCOPE(&reader->lock);
     bool was_live = is_live(reader);
     reader->topology.is_new = true;
     if (is_live(reader))
         hand_out(reader, !was_live ? INT64_MAX : reader->due_ms > began_ms ? reader->due_ms : began_ms);
     reader->due_ms = reader->latest_ms;
-    pthread_mutex_unlock(&reader->lock);
 }
 
 static void *follow_services(void *argument)

@@ -72,7 +72,7 @@ static int send(struct listener *listener, const char *node, const char *bytes, 
 static int on_nodes(const char *node, const char *bytes, size_t count, void *user_data)
 {
     struct listener *listener = user_data;
-    pthread_mutex_lock(&listener->lock);
+    LOCK_SCOPE(&listener->lock);
     if (is_header(bytes, count) && count < sizeof listener->header && strlen(node) < sizeof listener->node) {
         memcpy(listener->header, bytes, count);
         listener->header[count] = '\0';
@@ -82,22 +82,18 @@ static int on_nodes(const char *node, const char *bytes, size_t count, void *use
     }
     listener->is_interrupted = false;
     listener->is_midway = count && bytes[count - 1] != '\n';
-    int stopped = send(listener, node, bytes, count);
-    pthread_mutex_unlock(&listener->lock);
-    return stopped;
+    return send(listener, node, bytes, count);
 }
 
 static int on_services(const char *node, const char *bytes, size_t count, void *user_data)
 {
     struct listener *listener = user_data;
-    pthread_mutex_lock(&listener->lock);
+    LOCK_SCOPE(&listener->lock);
     if (listener->is_midway)
         send(listener, listener->node, "\n", 1);
     listener->is_midway = false;
     listener->is_interrupted = true;
-    int stopped = send(listener, node, bytes, count);
-    pthread_mutex_unlock(&listener->lock);
-    return stopped;
+    return send(listener, node, bytes, count);
 }
 
 /* ---- Both ---- */

@@ -111,10 +111,9 @@ struct fault {
 /* Loses the answers of a plugin after it has done its work. */
 static void lose_answers(struct memories_call *call)
 {
-    pthread_mutex_lock(&call->lock);
+    LOCK_SCOPE(&call->lock);
     for (size_t i = 0; i < call->count; i++)
         operation_answer_clear(&call->answers[i]);
-    pthread_mutex_unlock(&call->lock);
 }
 
 static int32_t fail_call(const struct fault_request *request, struct memories_call *call)

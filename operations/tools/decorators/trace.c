@@ -47,18 +47,15 @@ static bool is_named_like_a_secret(const char *name)
 
 static bool holds_a_secret(const char *text)
 {
-    pthread_mutex_lock(&lock);
-    bool holds = strstr(text, "PRIVATE KEY-----") || mask_finds(known_secrets, text);
-    pthread_mutex_unlock(&lock);
-    return holds;
+    LOCK_SCOPE(&lock);
+    return strstr(text, "PRIVATE KEY-----") || mask_finds(known_secrets, text);
 }
 
 /* Shorter texts are left out, because they would be found in many other texts. */
 static void remember_secret(const char *text, size_t bytes_min)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     mask_add(known_secrets = known_secrets ? known_secrets : json_object_new_array(), text, bytes_min);
-    pthread_mutex_unlock(&lock);
 }
 
 /* A reference ("secret:node/node1/key") is not a secret. */
@@ -173,10 +170,9 @@ static void write_line(const struct trace *trace, json_object *line)
 {
     AUTO_FREE char *text = json_text(line);
     AUTO_FREE char *whole = text ? text_format("%s\n", text) : NULL;
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     if (whole)
         write_all(trace->fd, whole, strlen(whole)); /* if the trace can't be written, the work goes on without it */
-    pthread_mutex_unlock(&lock);
 }
 
 /* The members that every line begins with. */

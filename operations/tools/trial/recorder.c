@@ -160,14 +160,13 @@ static void on_return(struct http_observer *observer, const struct memories_call
 {
     struct recorder *recorder = (struct recorder *)observer;
     void **opened = code ? NULL : call->invocation->opened;
-    pthread_mutex_lock(&recorder->lock);
+    LOCK_SCOPE(&recorder->lock);
     int64_t index = opened ? note_slot(recorder, call, clock_monotonic_ms()) : index_of(recorder, call);
     json_object_object_del(recorder->indexes, key_of(call).text);
     if (index >= 0)
         note_outcome(recorder, json_at(recorder->slots, (size_t)index), call, code);
     if (opened)
         json_set_int(recorder->indexes, key_of(*opened).text, index);
-    pthread_mutex_unlock(&recorder->lock);
 }
 
 /* ---- Calls to the cloud ---- */
@@ -192,14 +191,13 @@ static void on_exchange(struct http_observer *observer, const struct memories_ca
     int64_t took_ms = clock_monotonic_ms() - began_ms;
     if (request->identity || request->unix_socket) /* to a node */
         return;
-    pthread_mutex_lock(&recorder->lock);
+    LOCK_SCOPE(&recorder->lock);
     json_object *entry = json_object_new_object();
     if (json_set_int(entry, "at_ms", began_ms - recorder->began_ms) || json_set_int(entry, "ms", took_ms) ||
         json_set_int(entry, "slot", note_slot(recorder, call, began_ms)) ||
         exchange_describe(entry, recorder->anonymous, request, response) || keep_call(recorder, entry))
         recorder->omitted++;
     json_object_put(entry);
-    pthread_mutex_unlock(&recorder->lock);
 }
 
 /* ---- The recorder ---- */

@@ -7,6 +7,7 @@
 
 #include <memories/version.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/bucket/bucket.h"
 #include "plugins/common/cloud/enter.h"
@@ -106,50 +107,42 @@ static int32_t open_instance(struct memories_call *call, const char *request, vo
 
 void aws_note_region(struct aws *aws, const char *region)
 {
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     if (!aws->region)
         aws->region = strdup(region); /* without memory for it the next one is noted */
-    pthread_mutex_unlock(&aws->cloud.lock);
 }
 
 const char *aws_noted_region(struct aws *aws, struct memories_call *call)
 {
-    pthread_mutex_lock(&aws->cloud.lock);
-    const char *region = plugin_copy(call, aws->region);
-    pthread_mutex_unlock(&aws->cloud.lock);
-    return region;
+    LOCK_SCOPE(&aws->cloud.lock);
+    return plugin_copy(call, aws->region);
 }
 
 void aws_note_start(struct aws *aws, struct memories_call *call, const char *id)
 {
     int64_t now_ms = plugin_host->monotonic_ms(call);
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     json_set_int(aws->started, id, now_ms); /* when memory runs out, the request may be repeated */
-    pthread_mutex_unlock(&aws->cloud.lock);
 }
 
 int64_t aws_start_age_ms(struct aws *aws, struct memories_call *call, const char *id)
 {
     int64_t now_ms = plugin_host->monotonic_ms(call);
-    pthread_mutex_lock(&aws->cloud.lock);
-    int64_t age_ms = now_ms - json_get_int(aws->started, id, now_ms + 1);
-    pthread_mutex_unlock(&aws->cloud.lock);
-    return age_ms;
+    LOCK_SCOPE(&aws->cloud.lock);
+    return now_ms - json_get_int(aws->started, id, now_ms + 1);
 }
 
 void aws_forget_start(struct aws *aws, const char *id)
 {
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     json_object_object_del(aws->started, id);
-    pthread_mutex_unlock(&aws->cloud.lock);
 }
 
 void aws_note_account(struct aws *aws, const char *account)
 {
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     free(aws->account);
     aws->account = strdup(account);
-    pthread_mutex_unlock(&aws->cloud.lock);
 }
 
 /* Ubuntu's images, which nodes get by themselves, have the user ubuntu. */

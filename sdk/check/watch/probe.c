@@ -74,7 +74,7 @@ static void meet(void)
     host_works(true);
     struct timespec until = condition_deadline(MEETING_MS);
     host_works(false);
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     unsigned this_meeting = meeting;
     bool late = false;
     if (++waiting == probe.meet) {
@@ -86,7 +86,6 @@ static void meet(void)
         late = pthread_cond_clockwait(&arrival, &lock, CLOCK_MONOTONIC, &until) == ETIMEDOUT;
     if (late && meeting == this_meeting)
         waiting--;
-    pthread_mutex_unlock(&lock);
 }
 
 /* ---- What is lent for one call ----------------------------------------------------------------------------------- */
@@ -105,10 +104,9 @@ static void *lend(const struct memories_call *call, void *memory)
     struct loan *loan = memory ? malloc(sizeof *loan) : NULL;
     if (!loan)
         return NULL;
-    pthread_mutex_lock(&loans_lock);
+    LOCK_SCOPE(&loans_lock);
     *loan = (struct loan){ loans, call, memory };
     loans = loan;
-    pthread_mutex_unlock(&loans_lock);
     return memory;
 }
 
@@ -125,7 +123,7 @@ static char *lend_text(const struct memories_call *call, const char *text, const
 
 static void take_back(const struct memories_call *call)
 {
-    pthread_mutex_lock(&loans_lock);
+    LOCK_SCOPE(&loans_lock);
     for (struct loan **link = &loans; *link;) {
         struct loan *loan = *link;
         if (loan->call != call) {
@@ -136,7 +134,6 @@ static void take_back(const struct memories_call *call)
         *link = loan->next;
         free(loan);
     }
-    pthread_mutex_unlock(&loans_lock);
 }
 
 /* ---- The host table ---------------------------------------------------------------------------------------------- */

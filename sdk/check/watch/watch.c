@@ -39,10 +39,8 @@ static _Thread_local struct visit {
 
 static bool is_new(json_object *set, const char *text)
 {
-    pthread_mutex_lock(&lock);
-    bool added = text && !json_get(set, text) && !json_set_bool(set, text, true);
-    pthread_mutex_unlock(&lock);
-    return added;
+    LOCK_SCOPE(&lock);
+    return text && !json_get(set, text) && !json_set_bool(set, text, true);
 }
 
 /* The case goes on as if nothing had happened, so that it finds other mistakes too, and cleans up. */
@@ -112,10 +110,9 @@ void watch_secret(const char *name, const char *value, size_t part_bytes)
     int failed = json_set_string(line, "secret", name) || json_set_string(line, "value", value) ||
                  json_set_int(line, "part_bytes", (int64_t)part_bytes);
     AUTO_FREE char *text = failed ? NULL : json_text(line);
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     needles_add(needles, name, value, part_bytes);
     check_report(watched->report, "%s", text ? text : "");
-    pthread_mutex_unlock(&lock);
 }
 
 void watch_bytes(const struct memories_call *call, const char *place, const char *bytes, size_t count)

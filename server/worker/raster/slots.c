@@ -3,6 +3,7 @@
 
 #include <stdbool.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 
@@ -54,7 +55,7 @@ int slots_take(struct slots *slots, int64_t deadline_ms, struct problem *problem
 
 void slots_give_back(struct slots *slots)
 {
-    pthread_mutex_lock(&slots->mutex);
+    LOCK_SCOPE(&slots->mutex);
     struct waiter *first = slots->waiters;
     if (first) {
         slots->waiters = first->next;
@@ -63,5 +64,4 @@ void slots_give_back(struct slots *slots)
     } else {
         slots->free_count++;
     }
-    pthread_mutex_unlock(&slots->mutex);
 }

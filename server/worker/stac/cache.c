@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/queue.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 
 #define BUDGET_BYTES_PER_BUCKET 1024
@@ -128,7 +129,7 @@ void cache_keep(struct cache *cache, const struct buffer *key, const void *bytes
     *entry = (struct entry){ .digest = digest_of(key), .until_ms = until_ms, .count = count };
     memcpy(entry->bytes, bytes, count);
 
-    pthread_mutex_lock(&cache->mutex);
+    LOCK_SCOPE(&cache->mutex);
     struct entry *former = look_up(cache, &entry->digest);
     if (former)
         drop(cache, former);
@@ -137,5 +138,4 @@ void cache_keep(struct cache *cache, const struct buffer *key, const void *bytes
     LIST_INSERT_HEAD(bucket_of(cache, &entry->digest), entry, in_bucket);
     TAILQ_INSERT_TAIL(&cache->by_use, entry, by_use);
     cache->used_bytes += cost_bytes(count);
-    pthread_mutex_unlock(&cache->mutex);
 }

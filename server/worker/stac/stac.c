@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "common/base/cleanup.h"
 #include "server/worker/stac/source.h"
 
 #define SEARCHES_MAX 8        /* at once: each holds a page and its scenes */
@@ -79,9 +80,8 @@ static int note_outcome(struct stac_source *source, const struct request *reques
 {
     if (status && status != 502 && status != 504)
         return status;
-    pthread_mutex_lock(&source->mutex);
+    LOCK_SCOPE(&source->mutex);
     source->trouble = status ? request->problem : (struct problem){ 0 };
-    pthread_mutex_unlock(&source->mutex);
     return status;
 }
 

@@ -128,17 +128,16 @@ static bool is_same_box(const struct box *a, const struct box *b)
 static struct candidates *recall(struct kept_candidates *kept, const struct box *box)
 {
     struct candidates *list = NULL;
-    pthread_mutex_lock(&kept->mutex);
+    LOCK_SCOPE(&kept->mutex);
     for (size_t i = 0; !list && i < kept->count; i++)
         if (is_same_box(&kept->lists[i]->box, box))
             put_first(kept, i, list = kept->lists[i]);
-    pthread_mutex_unlock(&kept->mutex);
     return list;
 }
 
 static void keep(struct kept_candidates *kept, struct candidates *list)
 {
-    pthread_mutex_lock(&kept->mutex);
+    LOCK_SCOPE(&kept->mutex);
     size_t staying = 0;
     for (size_t ids = 0; staying < kept->count && staying < KEPT_LISTS_MAX - 1; staying++)
         if ((ids += kept->lists[staying]->count) > KEPT_IDS_MAX)
@@ -146,7 +145,6 @@ static void keep(struct kept_candidates *kept, struct candidates *list)
     while (kept->count > staying)
         candidates_release(&kept->lists[--kept->count]);
     put_first(kept, kept->count++, list);
-    pthread_mutex_unlock(&kept->mutex);
 }
 
 void candidates_clear_kept(struct kept_candidates *kept)

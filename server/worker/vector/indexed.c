@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/service/support/problem.h"
@@ -107,22 +108,20 @@ static struct reader *take_reader(struct indexed *indexed, int64_t deadline_ms)
 {
     struct timespec deadline = condition_deadline(deadline_ms - clock_monotonic_ms());
     struct reader *reader;
-    pthread_mutex_lock(&indexed->mutex);
+    LOCK_SCOPE(&indexed->mutex);
     while (!(reader = find_idle_reader(indexed)) &&
            !pthread_cond_timedwait(&indexed->freed, &indexed->mutex, &deadline))
         continue;
     if (reader)
         reader->is_busy = true;
-    pthread_mutex_unlock(&indexed->mutex);
     return reader;
 }
 
 static void return_reader(struct indexed *indexed, struct reader *reader)
 {
-    pthread_mutex_lock(&indexed->mutex);
+    LOCK_SCOPE(&indexed->mutex);
     reader->is_busy = false;
     pthread_cond_signal(&indexed->freed);
-    pthread_mutex_unlock(&indexed->mutex);
 }
 
 /* ---- Walking ---- */

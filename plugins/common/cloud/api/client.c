@@ -22,10 +22,9 @@ void rest_client_clear(struct rest_client *client)
 
 int32_t rest_client_load_settings(struct rest_client *client, struct memories_call *call)
 {
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     int32_t code = client->has_settings ? MEMORIES_OK : client->ops->load_settings(client, call);
     client->has_settings = !code;
-    pthread_mutex_unlock(&client->lock);
     return code;
 }
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
 
 static bool lasts(const struct kept_token *kept, struct memories_call *call, int64_t margin_ms, const char *refused)
@@ -95,12 +96,11 @@ static bool take_shared(struct kept_token *kept, struct memories_call *call, int
 
 static void put_shared(struct kept_token *kept, const struct access_token *token)
 {
-    pthread_mutex_lock(&shared_lock);
+    LOCK_SCOPE(&shared_lock);
     if (token->expires_ms)
         keep(kept->shared, token); /* without memory, the next client looks for its own */
     else
         token_forget(kept->shared);
-    pthread_mutex_unlock(&shared_lock);
 }
 
 /* ---- A client's token ---- */

@@ -21,10 +21,8 @@ int calls_forget(struct cloud *cloud)
 
 int calls_note(struct cloud *cloud, const char *action, size_t count)
 {
-    pthread_mutex_lock(&cloud->lock);
-    int failed = json_set_int(cloud->called, action, json_get_int(cloud->called, action, 0) + (int64_t)count);
-    pthread_mutex_unlock(&cloud->lock);
-    return failed;
+    LOCK_SCOPE(&cloud->lock);
+    return json_set_int(cloud->called, action, json_get_int(cloud->called, action, 0) + (int64_t)count);
 }
 
 int calls_add(json_object *calls, const char *step, const char *action, size_t count)
@@ -76,10 +74,9 @@ int calls_add_by_kind(struct memories_call *call, const struct kind *const *tabl
 static int add_noted(struct cloud *cloud, json_object *calls)
 {
     int failed = 0;
-    pthread_mutex_lock(&cloud->lock);
+    LOCK_SCOPE(&cloud->lock);
     json_each_member(cloud->called, action, count)
         failed |= calls_add(calls, "prepare", action, (size_t)json_object_get_int64(count));
-    pthread_mutex_unlock(&cloud->lock);
     return failed;
 }
 

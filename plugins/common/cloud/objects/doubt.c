@@ -4,6 +4,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 
 /* Clouds show most objects within a second or two. One that is not shown after this time, or after a quarter of the
@@ -51,18 +52,15 @@ static void note(struct doubts *doubts, const char *token, int64_t what)
 {
     if (!token || !*token)
         return;
-    pthread_mutex_lock(&doubts->lock);
+    LOCK_SCOPE(&doubts->lock);
     if (json_set_int(doubts->known, token, what))
         json_object_object_del(doubts->known, token);
-    pthread_mutex_unlock(&doubts->lock);
 }
 
 static int64_t known(struct doubts *doubts, const char *token)
 {
-    pthread_mutex_lock(&doubts->lock);
-    int64_t what = token ? json_get_int(doubts->known, token, UNKNOWN) : UNKNOWN;
-    pthread_mutex_unlock(&doubts->lock);
-    return what;
+    LOCK_SCOPE(&doubts->lock);
+    return token ? json_get_int(doubts->known, token, UNKNOWN) : UNKNOWN;
 }
 
 void doubts_begin(struct doubts *doubts, const char *token, uint32_t attempt)

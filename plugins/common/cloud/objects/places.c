@@ -13,10 +13,8 @@ static char *place(const char *zone, const char *type)
 
 static bool is_noted(struct cloud *cloud, const char *key)
 {
-    pthread_mutex_lock(&cloud->lock);
-    bool noted = key && json_get_bool(cloud->refused, key, false);
-    pthread_mutex_unlock(&cloud->lock);
-    return noted;
+    LOCK_SCOPE(&cloud->lock);
+    return key && json_get_bool(cloud->refused, key, false);
 }
 
 bool place_is_refused(struct cloud *cloud, const char *zone, const char *type)
@@ -32,40 +30,33 @@ bool place_is_lost(struct cloud *cloud, const char *node)
 
 bool place_any_is_refused(struct cloud *cloud)
 {
-    pthread_mutex_lock(&cloud->lock);
-    bool any = json_object_object_length(cloud->refused) > 0;
-    pthread_mutex_unlock(&cloud->lock);
-    return any;
+    LOCK_SCOPE(&cloud->lock);
+    return json_object_object_length(cloud->refused) > 0;
 }
 
 void place_note_refused(struct cloud *cloud, const char *node, const char *zone, const char *type)
 {
     AUTO_FREE char *key = place(zone, type);
-    pthread_mutex_lock(&cloud->lock);
+    LOCK_SCOPE(&cloud->lock);
     if (key) /* when memory runs out the same zone is tried again */
         json_set_bool(cloud->refused, key, true);
     json_set_bool(cloud->refused, node, true);
-    pthread_mutex_unlock(&cloud->lock);
 }
 
 void place_note_found(struct cloud *cloud, const char *node)
 {
-    pthread_mutex_lock(&cloud->lock);
+    LOCK_SCOPE(&cloud->lock);
     json_object_object_del(cloud->refused, node);
-    pthread_mutex_unlock(&cloud->lock);
 }
 
 bool image_is_withdrawn(struct cloud *cloud, const char *node, const char *image)
 {
-    pthread_mutex_lock(&cloud->lock);
-    bool withdrawn = image && text_equals(json_get_string(cloud->withdrawn, node), image);
-    pthread_mutex_unlock(&cloud->lock);
-    return withdrawn;
+    LOCK_SCOPE(&cloud->lock);
+    return image && text_equals(json_get_string(cloud->withdrawn, node), image);
 }
 
 void image_note_withdrawn(struct cloud *cloud, const char *node, const char *image)
 {
-    pthread_mutex_lock(&cloud->lock);
+    LOCK_SCOPE(&cloud->lock);
     json_set_string(cloud->withdrawn, node, image); /* when memory runs out the same image is tried again */
-    pthread_mutex_unlock(&cloud->lock);
 }

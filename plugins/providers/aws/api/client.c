@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/api/rest.h"
@@ -75,14 +76,13 @@ static int32_t have_credentials(struct aws_client *client, struct memories_call 
 int32_t aws_client_signer(struct aws_client *client, struct memories_call *call, const char *region,
                           struct aws_signer *signer)
 {
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     int32_t code = have_credentials(client, call, region);
     struct access_token token = { 0 };
     if (!code)
         code = token_copy(&client->credentials, call, &token);
     signer->identity = (struct aws_identity){ token.text, token.secret, token.session };
     signer->setting = (struct aws_setting){ &client->settings, region, client->clock_offset_ms, &signer->identity };
-    pthread_mutex_unlock(&client->lock);
     return code;
 }
 
@@ -131,7 +131,7 @@ static int32_t renew_credentials(struct aws_client *client, struct memories_call
 {
     if (!failure_is_credentials(reply->code))
         return MEMORIES_OK;
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     bool same = text_equals(client->credentials.text, signer->identity.access_key_id);
     int32_t code = MEMORIES_OK;
     *renewed = !same || client->credentials.expires_ms;
@@ -139,7 +139,6 @@ static int32_t renew_credentials(struct aws_client *client, struct memories_call
         token_forget(&client->credentials);
         code = find_credentials(client, call, signer->setting.region);
     }
-    pthread_mutex_unlock(&client->lock);
     return code;
 }
 

@@ -1,6 +1,7 @@
 /* estimate.c - how many calls a new deployment or a change takes, when all goes well */
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/aws/kinds/kinds.h"
@@ -10,12 +11,11 @@
 static int add_look(struct aws *aws, json_object *calls)
 {
     int failed = 0;
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     json_each_member(aws->looked, action, count) {
         if (strcmp(action, "GetCallerIdentity") != 0)
             failed |= calls_add(calls, "read", action, (size_t)json_object_get_int64(count));
     }
-    pthread_mutex_unlock(&aws->cloud.lock);
     return failed;
 }
 

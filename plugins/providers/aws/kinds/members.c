@@ -94,10 +94,9 @@ static bool is_of_another(const struct objects *objects, const struct object *ob
 {
     struct aws *aws = aws_of(objects);
     bool is_taken = false;
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     json_each_member(aws->members, key, other)
         is_taken |= strcmp(key, object->operation->key) && text_equals(json_object_get_string(other), address);
-    pthread_mutex_unlock(&aws->cloud.lock);
     return is_taken;
 }
 

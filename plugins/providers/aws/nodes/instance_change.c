@@ -41,10 +41,8 @@ static bool has_user_data(struct objects *objects, const struct object *object, 
     const char *runs = shown(object, observed, "runs");
     if (!text_equals(runs, RUNS_UNKNOWN))
         return text_equals(runs, fingerprint);
-    pthread_mutex_lock(&aws->cloud.lock);
-    bool is_told = text_equals(json_get_string(aws->told, id_of(object)), fingerprint);
-    pthread_mutex_unlock(&aws->cloud.lock);
-    return is_told;
+    LOCK_SCOPE(&aws->cloud.lock);
+    return text_equals(json_get_string(aws->told, id_of(object)), fingerprint);
 }
 
 bool instance_is_as_wanted(struct objects *objects, const struct object *object, const struct observed *observed,

@@ -118,7 +118,7 @@ void launches_remember(struct memories_call *call, struct aws *aws, const struct
 
 void launches_forget(struct aws *aws, const char *node)
 {
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     bool any = json_get(aws->launches, node);
     json_object_object_del(aws->launches, node);
     if (any && !json_object_object_length(aws->launches) && aws->launches_file) {
@@ -128,7 +128,6 @@ void launches_forget(struct aws *aws, const char *node)
         rmdir(aws->launches_file); /* unless other deployments have launches there */
         *slash = '/';
     }
-    pthread_mutex_unlock(&aws->cloud.lock);
 }
 
 void launches_settle(struct objects *objects, bool removed)
@@ -152,10 +151,8 @@ static json_object *launch_of(const struct aws *aws, const struct object *object
 bool launch_is_known(struct aws *aws, const struct object *object)
 {
     size_t index;
-    pthread_mutex_lock(&aws->cloud.lock);
-    bool known = launch_of(aws, object, &index);
-    pthread_mutex_unlock(&aws->cloud.lock);
-    return known;
+    LOCK_SCOPE(&aws->cloud.lock);
+    return launch_of(aws, object, &index);
 }
 
 /* False: memory has run out. */

@@ -122,10 +122,8 @@ static int32_t check_account(struct objects *objects, const struct snapshot *sna
 
 static bool account_is_known(struct aws *aws)
 {
-    pthread_mutex_lock(&aws->cloud.lock);
-    bool known = aws->account;
-    pthread_mutex_unlock(&aws->cloud.lock);
-    return known;
+    LOCK_SCOPE(&aws->cloud.lock);
+    return aws->account;
 }
 
 int32_t objects_check_account(struct objects *objects)

@@ -91,10 +91,9 @@ static void pace(struct objects *objects, const struct kind *kind, struct memori
     if (error->code != MEMORIES_THROTTLED || !kind->calls_per_s)
         return;
     int64_t now_ms = plugin_host->monotonic_ms(objects->call);
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     aws->last_turn_ms = (aws->last_turn_ms > now_ms ? aws->last_turn_ms : now_ms) + PACED_SECOND_MS / kind->calls_per_s;
     error->retry_after_ms = (uint32_t)(aws->last_turn_ms - now_ms);
-    pthread_mutex_unlock(&aws->cloud.lock);
 }
 
 int32_t objects_ask(struct objects *objects, const struct errand *errand)

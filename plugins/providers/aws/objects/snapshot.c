@@ -131,7 +131,7 @@ struct aws_list snapshot_question(enum snapshot_list list, json_object *paramete
 /* Remembers how many calls a refresh took, for estimates. If memory runs out, the number stays unknown. */
 static void note_calls(struct aws *aws, const struct aws_list *asked, size_t count, bool are_first)
 {
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     if (are_first) {
         json_object_put(aws->looked);
         aws->looked = json_object_new_object();
@@ -139,7 +139,6 @@ static void note_calls(struct aws *aws, const struct aws_list *asked, size_t cou
     for (size_t i = 0; i < count; i++)
         json_set_int(aws->looked, asked[i].action,
                      json_get_int(aws->looked, asked[i].action, 0) + (int64_t)asked[i].pages);
-    pthread_mutex_unlock(&aws->cloud.lock);
 }
 
 int32_t snapshot_take(struct snapshot *snapshot, struct aws *aws, struct memories_call *call, const char *region,

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "sdk/kit/plugin.h"
 #include "sdk/kit/text.h"
@@ -36,7 +37,7 @@ static int32_t take_identity(struct azure_client *client, struct memories_call *
     struct kept_token *kept = &client->tokens[service];
     int32_t code = MEMORIES_OK;
     *identity = (struct access_token){ 0 };
-    pthread_mutex_lock(&client->common.lock);
+    LOCK_SCOPE(&client->common.lock);
     if (!token_lasts(kept, call, RENEW_MS, refused)) {
         struct access_token found;
         code = azure_credentials_find(call, &client->settings, cloud, service, client->common.given_account, &found);
@@ -45,7 +46,6 @@ static int32_t take_identity(struct azure_client *client, struct memories_call *
     }
     if (!code)
         code = token_copy(kept, call, identity);
-    pthread_mutex_unlock(&client->common.lock);
     return code;
 }
 
@@ -230,10 +230,9 @@ static const char *find_only(struct azure_client *client, struct memories_call *
                            "no Azure subscription is named, and the credentials can see %zu", json_count(list.items));
     id = code ? NULL : plugin_copy(call, id);
     rest_lists_clear(&list, 1);
-    pthread_mutex_lock(&client->common.lock);
+    LOCK_SCOPE(&client->common.lock);
     if (id && !client->only_subscription)
         client->only_subscription = strdup(id);
-    pthread_mutex_unlock(&client->common.lock);
     return id;
 }
 

@@ -34,7 +34,7 @@ int32_t gcp_client_token(struct gcp_client *client, struct memories_call *call, 
 {
     *identity = (struct access_token){ 0 };
     int32_t code = rest_client_load_settings(&client->common, call);
-    pthread_mutex_lock(&client->common.lock);
+    LOCK_SCOPE(&client->common.lock);
     if (!code && !token_lasts(&client->token, call, RENEW_MS, refused)) {
         struct access_token found;
         code = gcp_credentials_find(call, &client->settings, &found);
@@ -43,7 +43,6 @@ int32_t gcp_client_token(struct gcp_client *client, struct memories_call *call, 
     }
     if (!code)
         code = token_copy(&client->token, call, identity);
-    pthread_mutex_unlock(&client->common.lock);
     return code;
 }
 
@@ -64,12 +63,11 @@ static const char *find_project_id(struct gcp_client *client, struct memories_ca
     const char *id = gcp_send(client, call, &request, 1, &reply) ? NULL : json_get_string(reply.document, "projectId");
     id = plugin_copy(call, id);
     rest_replies_clear(&reply, 1);
-    pthread_mutex_lock(&client->common.lock);
+    LOCK_SCOPE(&client->common.lock);
     if (id && client->token.project && !strcmp(client->token.project, number)) {
         text_wipe(&client->token.project);
         text_keep(&client->token.project, id);
     }
-    pthread_mutex_unlock(&client->common.lock);
     return id;
 }
 
