@@ -13,18 +13,17 @@ int argument_given(const void *argument, const char *name, memories_error **erro
 {
     if (argument)
         return 0;
-    error_set(error, MEMORIES_INVALID, "%s is NULL", name);
-    error_hint(error, "memories/memories.h says what each function needs");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, "memories/memories.h says what each function needs", "%s is NULL",
+                           name);
 }
 
 int argument_flags(uint32_t flags, uint32_t known, memories_error **error)
 {
     if (!(flags & ~known))
         return 0;
-    error_set(error, MEMORIES_INVALID, "this version of memories knows no flag 0x%x here", flags & ~known);
-    error_hint(error, "pass flags that are in its memories/memories.h, or install the version that has them");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID,
+                           "pass flags that are in its memories/memories.h, or install the version that has them",
+                           "this version of memories knows no flag 0x%x here", flags & ~known);
 }
 
 static bool is_zero(const unsigned char *bytes, size_t count)
@@ -42,17 +41,13 @@ int argument_options(void *options, size_t size, size_t least, const void *given
     if (!given)
         return 0;
     memcpy(&given_size, given, sizeof given_size);
-    if (given_size < least || given_size > OPTIONS_BYTES_MAX) {
-        error_set(error, MEMORIES_INVALID, "struct %s can't have a size of %u bytes", name, given_size);
-        error_hint(error, "start from the macro that has its defaults, which sets `size`");
-        return MEMORIES_INVALID;
-    }
-    if (given_size > size && !is_zero((const unsigned char *)given + size, given_size - size)) {
-        error_set(error, MEMORIES_INVALID, "struct %s has fields set that this version of memories does not know",
-                  name);
-        error_hint(error, "install the version that the program was built with, or leave them out");
-        return MEMORIES_INVALID;
-    }
+    if (given_size < least || given_size > OPTIONS_BYTES_MAX)
+        return error_with_hint(error, MEMORIES_INVALID, "start from the macro that has its defaults, which sets `size`",
+                               "struct %s can't have a size of %u bytes", name, given_size);
+    if (given_size > size && !is_zero((const unsigned char *)given + size, given_size - size))
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "install the version that the program was built with, or leave them out",
+                               "struct %s has fields set that this version of memories does not know", name);
     memcpy(options, given, given_size < size ? given_size : size);
     memcpy(options, &(uint32_t){ (uint32_t)size }, sizeof given_size);
     return 0;

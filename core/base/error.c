@@ -55,6 +55,16 @@ int error_set(memories_error **error, int code, const char *format, ...)
     return code;
 }
 
+int error_with_hint(memories_error **error, int code, const char *hint, const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    set_message(error, code, format, arguments);
+    va_end(arguments);
+    error_hint(error, "%s", hint);
+    return code;
+}
+
 static int code_of_errno(int number)
 {
     switch (number) {

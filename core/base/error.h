@@ -44,7 +44,9 @@ struct memories_error {
 
 /* Sets *error unless it is set already. Returns `code`, so that `return error_set(…);` is possible. */
 int error_set(memories_error **error, int code, const char *format, ...) PRINTF_LIKE(3, 4);
-/* The same for a failed system call: the cause is the text of `number` (an errno value). */
+/* The same with a fixed hint, which comes before the message as in plugin_fail. */
+int error_with_hint(memories_error **error, int code, const char *hint, const char *format, ...) PRINTF_LIKE(4, 5);
+/* As error_set, for a failed system call: the cause is the text of `number` (an errno value). */
 int error_set_errno(memories_error **error, int number, const char *format, ...) PRINTF_LIKE(3, 4);
 int error_no_memory(memories_error **error);
 /* The same for functions that return a pointer: returns NULL. */

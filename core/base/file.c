@@ -107,7 +107,6 @@ int directory_remove(const char *path, memories_error **error)
     if (fault.step != FS_CROSSING_MOUNT)
         return error_set_errno(error, number, "can't %s %s in %s", fault.step == FS_OPENING ? "open" : "remove",
                                fault.name, path);
-    error_set(error, MEMORIES_CONFLICT, "%s in %s is a mount point", fault.name, path);
-    error_hint(error, "unmount it and try again");
-    return MEMORIES_CONFLICT;
+    return error_with_hint(error, MEMORIES_CONFLICT, "unmount it and try again", "%s in %s is a mount point",
+                           fault.name, path);
 }

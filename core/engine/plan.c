@@ -499,9 +499,9 @@ static int check_order(const struct plan *plan, memories_error **error)
             buffer_printf(&text, "%s%s %s", text.length ? ", " : "", operation_name(plan->operations[i].kind),
                           plan->operations[i].key);
     AUTO_FREE char *listed = buffer_take(&text);
-    error_set(error, MEMORIES_UNSUPPORTED, "these changes wait for each other: %s", listed ? listed : "");
-    error_hint(error, "make them in two steps: first without the new dependency, then with it");
-    return MEMORIES_UNSUPPORTED;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "make them in two steps: first without the new dependency, then with it",
+                           "these changes wait for each other: %s", listed ? listed : "");
 }
 
 /* ---- All of it ---- */

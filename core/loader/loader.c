@@ -463,12 +463,10 @@ const struct plugin *loader_open_builtin(const struct builtin_plugin *builtin, e
 static int check_not_loaded(const char *name, memories_error **error)
 {
     for (const struct module *module = modules; module; module = module->next)
-        if (module->decorated && (!name || is_called(&module->plugin, name))) {
-            error_set(error, MEMORIES_CONFLICT, "%s %s is in use already", plugin_kind_name(module->plugin.kind),
-                      module->plugin.name);
-            error_hint(error, "ask for it before the first call that needs the plugin");
-            return MEMORIES_CONFLICT;
-        }
+        if (module->decorated && (!name || is_called(&module->plugin, name)))
+            return error_with_hint(error, MEMORIES_CONFLICT, "ask for it before the first call that needs the plugin",
+                                   "%s %s is in use already", plugin_kind_name(module->plugin.kind),
+                                   module->plugin.name);
     return 0;
 }
 

@@ -176,11 +176,10 @@ static int check_root(memories_error **error)
 
 int trust_check(const char *path, memories_error **error)
 {
-    if (path[0] != '/') {
-        error_set(error, MEMORIES_DENIED, "\"%s\" is a relative path, expected an absolute one", path);
-        error_hint(error, "what a relative path means changes with the working directory: write it from / on");
-        return MEMORIES_DENIED;
-    }
+    if (path[0] != '/')
+        return error_with_hint(error, MEMORIES_DENIED,
+                               "what a relative path means changes with the working directory: write it from / on",
+                               "\"%s\" is a relative path, expected an absolute one", path);
     int failed = check_root(error);
     if (failed)
         return failed;

@@ -90,9 +90,8 @@ static int refuse_two_meanings(struct store *store, json_object *record, memorie
         return database_error(store, "look for deployments of this name", error);
     if (!sqlite3_column_int(statement, 0))
         return error_set(error, MEMORIES_CONFLICT, "the id %s is the name of another deployment", id);
-    error_set(error, MEMORIES_CONFLICT, "the name %s is the id of another deployment", name);
-    error_hint(error, "choose another --name");
-    return MEMORIES_CONFLICT;
+    return error_with_hint(error, MEMORIES_CONFLICT, "choose another --name",
+                           "the name %s is the id of another deployment", name);
 }
 
 int deployment_insert(struct store *store, json_object *record, memories_error **error)

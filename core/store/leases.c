@@ -175,9 +175,8 @@ static int busy(const char *deployment, const char *owner, int64_t since_ms, mem
 
 static int no_deployment(const char *deployment, memories_error **error)
 {
-    error_set(error, MEMORIES_NOT_FOUND, "there is no deployment \"%s\"", deployment);
-    error_hint(error, "`memories list` shows those that are there");
-    return MEMORIES_NOT_FOUND;
+    return error_with_hint(error, MEMORIES_NOT_FOUND, "`memories list` shows those that are there",
+                           "there is no deployment \"%s\"", deployment);
 }
 
 /* Fails if another process has the lease; otherwise returns the present fencing number. */
@@ -224,10 +223,8 @@ static int check_revision(const struct lease *lease, int64_t revision, memories_
 {
     if (!revision || revision == lease_revision(lease->fence))
         return 0;
-    error_set(error, MEMORIES_BUSY, "another process has worked on %s since this work was decided on",
-              lease->deployment);
-    error_hint(error, "read its record again, and decide by that");
-    return MEMORIES_BUSY;
+    return error_with_hint(error, MEMORIES_BUSY, "read its record again, and decide by that",
+                           "another process has worked on %s since this work was decided on", lease->deployment);
 }
 
 /* record: of a new deployment, which is added in the same transaction; NULL: it exists. */

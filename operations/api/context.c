@@ -86,9 +86,9 @@ static int refuse_address(const char *state_dir, memories_error **error)
 {
     if (!path_is_address(state_dir) || access(state_dir, F_OK) == 0)
         return 0;
-    error_set(error, MEMORIES_INVALID, "the state directory has to be on this machine, but its name is an address");
-    error_hint(error, "give --state-dir or MEMORIES_STATE_DIR a path; if it is one, write ./ before it");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID,
+                           "give --state-dir or MEMORIES_STATE_DIR a path; if it is one, write ./ before it",
+                           "the state directory has to be on this machine, but its name is an address");
 }
 
 memories_context *memories_context_new(const struct memories_context_options *options, memories_error **error)

@@ -49,12 +49,10 @@ static int read_first_line(struct backup_file *file, memories_error **error)
         return error_set_errno(error, errno, "can't read %s", file->name);
     if (strncmp(line, BACKUP_MAGIC, strlen(BACKUP_MAGIC)) != 0)
         return backup_refuse(file->name, "is not a backup", error);
-    if (sscanf(line + strlen(BACKUP_MAGIC), "%9d", &format) == 1 && format > BACKUP_FORMAT_LATEST) {
-        error_set(error, MEMORIES_UNSUPPORTED, "%s has format %d; this memories knows formats up to %d", file->name,
-                  format, BACKUP_FORMAT_LATEST);
-        error_hint(error, "a newer memories wrote it: use that one");
-        return MEMORIES_UNSUPPORTED;
-    }
+    if (sscanf(line + strlen(BACKUP_MAGIC), "%9d", &format) == 1 && format > BACKUP_FORMAT_LATEST)
+        return error_with_hint(error, MEMORIES_UNSUPPORTED, "a newer memories wrote it: use that one",
+                               "%s has format %d; this memories knows formats up to %d", file->name, format,
+                               BACKUP_FORMAT_LATEST);
     if ((format != BACKUP_FORMAT_PLAIN && format != BACKUP_FORMAT_PLAIN_BUNDLES) ||
         sscanf(line, BACKUP_MAGIC "%c %20" SCNu64 " %64[0-9a-f]", &file->format, &file->data_bytes, file->digest) !=
             3 ||

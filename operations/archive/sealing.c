@@ -120,9 +120,8 @@ int sealing_open(struct sealing **sealing, const char *line, const char *passphr
         return 0;
     }
     sealing_free(derived);
-    error_set(error, MEMORIES_DENIED, "the passphrase of %s is wrong", name);
-    error_hint(error, "give the one that it was encrypted with; nothing else opens it");
-    return MEMORIES_DENIED;
+    return error_with_hint(error, MEMORIES_DENIED, "give the one that it was encrypted with; nothing else opens it",
+                           "the passphrase of %s is wrong", name);
 }
 
 void sealing_free(struct sealing *sealing)

@@ -231,9 +231,8 @@ int backup_source_read(const memories_backup_file *source, struct backup_file *f
 {
     if (source->path)
         return backup_file_open(file, source->path, source->name, error);
-    error_set(error, MEMORIES_DENIED, "%s is encrypted with a passphrase", source->name);
-    error_hint(error, "give the passphrase that it was written with");
-    return MEMORIES_DENIED;
+    return error_with_hint(error, MEMORIES_DENIED, "give the passphrase that it was written with",
+                           "%s is encrypted with a passphrase", source->name);
 }
 
 char *backup_source_keep(const memories_backup_file *source, const char *directory, memories_error **error)

@@ -69,11 +69,10 @@ static int resolve(struct backup_target *target, memories_error **error)
         target->output = STDOUT_FILENO;
         return 0;
     }
-    if (path_is_address(target->name)) {
-        error_set(error, MEMORIES_INVALID, "a backup goes to a file or a URL, but this is an address of another form");
-        error_hint(error, "write it as ssh://HOST/PATH or s3://BUCKET/PATH; if it is a path, write ./ before it");
-        return MEMORIES_INVALID;
-    }
+    if (path_is_address(target->name))
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "write it as ssh://HOST/PATH or s3://BUCKET/PATH; if it is a path, write ./ before it",
+                               "a backup goes to a file or a URL, but this is an address of another form");
     /* stat, because the kernel refuses links that others have laid in a shared directory, and readlink does not */
     int number = stat(target->name, &info) && (errno != ENOENT || !*target->name) ? errno : follow(target);
     return number ? error_set_errno(error, number, "can't write %s", target->name) : 0;
@@ -88,9 +87,8 @@ static int check_output(const struct backup_target *target, memories_error **err
         return error_set(error, MEMORIES_INVALID, "%s was not handed to this program for writing", target->name);
     if (!isatty(target->output))
         return 0;
-    error_set(error, MEMORIES_INVALID, "%s is a terminal, and a backup is not text", target->name);
-    error_hint(error, "redirect it to a file or a pipe, or name a file");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, "redirect it to a file or a pipe, or name a file",
+                           "%s is a terminal, and a backup is not text", target->name);
 }
 
 static int refuse_kind(const struct backup_target *target, mode_t mode, memories_error **error)
@@ -119,9 +117,8 @@ static int open_former(struct backup_target *target, memories_error **error)
         return error_set_errno(error, errno, "can't look whether %s is a backup, which may be replaced", target->name);
     if (!strcmp(begin, BACKUP_MAGIC))
         return 0;
-    error_set(error, MEMORIES_CONFLICT, "%s is there already, and is not a backup", target->name);
-    error_hint(error, "choose another name, or move that file away first");
-    return MEMORIES_CONFLICT;
+    return error_with_hint(error, MEMORIES_CONFLICT, "choose another name, or move that file away first",
+                           "%s is there already, and is not a backup", target->name);
 }
 
 /* ---- The temporary file ---- */

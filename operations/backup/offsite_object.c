@@ -24,9 +24,9 @@ struct place_limits backup_limits(const memories_context *context)
 /* It does not repeat the URL, which may have a password in it. */
 static int refuse_name(memories_error **error)
 {
-    error_set(error, MEMORIES_INVALID, "the URL does not end in the name of a backup");
-    error_hint(error, "write it as s3://bucket/folder/one.backup; a name has letters, digits, dots, - and _");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID,
+                           "write it as s3://bucket/folder/one.backup; a name has letters, digits, dots, - and _",
+                           "the URL does not end in the name of a backup");
 }
 
 int backup_object_open(struct backup_object *object, memories_context *context, const char *url, memories_error **error)
@@ -107,8 +107,7 @@ int backup_object_download(const struct backup_object *object, const char *file,
     int outcome = failed ? failed : backup_object_send(object, PLACE_DOWNLOAD, file, error);
     if (outcome != PLACE_ABSENT)
         return outcome < 0 ? outcome : 0;
-    error_set(error, MEMORIES_NOT_FOUND, "there is no backup \"%s\" in %s", object->name,
-              place_address(object->folder));
-    error_hint(error, "give the whole address of one backup; each is named by: memories events ID");
-    return MEMORIES_NOT_FOUND;
+    return error_with_hint(error, MEMORIES_NOT_FOUND,
+                           "give the whole address of one backup; each is named by: memories events ID",
+                           "there is no backup \"%s\" in %s", object->name, place_address(object->folder));
 }

@@ -108,9 +108,8 @@ static int try_writing(const struct upload *upload, bool *may_replace, memories_
 
 static int refuse_former(const struct upload *upload, const char *why, memories_error **error)
 {
-    error_set(error, MEMORIES_CONFLICT, "%s is there already, and %s", upload->offsite.url, why);
-    error_hint(error, "give each backup a new name");
-    return MEMORIES_CONFLICT;
+    return error_with_hint(error, MEMORIES_CONFLICT, "give each backup a new name", "%s is there already, and %s",
+                           upload->offsite.url, why);
 }
 
 /* Copies what is at the URL to offsite.path, where the rules for replacing a file apply to it. */

@@ -141,9 +141,8 @@ static int refuse_unable(const struct plugin *topology, const struct plugin *pro
         return 0;
     if (topology->ops.topology.restore || restore_has_files(topology))
         return restore_check_provider(provider, error);
-    error_set(error, MEMORIES_UNSUPPORTED, "topology %s can't restore backups", topology->name);
-    error_hint(error, "restore what its programs store with their own tools");
-    return MEMORIES_UNSUPPORTED;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED, "restore what its programs store with their own tools",
+                           "topology %s can't restore backups", topology->name);
 }
 
 int restore_open(const struct plugin *topology, const struct plugin *provider, const memories_backup_file *source,

@@ -206,9 +206,8 @@ int secret_values_check(json_object *spec, json_object *values, memories_error *
     json_each_member(values, name, value) {
         if (!secret_is_name(name) || value_at(&file, name) || !is_used(&top, spec, name, true))
             continue;
-        error_set(error, MEMORIES_INVALID, "the secret %s is UTF-16, which can't be the content of a file", name);
-        error_hint(error, "convert it with: iconv -f UTF-16 -t UTF-8");
-        return MEMORIES_INVALID;
+        return error_with_hint(error, MEMORIES_INVALID, "convert it with: iconv -f UTF-16 -t UTF-8",
+                               "the secret %s is UTF-16, which can't be the content of a file", name);
     }
     return 0;
 }

@@ -259,11 +259,8 @@ int scan_tree(const struct tree *tree, struct manifest *manifest, memories_error
     if (!S_ISDIR(info.st_mode) || !tree->may_be_directory)
         return error_set(error, MEMORIES_INVALID, "%s is %s, not a file%s", tree->path, kind_of(info.st_mode),
                          tree->may_be_directory ? " or a directory" : "");
-    if (is_state_dir(&scan, &info)) {
-        error_set(error, MEMORIES_INVALID, "%s is the state directory, which has the keys of all deployments",
-                  tree->path);
-        error_hint(error, "keep the application and the state in different directories");
-        return MEMORIES_INVALID;
-    }
+    if (is_state_dir(&scan, &info))
+        return error_with_hint(error, MEMORIES_INVALID, "keep the application and the state in different directories",
+                               "%s is the state directory, which has the keys of all deployments", tree->path);
     return add_directory(&scan);
 }

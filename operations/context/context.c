@@ -148,11 +148,8 @@ int context_open_provider(memories_context *context, const memories_config *conf
                           struct provider_questions *questions, memories_error **error)
 {
     *questions = (struct provider_questions){ 0 };
-    if (!config->provider) {
-        error_set(error, MEMORIES_INVALID, "the provider is not known");
-        error_hint(error, "name it: --provider aws, say");
-        return MEMORIES_INVALID;
-    }
+    if (!config->provider)
+        return error_with_hint(error, MEMORIES_INVALID, "name it: --provider aws, say", "the provider is not known");
     int failed = context_check(context, error);
     if (!failed)
         failed = make_state_dir(context, error);

@@ -10,8 +10,7 @@ int context_check(const memories_context *context, memories_error **error)
     int failed = argument_given(context, "context", error);
     if (failed || context->process == getpid())
         return failed;
-    error_set(error, MEMORIES_INVALID, "this context belongs to process %lld, from which fork() made this one",
-              (long long)context->process);
-    error_hint(error, "make another one here with memories_context_new");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, "make another one here with memories_context_new",
+                           "this context belongs to process %lld, from which fork() made this one",
+                           (long long)context->process);
 }

@@ -18,10 +18,8 @@
 
 static int too_busy(struct team *team, memories_error **error)
 {
-    error_set(error, MEMORIES_BUSY, "others keep changing the catalog of the shared state at %s",
-              place_address(team->place));
-    error_hint(error, "try again");
-    return MEMORIES_BUSY;
+    return error_with_hint(error, MEMORIES_BUSY, "try again",
+                           "others keep changing the catalog of the shared state at %s", place_address(team->place));
 }
 
 /* ---- Reading ---- */

@@ -245,11 +245,9 @@ static int enter(struct catalog *catalog, const void *wish, memories_error **err
                        log->name);
         return MEMORIES_CONFLICT;
     }
-    if (catalog->epoch != log->epoch) {
-        error_set(error, MEMORIES_BUSY, "the shared state at %s got a new key or was cleaned up meanwhile", address);
-        error_hint(error, "nothing was changed: run the command again");
-        return MEMORIES_BUSY;
-    }
+    if (catalog->epoch != log->epoch)
+        return error_with_hint(error, MEMORIES_BUSY, "nothing was changed: run the command again",
+                               "the shared state at %s got a new key or was cleaned up meanwhile", address);
     if (same_id)
         catalog_remove_log(catalog, same_id);
     return catalog_add_log(catalog, log) ? 0 : error_no_memory(error);

@@ -222,10 +222,10 @@ static int follow(struct reading *reading, memories_error **error)
 
 static int refuse_many(const struct reading *reading, memories_error **error)
 {
-    error_set(error, MEMORIES_UNSUPPORTED, "the logs of %s are only on its %zu nodes, and at most %d are read at once",
-              reading->session->id, count_nodes(reading), NODES_MAX);
-    error_hint(error, "name one with --node, or let the cloud collect the logs: see config.logging");
-    return MEMORIES_UNSUPPORTED;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "name one with --node, or let the cloud collect the logs: see config.logging",
+                           "the logs of %s are only on its %zu nodes, and at most %d are read at once",
+                           reading->session->id, count_nodes(reading), NODES_MAX);
 }
 
 int unit_logs_read(struct session *session, const struct log_request *wanted, memories_error **error)

@@ -37,17 +37,14 @@ static int check_file(const memories_context *context, json_object *model, const
     const struct manifest *manifest = packing_manifest(context, digest, &loaded);
     const char *expected = json_get_string(model, "sha256");
     AUTO_FREE char *path = packing_file(context, digest);
-    if (path && !is_gguf(path)) {
-        error_set(error, MEMORIES_INVALID, "the model's file is not in the format GGUF");
-        error_hint(error, "download the .gguf file itself, not a web page or the pointer of Git LFS");
-        return MEMORIES_INVALID;
-    }
+    if (path && !is_gguf(path))
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "download the .gguf file itself, not a web page or the pointer of Git LFS",
+                               "the model's file is not in the format GGUF");
     if (!manifest || !expected || !strcmp(expected, manifest->entries[0].sha256))
         return 0;
-    error_set(error, MEMORIES_INVALID, "the model's file has the SHA-256 %s, not %s", manifest->entries[0].sha256,
-              expected);
-    error_hint(error, "download it again, or correct sha256");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, "download it again, or correct sha256",
+                           "the model's file has the SHA-256 %s, not %s", manifest->entries[0].sha256, expected);
 }
 
 static int check_program(const memories_context *context, json_object *model, const char *digest,

@@ -93,11 +93,9 @@ int place_add_object(struct place_request *listing, const char *name, int64_t by
                      memories_error **error)
 {
     size_t count = listing->object_count;
-    if (count == PLACE_OBJECTS_MAX) {
-        error_set(error, MEMORIES_FAILED, "there are more than %zu objects below \"%s\"", count, listing->name);
-        error_hint(error, "give memories a path of its own");
-        return MEMORIES_FAILED;
-    }
+    if (count == PLACE_OBJECTS_MAX)
+        return error_with_hint(error, MEMORIES_FAILED, "give memories a path of its own",
+                               "there are more than %zu objects below \"%s\"", count, listing->name);
     if (!(count & (count - 1))) { /* the array is full at each power of two */
         struct place_object *grown = reallocarray(listing->objects, count ? 2 * count : 1, sizeof *grown);
         if (!grown)

@@ -34,11 +34,10 @@ static int type_text(const struct schema *schema, json_object *arguments, const 
     if (failed == MEMORIES_NO_MEMORY || json_add_string(steps, key))
         return error_no_memory(error);
     bool takes_text = schema_takes(schema, steps, json_type_string);
-    if (failed && !takes_text) {
-        error_set(error, MEMORIES_INVALID, "the value of %s can't be read as YAML", key);
-        error_hint(error, "write a list as [a,b] and a mapping as '{a: b}'; a number has at most 64 bits");
-        return MEMORIES_INVALID;
-    }
+    if (failed && !takes_text)
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "write a list as [a,b] and a mapping as '{a: b}'; a number has at most 64 bits",
+                               "the value of %s can't be read as YAML", key);
     if (failed || json_object_is_type(value, json_type_string) ||
         (takes_text && !schema_takes(schema, steps, json_object_get_type(value))))
         return 0;

@@ -22,9 +22,9 @@ int forget_begin_change(memories_context *context, uint32_t flags, memories_erro
     int failed = context_begin_change(context, flags & ~MEMORIES_FORGET, error);
     if (failed || !(flags & MEMORIES_FORGET) || !context->purpose.remark)
         return failed;
-    error_set(error, MEMORIES_INVALID, "a program does not give up resources of its own accord");
-    error_hint(error, "leave MEMORIES_FORGET to calls without a purpose, which a person has asked for");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID,
+                           "leave MEMORIES_FORGET to calls without a purpose, which a person has asked for",
+                           "a program does not give up resources of its own accord");
 }
 
 struct session *forget_find_session(memories_context *context, const char *id, uint32_t flags, memories_error **error)

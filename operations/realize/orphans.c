@@ -470,9 +470,8 @@ static int retire_all(struct session *session, bool deletes, memories_error **er
     }
     if (count || !deletes)
         return failed;
-    error_set(error, MEMORIES_NOT_FOUND, "no machine that answers has a former node of %s", session->id);
-    error_hint(error, "to give up a present node, name it with --node NODE");
-    return MEMORIES_NOT_FOUND;
+    return error_with_hint(error, MEMORIES_NOT_FOUND, "to give up a present node, name it with --node NODE",
+                           "no machine that answers has a former node of %s", session->id);
 }
 
 int orphans_stop_former(struct session *session, memories_error **error)

@@ -58,9 +58,8 @@ static int read_file(const struct replica *replica, struct buffer *file, memorie
         return error_no_memory(error);
     if (parse(file, &(struct draft){ 0 }))
         return 0;
-    error_set(error, MEMORIES_CONFLICT, "%s, which has work that was done from the cache, is damaged", path);
-    error_hint(error, "go on without that work: memories state reset");
-    return MEMORIES_CONFLICT;
+    return error_with_hint(error, MEMORIES_CONFLICT, "go on without that work: memories state reset",
+                           "%s, which has work that was done from the cache, is damaged", path);
 }
 
 bool draft_exists(const struct replica *replica)

@@ -295,9 +295,8 @@ static int give_way(struct replica *replica, memories_error **error)
     replica->writes_notes = false;
     if (++replica->overtaken % OVERTAKEN_MAX)
         return COMMIT_OVERTAKEN;
-    error_set(error, MEMORIES_BUSY, "others keep writing to the state of %s", replica->log.id);
-    error_hint(error, "try again when their work is done");
-    return MEMORIES_BUSY;
+    return error_with_hint(error, MEMORIES_BUSY, "try again when their work is done",
+                           "others keep writing to the state of %s", replica->log.id);
 }
 
 /* Before the entry, which could otherwise replace that of another writer. As a rule the last read has done it. A holder

@@ -76,11 +76,9 @@ static int check_names(const char *names, memories_error **error)
         bool known = name && !strcmp(name, "load");
         for (size_t i = 0; name && !known && i < check_case_count; i++)
             known = !strcmp(name, check_cases[i].name);
-        if (!known) {
-            error_set(error, MEMORIES_INVALID, "there is no case \"%s\"", name ? name : "");
-            error_hint(error, "memories-plugin(1) lists them");
-            return MEMORIES_INVALID;
-        }
+        if (!known)
+            return error_with_hint(error, MEMORIES_INVALID, "memories-plugin(1) lists them", "there is no case \"%s\"",
+                                   name ? name : "");
         at += length + (at[length] == ',');
     }
     return 0;

@@ -167,9 +167,8 @@ static int refuse_unable(const struct session *session, memories_error **error)
         return restore_check_provider(session->provider, error);
     if (session->topology->ops.topology.backup)
         return 0;
-    error_set(error, MEMORIES_UNSUPPORTED, "topology %s can't make backups", session->topology->name);
-    error_hint(error, "back up what its programs store with their own tools");
-    return MEMORIES_UNSUPPORTED;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED, "back up what its programs store with their own tools",
+                           "topology %s can't make backups", session->topology->name);
 }
 
 char *memories_backup(memories_context *context, const char *id, const char *file,

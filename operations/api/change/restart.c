@@ -59,11 +59,9 @@ static int record_turns(struct session *session, const char *const *nodes, memor
 static int record_service(struct session *session, const struct memories_restart_options *options,
                           memories_error **error)
 {
-    if (options->nodes) {
-        error_set(error, MEMORIES_INVALID, "service %s is restarted on all its nodes, not on some", options->service);
-        error_hint(error, "name the service or the nodes, not both");
-        return MEMORIES_INVALID;
-    }
+    if (options->nodes)
+        return error_with_hint(error, MEMORIES_INVALID, "name the service or the nodes, not both",
+                               "service %s is restarted on all its nodes, not on some", options->service);
     return service_restart_record(session, options->service, error);
 }
 

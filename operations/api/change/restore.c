@@ -39,10 +39,9 @@ static int refuse_foreign(struct session *session, const struct backup_file *fil
     const char *title = json_get_string(record_own_program(session->record), "title");
     if (!title || !json_get(json_get(file->header, "config"), "workload"))
         return 0;
-    error_set(error, MEMORIES_INVALID, "%s is a backup of an application, and %s runs %s", file->name, session->id,
-              title);
-    error_hint(error, "deploy the backup beside it: memories deploy --from FILE --name NEW");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID,
+                           "deploy the backup beside it: memories deploy --from FILE --name NEW",
+                           "%s is a backup of an application, and %s runs %s", file->name, session->id, title);
 }
 
 static int put_on_record(struct session *session, json_object *state, memories_error **error)

@@ -230,9 +230,8 @@ static int refuse_moved(const struct listening *listening, memories_error **erro
     AUTO_JSON json_object *records = store_deployment_list(listening->store, true, error);
     if (!records || json_find(records, "id", listening->id))
         return records ? 0 : MEMORIES_FAILED;
-    error_set(error, MEMORIES_NOT_FOUND, "%s has moved into or out of the shared state", listening->id);
-    error_hint(error, "follow it again on a machine that has it now");
-    return MEMORIES_NOT_FOUND;
+    return error_with_hint(error, MEMORIES_NOT_FOUND, "follow it again on a machine that has it now",
+                           "%s has moved into or out of the shared state", listening->id);
 }
 
 int memories_events(memories_context *context, const char *id, uint32_t last, int follow, memories_audit_fn *on_entry,

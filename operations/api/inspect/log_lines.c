@@ -298,9 +298,8 @@ static int read_options(struct log_request *wanted, const struct memories_log_op
         return MEMORIES_INVALID;
     if (!options.until || wanted->since_ms <= wanted->until_ms)
         return 0;
-    error_set(error, MEMORIES_INVALID, "since (%s) is later than until (%s)", options.since, options.until);
-    error_hint(error, "give the earlier time as since");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, "give the earlier time as since",
+                           "since (%s) is later than until (%s)", options.since, options.until);
 }
 
 /* Plugins that are older than timestamps send only text. */
@@ -308,9 +307,9 @@ static int require_times(const struct plugin *plugin, bool has_logs, memories_er
 {
     if (!has_logs || json_get_bool(plugin->description, "log_timestamps", false))
         return 0;
-    error_set(error, MEMORIES_UNSUPPORTED, "%s does not tell when its logs' lines were written", plugin->name);
-    error_hint(error, "without options that need times, memories logs prints them log by log");
-    return MEMORIES_UNSUPPORTED;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "without options that need times, memories logs prints them log by log",
+                           "%s does not tell when its logs' lines were written", plugin->name);
 }
 
 static int read_in_order(struct reader *reader, memories_error **error)

@@ -77,15 +77,14 @@ static int parse_range(const char *start, const char *end, uint32_t period_s, st
         char first[CLOCK_TEXT_BYTES], last[CLOCK_TEXT_BYTES];
         clock_format(range->start_ms, false, first);
         clock_format(range->end_ms, false, last);
-        error_set(error, MEMORIES_INVALID, "the start, %s, is not before the end, %s", first, last);
-        error_hint(error, "without an end it is now, and without a start an hour before the end");
-        return MEMORIES_INVALID;
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "without an end it is now, and without a start an hour before the end",
+                               "the start, %s, is not before the end, %s", first, last);
     }
     if ((range->end_ms - range->start_ms) / 1000 / range->period_s <= POINTS_MAX)
         return 0;
-    error_set(error, MEMORIES_INVALID, "more than %d points", POINTS_MAX);
-    error_hint(error, "ask for a shorter time or a longer period");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, "ask for a shorter time or a longer period", "more than %d points",
+                           POINTS_MAX);
 }
 
 /* ---- Asking ---- */

@@ -26,9 +26,9 @@ static int check_status(const char *status, memories_error **error)
     for (size_t i = 0; i < ARRAY_COUNT(statuses); i++)
         if (!strcmp(status, statuses[i]))
             return 0;
-    error_set(error, MEMORIES_INVALID, "\"%s\" is not a status that can be waited for", status);
-    error_hint(error, "wait for running, stopped, degraded, starting, failed, interrupted or deleted");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID,
+                           "wait for running, stopped, degraded, starting, failed, interrupted or deleted",
+                           "\"%s\" is not a status that can be waited for", status);
 }
 
 /* The answer for a deployment that does not exist any more: only its audit trail is left. */

@@ -210,11 +210,8 @@ static int give_up_theirs(const struct finding *finding, struct store *store, bo
     int failed = summary_of_store(store, id, &ours, error);
     if (failed)
         return failed;
-    if (record_is_leased(theirs->record) || record_is_leased(ours.record)) {
-        error_set(error, MEMORIES_BUSY, "%s is being worked on", id);
-        error_hint(error, "try again when that work is done");
-        return MEMORIES_BUSY;
-    }
+    if (record_is_leased(theirs->record) || record_is_leased(ours.record))
+        return error_with_hint(error, MEMORIES_BUSY, "try again when that work is done", "%s is being worked on", id);
     if (!theirs->store)
         return may_replace ? 0 : require_no_later_entry(finding->replica, error);
     if (summary_follows(&ours, theirs))
@@ -312,11 +309,9 @@ static int reset(struct state *state, memories_error **error)
         shared_list(state->context, records, NULL); /* sends the drafts that fit */
     team_rewind(state->team);
     AUTO_ERROR memories_error *problem = NULL;
-    if (team_refresh(state->team, NULL, NULL, state_limits(state), &problem) == MEMORIES_NOT_FOUND) {
-        error_set(error, MEMORIES_NOT_FOUND, "%s has no shared state to accept", place_address(state->place));
-        error_hint(error, "put it back with `memories state push --from-cache`");
-        return MEMORIES_NOT_FOUND;
-    }
+    if (team_refresh(state->team, NULL, NULL, state_limits(state), &problem) == MEMORIES_NOT_FOUND)
+        return error_with_hint(error, MEMORIES_NOT_FOUND, "put it back with `memories state push --from-cache`",
+                               "%s has no shared state to accept", place_address(state->place));
     if (problem)
         return error_move(error, STEAL(problem));
     return cache_set_aside(state, NULL, error) ? MEMORIES_FAILED : state_save(state, error);

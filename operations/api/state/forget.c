@@ -13,9 +13,8 @@ static int find_log(struct state *state, const char *word, struct log *log, memo
     int failed = state_refresh(state, NULL, error);
     if (failed || team_find(state->team, word, log))
         return failed;
-    error_set(error, MEMORIES_NOT_FOUND, "there is no deployment \"%s\" in the shared state", word);
-    error_hint(error, "give its name or its whole id");
-    return MEMORIES_NOT_FOUND;
+    return error_with_hint(error, MEMORIES_NOT_FOUND, "give its name or its whole id",
+                           "there is no deployment \"%s\" in the shared state", word);
 }
 
 /* Reads as a new machine does: a log that is only behind this one's cache is of use to the others. */

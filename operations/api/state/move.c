@@ -199,11 +199,10 @@ static int push(struct move *move, json_object *record, bool is_shared, memories
     enum trace trace;
     if (is_shared)
         return 0;
-    if (text_equals(record_provider(record), UNSHARED_PROVIDER)) {
-        error_set(error, MEMORIES_UNSUPPORTED, "%s can't be shared: its nodes run on this machine", move->id);
-        error_hint(error, "team.md of the documentation tells how to share an account");
-        return MEMORIES_UNSUPPORTED;
-    }
+    if (text_equals(record_provider(record), UNSHARED_PROVIDER))
+        return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                               "team.md of the documentation tells how to share an account",
+                               "%s can't be shared: its nodes run on this machine", move->id);
     if (hold_own(move, error) || refuse_unfinished(move->own.record, error) || look(move, &trace, error))
         return MEMORIES_FAILED;
     if (trace == TRACE_NONE && begin_log(move, error)) {

@@ -35,9 +35,8 @@ int verb_lock_keys(const memories_context *context, int *lock, memories_error **
     *lock = state_lock(context, true);
     if (*lock >= 0 || errno != EWOULDBLOCK)
         return 0;
-    error_set(error, MEMORIES_BUSY, "a process works on a shared deployment with the keys in %s", context->state_dir);
-    error_hint(error, "wait until it is done; `memories list` shows what is going on");
-    return MEMORIES_BUSY;
+    return error_with_hint(error, MEMORIES_BUSY, "wait until it is done; `memories list` shows what is going on",
+                           "a process works on a shared deployment with the keys in %s", context->state_dir);
 }
 
 int verb_check_passphrase(const char *passphrase, memories_error **error)

@@ -85,11 +85,9 @@ int trial_target_open(struct trial_target *target, memories_context *context, co
     memories_config *config = target->config = config_copy_to_deploy(given, error);
     if (!config || check_given(config, error))
         return MEMORIES_INVALID;
-    if (!config->provider) {
-        error_set(error, MEMORIES_INVALID, "the provider is not known");
-        error_hint(error, "name the one that is to be tried");
-        return MEMORIES_INVALID;
-    }
+    if (!config->provider)
+        return error_with_hint(error, MEMORIES_INVALID, "name the one that is to be tried",
+                               "the provider is not known");
     target->provider = context_provider(context, config->provider, config->config, error);
     if (!target->provider)
         return MEMORIES_FAILED;
