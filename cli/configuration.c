@@ -130,10 +130,8 @@ int configuration_open(struct program *program, const char *path, memories_confi
         return code;
     memories_config *loaded =
         path ? memories_config_load(context, path, &error) : memories_config_load_backup_file(context, backup, &error);
-    if (loaded && path && backup && memories_config_set_backup_file(loaded, backup, &error)) {
-        memories_config_free(loaded);
-        loaded = NULL;
-    }
+    if (loaded && path && backup && memories_config_set_backup_file(loaded, backup, &error))
+        memories_config_free(STEAL(loaded));
     memories_backup_file_free(backup);
     return finish(program, loaded, error, config);
 }

@@ -220,8 +220,7 @@ static void put_line(struct progress *progress, const char *line, uint64_t gist,
     if (gist)
         progress->told[progress->told_count++ % PROGRESS_TOLD_MAX] = gist;
     progress->last_line_ms = now;
-    free(progress->held);
-    progress->held = NULL;
+    free(STEAL(progress->held));
 }
 
 /* ---- The thread ---- */
@@ -278,8 +277,7 @@ static void print_failures(struct progress *progress, const memories_error *erro
         free(progress->failures[i].line);
         free(progress->failures[i].text);
     }
-    free(progress->failures);
-    progress->failures = NULL;
+    free(STEAL(progress->failures));
     progress->failure_count = 0;
 }
 

@@ -285,8 +285,7 @@ static json_object *touchable(const struct engine *engine, json_object *resource
             bool is_out = is_excepted(engine, resource, keys);
             if (is_out ? json_set_bool(keys, json_get_string(resource, "key"), true)
                        : json_add(fewer, json_ref(resource))) {
-                json_object_put(fewer);
-                fewer = NULL;
+                json_object_put(STEAL(fewer));
             }
         }
         json_object_put(left);

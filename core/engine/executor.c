@@ -93,8 +93,7 @@ void task_set_outputs(struct task *task, json_object *outputs)
         return;
     json_object_put(task->outputs);
     task->outputs = json_ref(outputs);
-    free(task->outputs_text);
-    task->outputs_text = NULL;
+    free(STEAL(task->outputs_text));
 }
 
 /* ---- Events ---- */
@@ -483,8 +482,7 @@ void executor_settle(struct executor *executor, struct task *task, struct operat
     }
     /* A deletion may find an object that was in doubt. From then on its outputs identify it. */
     if (task->operation->kind == OPERATION_DELETE && answer->outputs) {
-        free(task->inputs_text);
-        task->inputs_text = NULL;
+        free(STEAL(task->inputs_text));
         task->sought = NULL;
     }
     task_set_outputs(task, answer->outputs);

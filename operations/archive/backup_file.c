@@ -171,8 +171,7 @@ int backup_file_extract(const struct backup_file *file, const char *target, memo
 
 void backup_file_close(struct backup_file *file)
 {
-    if (file->fd >= 0)
-        close(file->fd);
+    cleanup_fd(&file->fd);
     free(file->name);
     json_object_put(file->header);
     *file = (struct backup_file){ .fd = -1 };

@@ -192,10 +192,8 @@ int session_run_engine_except(struct session *session, json_object *desired, boo
     int failed = engine_run(&session->engine, desired, stopped, error);
     watchdog_close(session, STEAL(session->watchdog), !failed || watchdog_is_for_all(session));
     if (failed == MEMORIES_CANCELLED && atomic_load(&session->lease_lost)) {
-        if (error) {
-            memories_error_free(*error);
-            *error = NULL;
-        }
+        if (error)
+            memories_error_free(STEAL(*error));
         return session_cancelled(session, error);
     }
     return failed;

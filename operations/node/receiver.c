@@ -108,8 +108,7 @@ struct upload {
 
 static void upload_close(struct upload *upload)
 {
-    if (upload->file >= 0)
-        close(upload->file);
+    cleanup_fd(&upload->file);
     memories_error_free(upload->problem);
 }
 #define AUTO_UPLOAD __attribute__((cleanup(upload_close)))
@@ -119,8 +118,7 @@ static int upload_open(struct upload *upload, char *path)
 {
     AUTO_FREE char *owned = path;
     struct stat info;
-    if (upload->file >= 0)
-        close(upload->file);
+    cleanup_fd(&upload->file);
     upload->file = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
     if (upload->file >= 0 && !fstat(upload->file, &info)) {
         upload->left = info.st_size;

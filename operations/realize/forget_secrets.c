@@ -46,8 +46,7 @@ static json_object *list_inputs(json_object *nodes)
 
 void forget_learn(struct session *session, bool stopped)
 {
-    json_object_put(session->bootstrapped);
-    session->bootstrapped = NULL;
+    json_object_put(STEAL(session->bootstrapped));
     if (!session->provider->ops.provider.forget_secrets || !session->topology->ops.topology.status)
         return;
     AUTO_JSON json_object *nodes = find_nodes(session, stopped, "ready", NULL);

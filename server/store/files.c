@@ -80,11 +80,8 @@ int files_lock(struct files *files, const char *directory, struct problem *probl
 
 void files_close(struct files *files)
 {
-    if (files->directory >= 0)
-        close(files->directory);
-    if (files->freeze >= 0)
-        close(files->freeze);
-    files->directory = files->freeze = -1;
+    cleanup_fd(&files->directory);
+    cleanup_fd(&files->freeze);
 }
 
 int64_t files_bytes(const struct files *files, const char *name)

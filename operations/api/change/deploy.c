@@ -248,8 +248,7 @@ static void advise_removed(const char *logs, memories_error **error)
             AUTO_FREE char *advice = STEAL((*one)->hint);
             error_hint(one, "%s%sits logs are kept in %s", advice ? advice : "", advice ? "; " : "", logs);
         }
-        free((*one)->deployment_id);
-        (*one)->deployment_id = NULL;
+        free(STEAL((*one)->deployment_id));
     }
 }
 

@@ -67,8 +67,7 @@ static void forget_file(struct log_merge *merge)
     for (size_t i = 0; i < merge->piece_count; i++)
         free(merge->pieces[i].bytes);
     free(merge->pieces);
-    if (merge->fd >= 0)
-        close(merge->fd);
+    cleanup_fd(&merge->fd);
     merge->pieces = NULL;
     merge->piece_count = 0;
     merge->file_bytes = 0;

@@ -33,9 +33,7 @@ void line_times_open(struct line_times *times, const char *log, int fd)
 
 void line_times_close(struct line_times *times)
 {
-    if (times->fd >= 0)
-        close(times->fd);
-    times->fd = -1;
+    cleanup_fd(&times->fd);
 }
 
 /* ---- Times within lines ---- */

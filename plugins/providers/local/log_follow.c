@@ -42,8 +42,7 @@ static void watching_clear(struct watching *watching)
         free(watching->items[i].directory);
     }
     free(watching->items);
-    if (watching->inotify >= 0)
-        close(watching->inotify);
+    cleanup_fd(&watching->inotify);
 }
 
 static struct watched *find_watched(const struct watching *watching, int watch)

@@ -307,8 +307,7 @@ static void catch_up(struct log_reader *reader, struct log *log)
         line_times_close(&times);
         return;
     }
-    if (log->fd >= 0)
-        close(log->fd);
+    cleanup_fd(&log->fd);
     line_times_close(&log->times);
     log->fd = fd;
     log->times = times;
@@ -334,8 +333,7 @@ void log_reader_send_all_new(struct log_reader *reader)
 void log_reader_clear(struct log_reader *reader)
 {
     for (size_t i = 0; i < reader->count; i++) {
-        if (reader->logs[i].fd >= 0)
-            close(reader->logs[i].fd);
+        cleanup_fd(&reader->logs[i].fd);
         line_times_close(&reader->logs[i].times);
         free(reader->logs[i].node);
         free(reader->logs[i].directory);

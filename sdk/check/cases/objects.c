@@ -104,10 +104,8 @@ static void compare_remembered(struct rehearsal *rehearsal, json_object *before,
 
 static void forget_outputs(struct rehearsal *rehearsal)
 {
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        json_object_put(rehearsal->objects[i].outputs);
-        rehearsal->objects[i].outputs = NULL;
-    }
+    for (size_t i = 0; i < rehearsal->count; i++)
+        json_object_put(STEAL(rehearsal->objects[i].outputs));
 }
 
 static void count_objects(struct rehearsal *rehearsal, const char *when)

@@ -86,8 +86,7 @@ static json_object *ask_logs(struct check *check, struct scene *scene, const cha
 {
     AUTO_JSON json_object *request = scene_request(scene, "logs");
     check->streamed = check->streamed_lines = check->streamed_headers = 0;
-    free(check->streamed_node);
-    check->streamed_node = NULL;
+    free(STEAL(check->streamed_node));
     if (!request || json_set_string(request, "node", node) || json_set_int(request, "lines", node ? 1 : 10) ||
         json_set_bool(request, "follow", follow))
         return NULL;

@@ -183,10 +183,8 @@ int32_t rest_repeat_refused(struct memories_call *call, const struct rest_api *a
 
 void rest_replies_clear(struct rest_reply *replies, size_t count)
 {
-    for (size_t i = 0; replies && i < count; i++) {
-        json_object_put(replies[i].document);
-        replies[i].document = NULL;
-    }
+    for (size_t i = 0; replies && i < count; i++)
+        json_object_put(STEAL(replies[i].document));
 }
 
 bool rest_reply_may_have_effect(const struct rest_reply *reply)

@@ -49,10 +49,8 @@ static void split(const char *line, size_t length, const char *delimiters, char 
         return;
     *key = trimmed(line, at);
     *value = trimmed(line + at + 1, length - at - 1);
-    if (*key && !**key) {
-        free(*key);
-        *key = NULL;
-    }
+    if (*key && !**key)
+        free(STEAL(*key));
 }
 
 static bool set(struct parser *parser, json_object *object, const char *key, const char *value)
@@ -73,8 +71,7 @@ static bool begin_section(struct parser *parser, const char *line, size_t length
     if (!parser->section)
         parser->section = json_set_new_object(parser->sections, name);
     parser->no_memory |= !parser->section;
-    free(parser->key);
-    parser->key = NULL;
+    free(STEAL(parser->key));
     return parser->section;
 }
 

@@ -27,8 +27,7 @@ int32_t series_begin(struct series *series, struct memories_call *call, json_obj
 
 void series_clear(struct series *series)
 {
-    json_object_put(series->sums);
-    series->sums = NULL;
+    json_object_put(STEAL(series->sums));
 }
 
 bool series_is_wanted(const struct series *series, const char *metric)

@@ -298,8 +298,7 @@ void object_answer_observed(const struct objects *objects, struct object *object
     else
         object_answer(objects, object, observed->state, STEAL(observed->outputs),
                       observed->poll_ms ? observed->poll_ms : DOUBTS_LOOK_MS);
-    json_object_put(observed->outputs);
-    observed->outputs = NULL;
+    json_object_put(STEAL(observed->outputs));
 }
 
 /* ---- Doubt ---- */

@@ -242,8 +242,7 @@ int32_t aws_collect(struct aws_client *client, struct memories_call *call, const
     for (size_t i = 0; i < count; i++) {
         if ((!code && !lists[i].error.code) || lists[i].keeps_pages)
             continue;
-        json_object_put(lists[i].items);
-        lists[i].items = NULL;
+        json_object_put(STEAL(lists[i].items));
     }
     return code;
 }

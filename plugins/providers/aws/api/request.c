@@ -290,10 +290,8 @@ int aws_add_filter(json_object *parameters, const char *name, const char *value)
 
 void aws_replies_clear(struct aws_reply *replies, size_t count)
 {
-    for (size_t i = 0; replies && i < count; i++) {
-        json_object_put(replies[i].document);
-        replies[i].document = NULL;
-    }
+    for (size_t i = 0; replies && i < count; i++)
+        json_object_put(STEAL(replies[i].document));
 }
 
 bool aws_reply_may_have_effect(const struct aws_reply *reply)

@@ -207,8 +207,7 @@ int32_t snapshot_add_each(struct snapshot *snapshot, struct aws *aws, const char
 void snapshot_clear(struct snapshot *snapshot)
 {
     aws_lists_clear(snapshot->lists, LIST_COUNT);
-    json_object_put(snapshot->unseen);
-    snapshot->unseen = NULL;
+    json_object_put(STEAL(snapshot->unseen));
 }
 
 json_object *snapshot_find(const struct snapshot *snapshot, enum snapshot_list list, const char *member,

@@ -165,8 +165,7 @@ struct balancer {
 
 static void balancer_close(struct balancer *balancer)
 {
-    if (balancer->lock >= 0)
-        close(balancer->lock);
+    cleanup_fd(&balancer->lock);
     json_object_put(balancer->record);
     free(balancer->directory);
 }

@@ -321,11 +321,8 @@ void cgroup_meters_open(const struct cgroups *groups, const char *path, struct c
 
 void cgroup_meters_close(struct cgroup_meters *meters)
 {
-    if (meters->cpu >= 0)
-        close(meters->cpu);
-    if (meters->memory >= 0)
-        close(meters->memory);
-    meters->cpu = meters->memory = -1;
+    cleanup_fd(&meters->cpu);
+    cleanup_fd(&meters->memory);
 }
 
 /* Kills the processes of this one cgroup. */

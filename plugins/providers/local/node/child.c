@@ -32,8 +32,7 @@ int32_t child_setup_init(struct child_setup *setup, const struct node_definition
 void child_setup_clear(struct child_setup *setup)
 {
     free(setup->home);
-    if (setup->home_directory >= 0)
-        close(setup->home_directory);
+    cleanup_fd(&setup->home_directory);
     *setup = (struct child_setup){ .home_directory = -1 };
 }
 

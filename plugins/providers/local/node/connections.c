@@ -111,10 +111,8 @@ void connections_free(struct connections *connections)
 {
     if (!connections)
         return;
-    if (connections->requests >= 0)
-        close(connections->requests);
-    if (connections->announcements >= 0)
-        close(connections->announcements);
+    cleanup_fd(&connections->requests);
+    cleanup_fd(&connections->announcements);
     free(connections->known.items);
     free(connections->former.items);
     free(connections->inodes.items);

@@ -27,8 +27,7 @@ int32_t control_open(struct control *control, int directory, const char *path, s
 
 static void drop(struct control_client *client)
 {
-    if (client->fd >= 0)
-        close(client->fd);
+    cleanup_fd(&client->fd);
     free(client->answer);
     client->fd = -1;
     client->answer = NULL;
@@ -38,9 +37,7 @@ void control_close(struct control *control, int directory)
 {
     for (size_t i = 0; i < CONTROL_CLIENTS_MAX; i++)
         drop(&control->clients[i]);
-    if (control->listener >= 0)
-        close(control->listener);
-    control->listener = -1;
+    cleanup_fd(&control->listener);
     unlinkat(directory, NODE_SOCKET_FILE, 0);
 }
 
@@ -102,8 +99,7 @@ static void send_answer(struct control_client *client)
         }
         client->answer_sent += (size_t)sent;
     }
-    free(client->answer);
-    client->answer = NULL;
+    free(STEAL(client->answer));
 }
 
 static char *answer_line(const char *line, control_fn *answer, void *context)

@@ -156,8 +156,7 @@ void log_file_printf(struct log_file *log, const char *format, ...)
 
 void log_file_close(struct log_file *log)
 {
-    if (log->fd >= 0)
-        close(log->fd);
+    cleanup_fd(&log->fd);
     if (log->has_times && log->times_fd >= 0)
         close(log->times_fd);
     log->fd = log->times_fd = -1;

@@ -26,8 +26,7 @@ void monitoring_open(struct monitoring *monitoring, const struct node_definition
 
 void monitoring_close(struct monitoring *monitoring)
 {
-    free(monitoring->alerts);
-    monitoring->alerts = NULL;
+    free(STEAL(monitoring->alerts));
     monitoring->alert_count = 0;
 }
 

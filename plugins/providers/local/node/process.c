@@ -86,8 +86,7 @@ bool process_hold(struct process *process, pid_t pid, uint64_t start_time)
 
 void process_release(struct process *process)
 {
-    if (process->pidfd >= 0)
-        close(process->pidfd);
+    cleanup_fd(&process->pidfd);
     *process = (struct process)PROCESS_NONE;
 }
 

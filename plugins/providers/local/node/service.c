@@ -46,11 +46,8 @@ void output_drain(struct output *output, bool all)
 
 void output_close(struct output *output)
 {
-    if (output->read_end >= 0)
-        close(output->read_end);
-    if (output->write_end >= 0)
-        close(output->write_end);
-    output->read_end = output->write_end = -1;
+    cleanup_fd(&output->read_end);
+    cleanup_fd(&output->write_end);
     log_file_close(&output->log);
 }
 

@@ -497,10 +497,8 @@ static void release(struct supervisor *supervisor)
     output_close(&supervisor->commands.output);
     child_setup_clear(&supervisor->children);
     log_file_close(&supervisor->log);
-    if (supervisor->signals >= 0)
-        close(supervisor->signals);
-    if (supervisor->log_directory >= 0)
-        close(supervisor->log_directory);
+    cleanup_fd(&supervisor->signals);
+    cleanup_fd(&supervisor->log_directory);
     free(supervisor->polled);
     free(supervisor);
 }

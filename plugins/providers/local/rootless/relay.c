@@ -70,10 +70,8 @@ static void connection_free(struct connection *connection, bool reset)
     struct linger at_once = { .l_onoff = 1, .l_linger = 0 };
     if (reset && connection->outside.source.fd >= 0)
         setsockopt(connection->outside.source.fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
-    if (connection->outside.source.fd >= 0)
-        close(connection->outside.source.fd);
-    if (connection->inside.source.fd >= 0)
-        close(connection->inside.source.fd);
+    cleanup_fd(&connection->outside.source.fd);
+    cleanup_fd(&connection->inside.source.fd);
     free(connection);
 }
 
