@@ -106,8 +106,7 @@ static bool use_records(struct schedule *schedule, json_object *by_id)
     struct deployment **link = &schedule->deployments;
     for (; *link; link = &(*link)->next) {
         call_off_outdated(*link, json_get(by_id, (*link)->id));
-        json_object_put((*link)->record);
-        (*link)->record = json_ref(json_get(by_id, (*link)->id));
+        json_replace(&(*link)->record, json_ref(json_get(by_id, (*link)->id)));
         json_object_object_del(by_id, (*link)->id);
     }
     json_each_member(by_id, id, record) {

@@ -39,12 +39,6 @@ static bool is_plain(const char *text)
 
 /* ---- The project's paths ---- */
 
-static int compare_paths(const void *one, const void *other)
-{
-    return strcmp(json_object_get_string(*(json_object *const *)one),
-                  json_object_get_string(*(json_object *const *)other));
-}
-
 static void list_folder(struct project *project, const char *folder)
 {
     static const char *const skipped[] = { "node_modules", "vendor", "venv",   "site-packages", "__pycache__", "target",
@@ -65,7 +59,7 @@ static void list_folder(struct project *project, const char *folder)
     if (directory)
         closedir(directory);
     if (json_count(paths))
-        json_object_array_sort(paths, compare_paths);
+        json_sort_strings(paths);
     project->no_memory |= json_add_all(project->paths, paths) != 0;
 }
 

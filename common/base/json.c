@@ -179,6 +179,12 @@ int json_add_all(json_object *array, json_object *elements)
     return failed;
 }
 
+void json_replace(json_object **kept, json_object *value)
+{
+    json_object_put(*kept);
+    *kept = value;
+}
+
 int json_set_all(json_object *target, json_object *source)
 {
     json_each_member(source, key, value) {

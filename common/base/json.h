@@ -25,6 +25,10 @@ json_object *json_find_int(json_object *array, const char *key, int64_t number);
 int json_set_all(json_object *target, json_object *source);
 /* As json_add_all, for the elements that the array does not have yet. */
 int json_add_missing(json_object *array, json_object *elements);
+/* Releases *kept, which may be NULL, and stores `value` there. Takes `value` over. */
+void json_replace(json_object **kept, json_object *value);
+/* Sorts an array of strings by their bytes. */
+void json_sort_strings(json_object *array);
 
 /* Like json_object_object_foreach, but `object` may be NULL, and neither variable has to be used. */
 #define json_each_member(object, key, value)                   \

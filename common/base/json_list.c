@@ -1,7 +1,20 @@
 /* json_list.c - searches, selects from and joins json-c's arrays, see json.h */
+#include <string.h>
+
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+
+static int compare_strings(const void *one, const void *other)
+{
+    return strcmp(json_object_get_string(*(json_object *const *)one),
+                  json_object_get_string(*(json_object *const *)other));
+}
+
+void json_sort_strings(json_object *array)
+{
+    json_object_array_sort(array, compare_strings);
+}
 
 bool json_has_int(json_object *array, int64_t number)
 {

@@ -288,8 +288,7 @@ static json_object *touchable(const struct engine *engine, json_object *resource
                 json_object_put(STEAL(fewer));
             }
         }
-        json_object_put(left);
-        left = fewer;
+        json_replace(&left, fewer);
     }
     return left;
 }

@@ -91,8 +91,7 @@ void task_set_outputs(struct task *task, json_object *outputs)
 {
     if (!outputs)
         return;
-    json_object_put(task->outputs);
-    task->outputs = json_ref(outputs);
+    json_replace(&task->outputs, json_ref(outputs));
     free(STEAL(task->outputs_text));
 }
 

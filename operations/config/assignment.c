@@ -126,8 +126,7 @@ static int read_value(const char *text, json_object **value, bool *is_open, memo
     *is_open = failed || !is_text;
     if (!failed && !is_text)
         return 0;
-    json_object_put(*value);
-    *value = json_object_new_string(text);
+    json_replace(value, json_object_new_string(text));
     return *value ? 0 : error_no_memory(error);
 }
 

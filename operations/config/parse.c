@@ -192,8 +192,7 @@ static int read_plain(struct reader *reader, const yaml_event_t *event, const ch
 {
     enum scalar_fault fault = scalar_read(text, value);
     if (reader->is_foreign && (*value || fault != SCALAR_OK)) {
-        json_object_put(*value);
-        *value = json_object_new_string(text);
+        json_replace(value, json_object_new_string(text));
         fault = *value ? SCALAR_OK : SCALAR_NO_MEMORY;
     }
     switch (fault) {

@@ -116,8 +116,7 @@ int session_converge_except(struct session *session, json_object *unchanged, mem
     if (failed && failed != MEMORIES_CANCELLED && failed != MEMORIES_BUSY && failed != MEMORIES_NO_MEMORY)
         error_from_converge(error, !session_is_cut_off_from_all(session, resources) &&
                                        (is_judged || failed != MEMORIES_TIMEOUT || !session_is_out_of_time(session)));
-    json_object_put(session->converged);
-    session->converged = json_ref(answer);
+    json_replace(&session->converged, json_ref(answer));
     return failed ? failed : store_result(session, answer, error);
 }
 

@@ -111,8 +111,7 @@ int service_logs_ask(struct service_logs *services, const atomic_bool *is_stoppe
         json_object_put(next);
         return failed;
     }
-    json_object_put(services->cursor);
-    services->cursor = next;
+    json_replace(&services->cursor, next);
     return 0;
 }
 

@@ -209,10 +209,8 @@ static int follow(struct reading *reading, memories_error **error)
         if (atomic_load(&session->context->cancel))
             break;
         json_object *present = reading->missed ? session_refresh(session, NULL) : NULL;
-        if (present) {
-            json_object_put(reading->resources);
-            reading->resources = present;
-        }
+        if (present)
+            json_replace(&reading->resources, present);
         AUTO_ERROR memories_error *problem = NULL;
         if (read_round(reading, &problem) == MEMORIES_NO_MEMORY)
             failed = error_move(error, STEAL(problem));

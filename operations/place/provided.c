@@ -187,8 +187,7 @@ static int take_pages(const struct exchange *exchange, struct place_request *lis
             return failed;
         if (pages == PAGES_MAX || json_says(json_at(results, 0), "cursor", cursor))
             return defect(exchange, listing, "with pages that never end", error);
-        json_object_put(page);
-        page = json_ref(json_at(results, 0));
+        json_replace(&page, json_ref(json_at(results, 0)));
     }
 }
 

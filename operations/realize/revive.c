@@ -70,8 +70,7 @@ static json_object *await_silence(struct session *session, memories_error **erro
     while (silent && json_object_object_length(silent) && clock_monotonic_ms() - began_ms < SILENCE_MS) {
         session_wait(session, LOOK_EVERY_MS);
         json_object *left = atomic_load(&session->context->cancel) ? NULL : find_silent(session, silent, error);
-        json_object_put(silent);
-        silent = left;
+        json_replace(&silent, left);
     }
     return silent;
 }

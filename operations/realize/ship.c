@@ -453,8 +453,7 @@ static bool replaces_programs(json_object *record)
 static int replace_stand_ins(struct session *session, memories_error **error)
 {
     memories_error *problem = NULL;
-    json_object_put(session->shipped);
-    session->shipped = json_object_new_object();
+    json_replace(&session->shipped, json_object_new_object());
     int failed = session->shipped ? session_certify_gateways(session, error) : error_no_memory(error);
     if (failed)
         return failed;

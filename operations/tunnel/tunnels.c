@@ -45,8 +45,7 @@ static int ask_for_command(struct tunnels *tunnels, struct tunnel *tunnel, memor
     pthread_mutex_lock(&tunnels->lock);
     if (!way)
         return MEMORIES_FAILED;
-    json_object_put(tunnel->way);
-    tunnel->way = way;
+    json_replace(&tunnel->way, way);
     return 0;
 }
 
@@ -152,8 +151,7 @@ static struct tunnel *add_tunnel(struct tunnels *tunnels, const char *address, c
 
 static int take_redirects(struct tunnels *tunnels, json_object *redirects)
 {
-    json_object_put(tunnels->redirects);
-    tunnels->redirects = json_object_new_object();
+    json_replace(&tunnels->redirects, json_object_new_object());
     int failed = 0;
     json_each(redirects, redirect)
         failed |= json_set_int(tunnels->redirects, port_text((int)json_get_int(redirect, "port", 0)).digits,

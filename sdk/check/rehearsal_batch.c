@@ -59,8 +59,7 @@ static bool resolve_inputs(struct rehearsal *rehearsal, struct object *object)
         check_fail_error(rehearsal->check, "create", error);
         return false;
     }
-    json_object_put(object->inputs);
-    object->inputs = inputs;
+    json_replace(&object->inputs, inputs);
     return true;
 }
 
@@ -108,8 +107,7 @@ static void record(struct object *object, const struct operation_answer *answer)
     object->poll_after_ms = answer->poll_after_ms;
     if (!answer->outputs)
         return;
-    json_object_put(object->outputs);
-    object->outputs = json_ref(answer->outputs);
+    json_replace(&object->outputs, json_ref(answer->outputs));
 }
 
 int64_t rehearsal_timeout_ms(struct rehearsal *rehearsal, const char *type)

@@ -48,12 +48,6 @@ static void thin_out(json_object *team, int64_t now_s)
     }
 }
 
-static int compare_blocks(const void *one, const void *other)
-{
-    return strcmp(json_object_get_string(*(json_object *const *)one),
-                  json_object_get_string(*(json_object *const *)other));
-}
-
 /* Sorted, so that the firewall is the same whoever has asked. */
 static int add_blocks(json_object *all, json_object *team)
 {
@@ -61,7 +55,7 @@ static int add_blocks(json_object *all, json_object *team)
         if (json_add_missing(all, json_get_array(machine, "blocks")))
             return -1;
     }
-    json_object_array_sort(all, compare_blocks);
+    json_sort_strings(all);
     return 0;
 }
 

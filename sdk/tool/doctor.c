@@ -100,8 +100,7 @@ static void examine_in_child(struct examination examination)
     }
     json_object *problems = end.exit_code ? NULL : json_parse(end.report, "the child's report", NULL);
     if (problems) {
-        json_object_put(diagnosis->problems);
-        diagnosis->problems = problems;
+        json_replace(&diagnosis->problems, problems);
     } else {
         AUTO_FREE char *ending = child_end_text(&end, LOAD_TIMEOUT_MS);
         AUTO_FREE char *text =

@@ -49,8 +49,7 @@ static int fill_config(memories_config *config, memories_context *context, const
     json_object *tree = backup_secrets_config(context, file, error);
     if (!tree)
         return MEMORIES_DENIED;
-    json_object_put(config->config);
-    config->config = tree;
+    json_replace(&config->config, tree);
     int failed = memories_config_set_topology(config, json_get_string(file->header, "topology"), error);
     if (!failed)
         failed = memories_config_set_provider(config, json_get_string(file->header, "provider"), error);

@@ -161,8 +161,7 @@ static int forget(struct listening *listening, json_object *journal)
     if (failed)
         return failed;
     listening->journal_from = from;
-    json_object_put(listening->told);
-    listening->told = STEAL(told);
+    json_replace(&listening->told, STEAL(told));
     return 0;
 }
 

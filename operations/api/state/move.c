@@ -53,8 +53,7 @@ static int make_mark(struct move *move, struct store *from, memories_error **err
     if (RAND_bytes(random, sizeof random) != 1)
         return error_set(error, MEMORIES_FAILED, "can't move %s: there are no random numbers", move->id);
     hex_write(random, sizeof random, token);
-    json_object_put(move->mark);
-    move->mark = json_object_new_object();
+    json_replace(&move->mark, json_object_new_object());
     if (json_set_string(move->mark, "verb", move->verb) ||
         json_set_string(move->mark, "address", place_address(move->state->place)) ||
         json_set_string(move->mark, "token", token))
@@ -77,8 +76,7 @@ static int hold_own(struct move *move, memories_error **error)
     int failed = hold_begin(&move->own, move->context, move->context->store, move->id, error);
     if (failed)
         return failed;
-    json_object_put(move->mark);
-    move->mark = json_ref(pending_get(move->own.record, PENDING_MOVE));
+    json_replace(&move->mark, json_ref(pending_get(move->own.record, PENDING_MOVE)));
     bool is_same = text_equals(json_get_string(move->mark, "verb"), move->verb) &&
                    text_equals(json_get_string(move->mark, "address"), place_address(move->state->place));
     return is_same ? 0 : pending_refuse_moving(move->own.record, error);

@@ -142,12 +142,6 @@ static void add_volume(const struct mount *mount, const char *origin, const char
                              json_set_string(volume, "path", target));
 }
 
-static int by_text(const void *one, const void *other)
-{
-    return strcmp(json_object_get_string(*(json_object *const *)one),
-                  json_object_get_string(*(json_object *const *)other));
-}
-
 /* Docker would create a directory that is missing, for the data of the container. */
 static void carry_directory(const struct mount *mount, const char *written, const char *target, bool is_read_only)
 {
@@ -169,7 +163,7 @@ static void carry_directory(const struct mount *mount, const char *written, cons
         import_note(import, mount->key, "if the service needs files there, create them and import again",
                     "%s is missing or empty here, and has become a volume", source);
     } else {
-        json_object_array_sort(files, by_text);
+        json_sort_strings(files);
         json_each_string(files, path)
             add_source(mount, import_format(import, "%s%s", source, path), import_format(import, "%s%s", target, path));
         import_note(import, mount->key, "if the service keeps data there, write a volume in their place",

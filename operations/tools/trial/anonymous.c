@@ -452,8 +452,7 @@ void anonymous_free(struct anonymous *anonymous)
 
 int anonymous_replace_as_stems(struct anonymous *anonymous)
 {
-    json_object_put(anonymous->stems);
-    anonymous->stems = json_object_new_array();
+    json_replace(&anonymous->stems, json_object_new_array());
     int failed = 0;
     json_each_member(anonymous->words, word, verdict) {
         if (json_object_get_int(verdict) == REPLACED)

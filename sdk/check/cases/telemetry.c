@@ -100,8 +100,7 @@ static void check_logs(struct check *check, struct scene *scene, const char *nod
     if (check->streamed_node)
         check_fail(check, "logs", NULL, "it sent text of \"%s\", which is not a node of the deployment",
                    check->streamed_node);
-    json_object_put(check->stream_nodes);
-    check->stream_nodes = json_object_new_object();
+    json_replace(&check->stream_nodes, json_object_new_object());
     json_set_bool(check->stream_nodes, node, true);
     AUTO_JSON json_object *one = all ? ask_logs(check, scene, node, false) : NULL;
     if (check->streamed_node)

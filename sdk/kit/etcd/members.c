@@ -76,8 +76,7 @@ static void take_status(struct cluster *cluster, struct member *member, const st
 {
     json_object *status = response->status == 200 ? json_tokener_parse(response->body) : NULL;
     uint64_t id = cluster_number(json_get_object(status, "header"), "member_id");
-    json_object_put(member->status);
-    member->status = status;
+    json_replace(&member->status, status);
     member->answered = id != 0;
     member->errors = json_get_array(status, "errors");
     if (!id) {

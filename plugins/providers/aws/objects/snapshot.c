@@ -132,10 +132,8 @@ struct aws_list snapshot_question(enum snapshot_list list, json_object *paramete
 static void note_calls(struct aws *aws, const struct aws_list *asked, size_t count, bool are_first)
 {
     LOCK_SCOPE(&aws->cloud.lock);
-    if (are_first) {
-        json_object_put(aws->looked);
-        aws->looked = json_object_new_object();
-    }
+    if (are_first)
+        json_replace(&aws->looked, json_object_new_object());
     for (size_t i = 0; i < count; i++)
         json_set_int(aws->looked, asked[i].action,
                      json_get_int(aws->looked, asked[i].action, 0) + (int64_t)asked[i].pages);

@@ -121,8 +121,7 @@ static int32_t remove_failed(struct objects *objects, struct object *object)
         json_object_put(outputs);
         return plugin_no_memory(objects->call);
     }
-    json_object_put(object->outputs);
-    object->outputs = outputs;
+    json_replace(&object->outputs, outputs);
     return object_run_request(objects, object, object_removal(objects, object), take_failed_removal);
 }
 

@@ -70,8 +70,7 @@ static void take_get(struct objects *objects, struct object *object, const struc
 
 static void take_list(const struct objects *objects, struct object *object, const struct rest_list *list)
 {
-    json_object_put(object->seen);
-    object->seen = json_ref(find_seen(objects, object, list->items));
+    json_replace(&object->seen, json_ref(find_seen(objects, object, list->items)));
     if (object->seen || json_get(object->outputs, "path"))
         return;
     if (list->error.code)
