@@ -141,8 +141,7 @@ bool series_read(struct series *series, memories_context *context, const char *d
     struct reading reading = { .series = series, .directory = directory, .prefix = prefix };
     bool is_read =
         prefix && (path_is_url(directory) ? read_url(&reading, context, why) : read_directory(&reading, why));
-    if (series->count)
-        qsort(series->files, series->count, sizeof *series->files, compare_files);
+    array_sort(series->files, series->count, sizeof *series->files, compare_files);
     return is_read;
 }
 

@@ -37,6 +37,25 @@ static inline void array_sort(void *items, size_t count, size_t item_bytes, int 
     }
 }
 
+/* Sorts, and keeps one of the items that compare as equal. Returns how many are left. */
+static inline size_t array_sort_unique(void *items, size_t count, size_t item_bytes,
+                                       int (*compare)(const void *, const void *))
+{
+    array_sort(items, count, item_bytes, compare);
+    char *bytes = items;
+    size_t kept = 0;
+    for (size_t i = 0; i < count; i++)
+        if (!kept || compare(bytes + (kept - 1) * item_bytes, bytes + i * item_bytes))
+            memmove(bytes + kept++ * item_bytes, bytes + i * item_bytes, item_bytes);
+    return kept;
+}
+
+static inline int compare_int64(const void *left, const void *right)
+{
+    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
+    return (a > b) - (a < b);
+}
+
 static inline int compare_uint64(const void *left, const void *right)
 {
     uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;

@@ -10,6 +10,11 @@
 #define THROTTLED_BASE_MS 1000
 #define CAP_MS 20000
 
+bool backoff_may_help(int32_t code)
+{
+    return code == MEMORIES_THROTTLED || code == MEMORIES_TRANSIENT || code == MEMORIES_TIMEOUT;
+}
+
 uint32_t backoff_tries(int32_t code)
 {
     return code == MEMORIES_THROTTLED ? THROTTLED_TRIES : TRIES;

@@ -2,7 +2,11 @@
 #ifndef CORE_BASE_BACKOFF_H
 #define CORE_BASE_BACKOFF_H
 
+#include <stdbool.h>
 #include <stdint.h>
+
+/* Whether a failure with `code` (MEMORIES_…) may pass by itself. */
+bool backoff_may_help(int32_t code);
 
 /* How often to try in all, if the last try ended with `code` (MEMORIES_…). After MEMORIES_THROTTLED the tries go on for
  * minutes: the limit may belong to an account that others use too, and it always passes. */

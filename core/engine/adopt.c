@@ -93,12 +93,6 @@ static int resolve_each(struct adoption *adoption, json_object *inputs, json_obj
 
 /* ---- Asking ---- */
 
-static bool may_pass(const memories_error *error)
-{
-    int code = memories_error_code(error);
-    return code == MEMORIES_THROTTLED || code == MEMORIES_TRANSIENT || code == MEMORIES_TIMEOUT;
-}
-
 static void clear_answers(struct look *look)
 {
     for (size_t i = 0; i < look->count; i++)
@@ -126,7 +120,7 @@ static int ask(struct adoption *adoption, struct look *look)
         if (failed || !problem)
             return failed;
         int code = memories_error_code(problem);
-        if (!may_pass(problem) || attempt >= backoff_tries(code) || atomic_load(engine->environment->cancel))
+        if (!backoff_may_help(code) || attempt >= backoff_tries(code) || atomic_load(engine->environment->cancel))
             return error_move(adoption->error, error_copy(problem));
         clock_wait(backoff_ms(attempt, code, problem->retry_after_ms, arc4random()), engine->environment->cancel);
         clear_answers(look);

@@ -276,12 +276,6 @@ int call_instance_report(const struct plugin *plugin, const struct call_environm
     return run_with_request(plugin, environment, &invocation, request, result, error);
 }
 
-static bool may_pass(const memories_error *error)
-{
-    int code = memories_error_code(error);
-    return code == MEMORIES_THROTTLED || code == MEMORIES_TRANSIENT || code == MEMORIES_TIMEOUT;
-}
-
 /* Says that a service asks for fewer requests: the pause may take minutes, and people should know why. */
 static void tell_slowed(const struct plugin *plugin, const struct call_environment *environment,
                         const memories_error *problem)
@@ -302,7 +296,7 @@ int call_instance_question(const struct plugin *plugin, const struct call_enviro
         int failed =
             call_instance_document(plugin, environment, slot_name, slot, instance, request, result, &problem);
         int code = memories_error_code(problem);
-        if (!failed || attempt >= backoff_tries(code) || !may_pass(problem) || is_stopping(environment))
+        if (!failed || attempt >= backoff_tries(code) || !backoff_may_help(code) || is_stopping(environment))
             return failed ? error_move(error, STEAL(problem)) : 0;
         uint32_t pause_ms = backoff_ms(attempt, code, problem->retry_after_ms, arc4random());
         if (environment->deadline_ms && clock_monotonic_ms() + pause_ms > environment->deadline_ms)

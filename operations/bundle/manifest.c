@@ -133,8 +133,7 @@ static int compare_paths(const void *one, const void *other)
 
 void manifest_sort(struct manifest *manifest)
 {
-    if (manifest->count)
-        qsort(manifest->entries, manifest->count, sizeof *manifest->entries, compare_paths);
+    array_sort(manifest->entries, manifest->count, sizeof *manifest->entries, compare_paths);
 }
 
 const struct entry *manifest_find(const struct manifest *manifest, const char *path)

@@ -177,12 +177,6 @@ static void scan_box(struct scan *scan, const struct box *box)
 
 /* ---- Sets of numbers ---- */
 
-static int compare_numbers(const void *left, const void *right)
-{
-    int64_t a = *(const int64_t *)left, b = *(const int64_t *)right;
-    return (a > b) - (a < b);
-}
-
 /* Sorts in linear time, if the numbers lie close enough together. */
 static bool sort_by_bits(struct scan *scan)
 {
@@ -209,12 +203,7 @@ static void sort_numbers(struct scan *scan)
 {
     if (scan->count < 2 || sort_by_bits(scan))
         return;
-    qsort(scan->numbers, scan->count, sizeof *scan->numbers, compare_numbers);
-    size_t kept = 1;
-    for (size_t i = 1; i < scan->count; i++)
-        if (scan->numbers[i] != scan->numbers[kept - 1])
-            scan->numbers[kept++] = scan->numbers[i];
-    scan->count = kept;
+    scan->count = array_sort_unique(scan->numbers, scan->count, sizeof *scan->numbers, compare_int64);
 }
 
 static void intersect(struct selection *selection, const struct scan *scan)

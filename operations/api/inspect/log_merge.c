@@ -107,8 +107,7 @@ static int by_time(const void *one, const void *other)
 
 static void sort(struct log_merge *merge)
 {
-    if (merge->count)
-        qsort(merge->places, merge->count, sizeof *merge->places, by_time);
+    array_sort(merge->places, merge->count, sizeof *merge->places, by_time);
 }
 
 /* The size of a record, rounded up so that the next one is aligned. */
@@ -247,8 +246,7 @@ static int by_arrival(const void *one, const void *other)
 static void compact(struct log_merge *merge)
 {
     merge->length = 0;
-    if (merge->count)
-        qsort(merge->places, merge->count, sizeof *merge->places, by_arrival);
+    array_sort(merge->places, merge->count, sizeof *merge->places, by_arrival);
     for (size_t i = 0; i < merge->count; i++) {
         size_t bytes = record_bytes((const void *)(merge->bytes + merge->places[i].offset));
         memmove(merge->bytes + merge->length, merge->bytes + merge->places[i].offset, bytes);

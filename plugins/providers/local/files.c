@@ -168,8 +168,7 @@ int32_t local_directory_list(const char *path, struct local_names *names, struct
         local_names_clear(names);
         return problem_no_memory(problem);
     }
-    if (names->count)
-        qsort(names->names, names->count, sizeof *names->names, text_compare_elements);
+    array_sort(names->names, names->count, sizeof *names->names, text_compare_elements);
     return 0;
 }
 

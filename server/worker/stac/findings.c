@@ -153,14 +153,7 @@ static int compare_scenes(const void *one, const void *other)
 /* Pages overlap if items are added while they are read. */
 static void sort_without_repeats(struct findings *findings)
 {
-    if (!findings->count)
-        return;
-    qsort(findings->scenes, findings->count, sizeof *findings->scenes, compare_scenes);
-    size_t kept = 1;
-    for (size_t i = 1; i < findings->count; i++)
-        if (compare_scenes(&findings->scenes[kept - 1], &findings->scenes[i]))
-            findings->scenes[kept++] = findings->scenes[i];
-    findings->count = kept;
+    findings->count = array_sort_unique(findings->scenes, findings->count, sizeof *findings->scenes, compare_scenes);
 }
 
 static int take_page(struct gathering *gathering, const struct paging *paging, struct problem *problem)

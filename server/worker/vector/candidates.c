@@ -91,22 +91,9 @@ static int ask_with_filter(struct candidates *list, struct layer *layer, const O
     return status;
 }
 
-static int compare_ids(const void *one, const void *other)
-{
-    int64_t a = *(const int64_t *)one, b = *(const int64_t *)other;
-    return (a > b) - (a < b);
-}
-
 static void sort_unique(struct candidates *list)
 {
-    if (!list->count)
-        return;
-    qsort(list->ids, list->count, sizeof *list->ids, compare_ids);
-    size_t unique = 1;
-    for (size_t i = 1; i < list->count; i++)
-        if (list->ids[i] != list->ids[unique - 1])
-            list->ids[unique++] = list->ids[i];
-    list->count = unique;
+    list->count = array_sort_unique(list->ids, list->count, sizeof *list->ids, compare_int64);
 }
 
 /* ---- Keeping lists ---- */

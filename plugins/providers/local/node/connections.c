@@ -130,12 +130,6 @@ static int compare_cookies(const void *left, const void *right)
     return (a > b) - (a < b);
 }
 
-static int compare_inodes(const void *left, const void *right)
-{
-    uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
-    return (a > b) - (a < b);
-}
-
 /* The counters in an answer; false when it has none. */
 static bool read_counters(const struct nlmsghdr *header, const struct inet_diag_msg *message,
                           struct connection *connection)
@@ -225,7 +219,7 @@ static void note_open(struct connections *connections, const struct nlmsghdr *he
     uint64_t inode = message->idiag_inode;
     struct connection *before = find(&connections->known, now.cookie);
     bool held = connections->inodes.count &&
-                bsearch(&inode, connections->inodes.items, connections->inodes.count, sizeof inode, compare_inodes);
+                bsearch(&inode, connections->inodes.items, connections->inodes.count, sizeof inode, compare_uint64);
     if ((before || held || at_address(connections, message)) && remember(&connections->former, &now))
         add_traffic(connections, &now, before);
 }
@@ -292,15 +286,14 @@ void connections_sample(struct connections *connections, const struct process_li
     connections->inodes.count = 0;
     for (size_t i = 0; i < processes->count; i++)
         process_each_socket(processes->pids[i], add_inode, &connections->inodes);
-    if (connections->inodes.count)
-        qsort(connections->inodes.items, connections->inodes.count, sizeof *connections->inodes.items, compare_inodes);
+    array_sort(connections->inodes.items, connections->inodes.count, sizeof *connections->inodes.items, compare_uint64);
     if (connections->announcements >= 0)
         connections_closed(connections);
     connections->former.count = 0;
     dump(connections, AF_INET);
     dump(connections, AF_INET6);
-    if (connections->former.count)
-        qsort(connections->former.items, connections->former.count, sizeof *connections->former.items, compare_cookies);
+    array_sort(connections->former.items, connections->former.count, sizeof *connections->former.items,
+               compare_cookies);
     struct connection_list present = connections->former;
     connections->former = connections->known;
     connections->known = present;
