@@ -14,14 +14,9 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/bundle/bundle.h"
 
 #define CHUNK_BYTES (1u << 18)
-
-static void cleanup_digest(EVP_MD_CTX **digest)
-{
-    EVP_MD_CTX_free(*digest);
-}
-#define AUTO_DIGEST __attribute__((cleanup(cleanup_digest)))
 
 /* Like pread, but fills the buffer unless the file ends. -1: see errno. */
 static ssize_t read_at(int fd, char *bytes, size_t count, uint64_t at)
@@ -155,12 +150,12 @@ static int copy(const struct backup_file *file, EVP_MD_CTX *digest, int to, cons
 int backup_file_extract(const struct backup_file *file, const char *target, memories_error **error)
 {
     char found[BACKUP_DIGEST_TEXT_BYTES] = "";
-    AUTO_DIGEST EVP_MD_CTX *digest = backup_digest_new();
+    AUTO_HASH EVP_MD_CTX *digest = bundle_hash_new();
     AUTO_FD int to = target ? open(target, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600) : -1;
     if (target && to < 0)
         return error_set_errno(error, errno, "can't write %s", target);
     int failed = digest ? copy(file, digest, to, target, error) : error_no_memory(error);
-    if (!failed && backup_digest_end(digest, found))
+    if (!failed && bundle_hash_end(digest, found))
         failed = error_no_memory(error);
     if (!failed && strcmp(found, file->digest) != 0)
         failed = backup_refuse(file->name, "is damaged: it does not match its digest", error);

@@ -12,7 +12,6 @@
 #include <openssl/evp.h>
 #include <stdio.h>
 
-#include "common/base/hex.h"
 #include "common/base/json.h"
 #include "common/product/own_files.h"
 #include "core/base/error.h"
@@ -57,24 +56,6 @@ static inline int backup_refuse(const char *name, const char *what, memories_err
     error_set(error, MEMORIES_INVALID, "%s %s", name, what);
     error_hint(error, "use a file that `memories backup` has written, as it was");
     return MEMORIES_INVALID;
-}
-
-static inline EVP_MD_CTX *backup_digest_new(void)
-{
-    EVP_MD_CTX *digest = EVP_MD_CTX_new();
-    if (digest && EVP_DigestInit_ex(digest, EVP_sha256(), NULL) == 1)
-        return digest;
-    EVP_MD_CTX_free(digest);
-    return NULL;
-}
-
-static inline int backup_digest_end(EVP_MD_CTX *digest, char text[BACKUP_DIGEST_TEXT_BYTES])
-{
-    unsigned char bytes[EVP_MAX_MD_SIZE];
-    if (EVP_DigestFinal_ex(digest, bytes, NULL) != 1)
-        return MEMORIES_NO_MEMORY;
-    hex_write(bytes, BACKUP_DIGEST_TEXT_BYTES / 2, text);
-    return 0;
 }
 
 #endif

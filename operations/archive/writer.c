@@ -12,6 +12,7 @@
 #include "operations/archive/format.h"
 #include "operations/archive/glance.h"
 #include "operations/archive/sealing.h"
+#include "operations/bundle/bundle.h"
 
 struct backup_writer {
     int fd;
@@ -84,7 +85,7 @@ static int begin_plain(struct backup_writer *writer, memories_error **error)
 {
     static const char room[BACKUP_PLAIN_LINE_BYTES] = { 0 };
     put(writer, room, sizeof room);
-    writer->digest = backup_digest_new();
+    writer->digest = bundle_hash_new();
     return writer->digest ? 0 : error_no_memory(error);
 }
 
@@ -133,7 +134,7 @@ int backup_writer_check(struct backup_writer *writer, memories_error **error)
 static void end_plain(struct backup_writer *writer)
 {
     char digest[BACKUP_DIGEST_TEXT_BYTES] = "", line[BACKUP_PLAIN_LINE_BYTES + 1];
-    if (!writer->number && backup_digest_end(writer->digest, digest))
+    if (!writer->number && bundle_hash_end(writer->digest, digest))
         writer->number = ENOMEM;
     if (!writer->number && lseek(writer->fd, 0, SEEK_SET))
         writer->number = errno;

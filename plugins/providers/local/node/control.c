@@ -29,7 +29,6 @@ static void drop(struct control_client *client)
 {
     cleanup_fd(&client->fd);
     free(client->answer);
-    client->fd = -1;
     client->answer = NULL;
 }
 
