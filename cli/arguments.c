@@ -1,9 +1,7 @@
 /* arguments.c - reads the command line into settings */
 #include "cli/arguments.h"
 
-#include <errno.h>
 #include <getopt.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>

@@ -2,11 +2,9 @@
 #include "cli/help.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
-#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 enum { HELP_COLUMN = 30 };

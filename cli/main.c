@@ -1,7 +1,6 @@
 /* main.c - the program `memories`: a thin user of <memories/memories.h> */
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <unistd.h>

@@ -1,8 +1,6 @@
 /* work.c - progress, Ctrl-C and --no-wait for calls that change a deployment, see work.h */
 #include "cli/work.h"
 
-#include <string.h>
-
 #include <memories/state.h>
 
 #include "cli/background.h"

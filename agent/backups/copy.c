@@ -5,7 +5,6 @@
  * has "revision": the deployment's at the last attempt.
  */
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 
 #include <memories/backups.h>

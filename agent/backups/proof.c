@@ -5,7 +5,6 @@
  * that was gone before its proof.
  */
 #include <errno.h>
-#include <string.h>
 #include <sys/param.h>
 
 #include "agent/backups/backups.h"

@@ -1,7 +1,6 @@
 /* thinning.c - removes the backups that a new one has made superfluous, see thinning.h */
 #include "agent/backups/thinning.h"
 
-#include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 

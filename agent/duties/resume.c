@@ -8,8 +8,6 @@
  *     "is_foreign"    a person has begun the work; that stays so when the agent goes on with it
  *     "failure"       why the work has failed, and "is_retryable"
  */
-#include <string.h>
-
 #include "agent/duties/duties.h"
 #include "agent/duties/resume_rules.h"
 #include "agent/visit/act.h"

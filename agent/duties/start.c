@@ -10,8 +10,6 @@
  *     "reboot_revision"  of the record, when it has noticed a reboot: the record tells of that only until an attempt
  *     "on_since_ms"      when it has noticed that an attempt has helped
  */
-#include <string.h>
-
 #include "agent/duties/duties.h"
 #include "agent/visit/act.h"
 #include "common/base/json.h"

@@ -3,7 +3,6 @@
 
 #include "agent/base/clock.h"
 #include "common/base/buffer.h"
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 
 /* Of the nodes with one decision, so many are named. */

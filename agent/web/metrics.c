@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "agent/base/clock.h"
-#include "agent/base/document.h"
 #include "agent/notices/incidents.h"
 #include "agent/web/contexts.h"
 #include "agent/web/overview.h"

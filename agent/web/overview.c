@@ -2,7 +2,6 @@
 #include "agent/web/overview.h"
 
 #include <limits.h>
-#include <string.h>
 
 #include "agent/schedule/board.h"
 #include "agent/web/access.h"

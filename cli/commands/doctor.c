@@ -1,6 +1,5 @@
 /* doctor.c - the command doctor: whether a provider can work from this machine */
 #include <stdio.h>
-#include <string.h>
 
 #include "cli/arguments.h"
 #include "cli/command.h"

@@ -1,7 +1,6 @@
 /* exec.c - the commands exec and run: a program on a node, in a container, or as a part of an application */
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

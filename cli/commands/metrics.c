@@ -1,7 +1,6 @@
 /* metrics.c - the command metrics: measurements of the nodes, as text or as charts */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <time.h>
 
 #include "cli/command.h"

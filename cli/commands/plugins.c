@@ -1,6 +1,5 @@
 /* plugins.c - the commands plugins and version */
 #include <stdio.h>
-#include <string.h>
 
 #include "cli/command.h"
 #include "cli/report.h"

@@ -1,7 +1,6 @@
 /* recover.c - the command recover: deployments that exist and are not on record */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "cli/command.h"
 #include "cli/configuration.h"

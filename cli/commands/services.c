@@ -1,7 +1,4 @@
 /* services.c - the command services: the services that run on a deployment's nodes */
-#include <inttypes.h>
-#include <stdio.h>
-
 #include "cli/command.h"
 #include "cli/report.h"
 #include "cli/terminal/table.h"

@@ -9,7 +9,6 @@
 #include "cli/report.h"
 #include "cli/terminal/table.h"
 #include "cli/work.h"
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 
 enum verb { INIT, JOIN, LEAVE, PUSH, PULL, REKEY, FORGET, RESET, VERB_COUNT };

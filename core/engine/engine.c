@@ -1,7 +1,6 @@
 /* engine.c - makes plans and runs them until the resources are as desired */
 #include "core/engine/engine.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include <openssl/evp.h>

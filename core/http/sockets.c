@@ -9,7 +9,6 @@
 #include <sys/socket.h>
 
 #include "common/base/entries.h"
-#include "core/base/cleanup.h"
 
 static curl_socket_t open_socket(void *user_data, curlsocktype purpose, struct curl_sockaddr *address)
 {

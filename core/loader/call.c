@@ -11,7 +11,6 @@
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "core/http/observer.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"

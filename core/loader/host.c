@@ -1,5 +1,4 @@
 /* host.c - the services that plugins get from the core: the functions of struct memories_host */
-#include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,7 +8,6 @@
 #include "core/base/true_clock.h"
 #include "core/http/date.h"
 #include "core/http/http.h"
-#include "core/http/observer.h"
 #include "core/loader/admission.h"
 #include "core/loader/call_object.h"
 #include "core/loader/run.h"

@@ -10,7 +10,6 @@
  *   - closing a module crashes threads that still use one of its keys: so modules stay as long as the process.
  */
 #include <dlfcn.h>
-#include <errno.h>
 #include <ltdl.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,7 +1,6 @@
 /* refuse.c - the reasons for not loading a plugin, as errors, see refuse.h */
 #include "core/loader/refuse.h"
 
-#include "common/base/text.h"
 #include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 

@@ -1,6 +1,5 @@
 /* schema_report.c - adds problems at the present path, with hints from the schema's author */
 #include <stdarg.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/buffer.h"

@@ -11,7 +11,6 @@
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "core/base/user.h"
 #include "operations/context/care_lock.h"
 #include "operations/record/find.h"

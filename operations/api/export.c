@@ -11,7 +11,6 @@
 #include "core/base/secret.h"
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
-#include "operations/blueprint/blueprint.h"
 #include "operations/packing/packing.h"
 #include "operations/packing/sources.h"
 #include "operations/record/find.h"

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "common/base/buffer.h"
 #include "common/base/clock.h"
 #include "common/base/path.h"
 #include "common/base/variadic.h"

@@ -2,7 +2,6 @@
 #include "operations/backup/backup_room.h"
 
 #include <inttypes.h>
-#include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>

@@ -1,5 +1,4 @@
 /* offsite_download.c - opens a backup at a URL, see operations/backup/offsite.h */
-#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/archive/source.h"

@@ -14,7 +14,6 @@
  */
 #include <errno.h>
 #include <fcntl.h>
-#include <unistd.h>
 
 #include "common/base/io.h"
 #include "common/base/text.h"
@@ -27,7 +26,6 @@
 #include "operations/backup/node_data.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
-#include "operations/converge/repeat.h"
 #include "operations/converge/run.h"
 #include "operations/node/watchdog.h"
 #include "operations/session/lineages.h"

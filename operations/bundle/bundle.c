@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#include <memories/memories.h>
-
 #include "common/base/hex.h"
 #include "common/base/json_walk.h"
 #include "common/base/text.h"

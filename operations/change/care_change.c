@@ -1,8 +1,6 @@
 /* care_change.c - an update of nothing but the keys healing, backup and notify, see care_change.h */
 #include "operations/change/care_change.h"
 
-#include <string.h>
-
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"

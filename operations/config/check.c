@@ -4,7 +4,6 @@
  * The schema is checked first, then rules between values that a schema can't express: a subnet has to be inside its
  * network, and a protocol without ports can't have some. Topologies and providers check what only they know.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/text.h"

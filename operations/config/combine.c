@@ -1,6 +1,4 @@
 /* combine.c - combines three JSON Schemas: the core's keys, the topology's and the provider's */
-#include <string.h>
-
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

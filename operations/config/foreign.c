@@ -3,8 +3,6 @@
  *
  * Only what has been refused is looked at: the configuration of somebody's topology may have the same form.
  */
-#include <string.h>
-
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/config/config.h"

@@ -5,7 +5,6 @@
  * refused, because other programs may read them differently. The files of other programs are read more leniently.
  */
 #include <ctype.h>
-#include <stdint.h>
 #include <string.h>
 #include <yaml.h>
 

@@ -1,5 +1,4 @@
 /* secrets.c - the values that a caller gives for the secrets of a configuration, in both forms of secret.h */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/encoding.h"

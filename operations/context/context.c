@@ -2,11 +2,9 @@
 #include "operations/context/context.h"
 
 #include <pthread.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include <memories/state.h>
-#include <unistd.h>
 
 #include "common/base/text.h"
 #include "common/base/utf8.h"

@@ -1,8 +1,6 @@
 /* units_watch.c - looks at the programs of a node's own systemd while a change waits, see units_watch.h */
 #include "operations/converge/units_watch.h"
 
-#include <string.h>
-
 #include "common/base/clock.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"

@@ -1,8 +1,6 @@
 /* data_disks.c - the disks that outlive their machines, see data_disks.h */
 #include "operations/data/data_disks.h"
 
-#include <string.h>
-
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

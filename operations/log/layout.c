@@ -2,7 +2,6 @@
 #include "operations/log/layout.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -10,7 +10,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/logs/log_names.h"
 #include "operations/logs/service_logs.h"
 #include "operations/session/log_request.h"
 

@@ -19,7 +19,6 @@
 #include "operations/converge/traffic.h"
 #include "operations/realize/forget_resources.h"
 #include "operations/realize/old_keys.h"
-#include "operations/realize/power.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 

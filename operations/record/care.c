@@ -2,7 +2,6 @@
 #include "operations/record/care.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "common/base/text.h"
 #include "common/product/specifiers.h"

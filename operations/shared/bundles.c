@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <string.h>
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

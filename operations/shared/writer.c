@@ -9,8 +9,6 @@
  *
  * The transactions of a replica that is offline go to its draft instead (draft.h).
  */
-#include <string.h>
-
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

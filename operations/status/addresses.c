@@ -2,7 +2,6 @@
 #include "operations/status/addresses.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "common/base/text.h"
 #include "core/base/cleanup.h"

@@ -7,7 +7,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/context/care_lock.h"
 #include "operations/node/units.h"
 #include "operations/session/topology_request.h"
 #include "operations/session/verdict.h"

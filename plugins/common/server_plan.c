@@ -4,7 +4,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "common/product/notes.h"
 #include "common/product/packages.h"
 #include "plugins/common/server.h"

@@ -1,7 +1,6 @@
 /* balancer_node.c - the gateway as a service of a node, see balancer.h */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "common/product/packages.h"
 #include "common/product/sites.h"
 #include "sdk/kit/balancer.h"

@@ -3,7 +3,6 @@
 #include "common/base/json.h"
 #include "sdk/kit/balancer.h"
 #include "sdk/kit/sites.h"
-#include "sdk/kit/text.h"
 
 #define WHERE "config.network.load_balancer"
 #define HOLD_S 90

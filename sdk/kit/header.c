@@ -2,7 +2,6 @@
 #include "sdk/kit/header.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "common/base/http_date.h"
 #include "common/base/text.h"

@@ -3,7 +3,6 @@
 
 #include <arpa/inet.h>
 #include <dlfcn.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -1,8 +1,6 @@
 /* spec.c - the frame of a spec, its nodes and their machines, see spec.h; the network is in spec_network.c */
 #include "sdk/kit/spec.h"
 
-#include <stdio.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/variadic.h"

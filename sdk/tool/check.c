@@ -1,5 +1,4 @@
 /* check.c - the command check: runs the conformance suite, and prints the findings for people, as JSON or as TAP */
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -20,7 +20,6 @@
 #include "core/base/json.h"
 #include "core/loader/loader.h"
 #include "core/loader/open.h"
-#include "core/loader/refuse.h"
 #include "core/loader/search.h"
 #include "sdk/tool/child.h"
 #include "sdk/tool/elf.h"

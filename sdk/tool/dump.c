@@ -1,6 +1,5 @@
 /* dump.c - the command dump: describes a plugin's file without running its code */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "cli/terminal/screen.h"

@@ -1,8 +1,6 @@
 /* worker_sources.c - asks the worker about its sources, see worker_sources.h */
 #include "server/api/worker_sources.h"
 
-#include <string.h>
-
 #include "common/service/json/json_members.h"
 
 #define LIST_TIMEOUT_MS 20000

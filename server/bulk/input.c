@@ -1,8 +1,6 @@
 /* input.c - a file that is imported, see input.h */
 #include "server/bulk/input.h"
 
-#include <stdio.h>
-
 #include "common/base/variadic.h"
 
 void input_warn(struct input *input, enum warning kind, const char *format, ...)

@@ -3,7 +3,6 @@
 #include <sys/statvfs.h>
 
 #include "common/base/clock.h"
-#include "common/base/json.h"
 #include "common/product/room.h"
 #include "server/log/etcd.h"
 

@@ -5,8 +5,6 @@
  */
 #include "server/notes/prompt.h"
 
-#include <string.h>
-
 #include "common/base/utf8.h"
 #include "common/service/json/json_members.h"
 

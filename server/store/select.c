@@ -7,7 +7,6 @@
 #include "server/store/select.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"

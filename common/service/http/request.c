@@ -1,7 +1,6 @@
 /* request.c - what a route may ask of its request, see request.h */
 #include "common/service/http/request.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -1,5 +1,4 @@
 /* heal.c - replaces nodes that are lost, broken or named by the caller */
-
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -15,7 +14,6 @@
 #include "operations/realize/create.h"
 #include "operations/realize/forget_resources.h"
 #include "operations/realize/orphans.h"
-#include "operations/realize/power.h"
 #include "operations/realize/revive.h"
 #include "operations/realize/ship.h"
 #include "operations/record/names.h"

@@ -17,7 +17,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/base/secret.h"
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"
 #include "operations/blueprint/certificates.h"

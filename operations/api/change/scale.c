@@ -1,7 +1,6 @@
 /* scale.c - changes the numbers of nodes, see scale.h */
 #include "operations/api/change/scale.h"
 
-#include "common/base/buffer.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

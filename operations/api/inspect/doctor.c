@@ -1,6 +1,4 @@
 /* doctor.c - whether a provider can work from this machine, as the provider says */
-#include <string.h>
-
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -9,7 +9,6 @@
  *     pull: download keys and bundles; copy the record, with the mark; end the log; remove the mark
  */
 #include <openssl/rand.h>
-#include <string.h>
 
 #include "common/base/hex.h"
 #include "core/base/cleanup.h"

@@ -2,7 +2,6 @@
 #include "operations/tools/trial/exchange.h"
 
 #include <string.h>
-#include <strings.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

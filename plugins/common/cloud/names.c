@@ -1,7 +1,6 @@
 /* names.c - names as the vendor's own tools take them, see names.h */
 #include "plugins/common/cloud/names.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

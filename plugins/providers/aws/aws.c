@@ -1,7 +1,6 @@
 /* aws.c - the provider's entry points */
 #include "plugins/providers/aws/aws.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,6 +1,5 @@
 /* doctor.c - checks this machine: root, namespaces, and the programs that deployments need */
 #include <stdio.h>
-#include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -1,6 +1,4 @@
 /* enter.c - the slot `enter`: memories-node runs a program beside a node's services, or restarts one of them */
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/local.h"

@@ -1,7 +1,6 @@
 /* fabric.c - a deployment's network in namespace isolation, see fabric.h */
 #include "plugins/providers/local/fabric.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/magic.h>

@@ -12,7 +12,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/digits.h"
 #include "common/base/text.h"
-#include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/log_expiry.h"
 
 /* The beginning of a line, in which a time is looked for. */

@@ -2,7 +2,6 @@
 #include "plugins/providers/local/link.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/buffer.h"
@@ -10,7 +9,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/fabric.h"
-#include "plugins/providers/local/files.h"
 #include "plugins/providers/local/run.h"
 
 /* Room for "t" or "f" and the digits of a network's name. */

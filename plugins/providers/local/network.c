@@ -4,7 +4,6 @@
  * This resource is created first and deleted last, so it also owns the deployment's directory: everything that is
  * still in the directory is deleted with it.
  */
-#include <errno.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -16,7 +15,6 @@
 #include "plugins/providers/local/joins.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/nodes.h"
-#include "plugins/providers/local/rootless.h"
 #include "sdk/kit/plugin.h"
 
 static char *record_path(const struct local *local, const char *deployment)

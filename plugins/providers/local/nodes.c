@@ -1,11 +1,8 @@
 /* nodes.c - the resource local.node: a supervised directory, with a network namespace where there is a fabric */
 #include "plugins/providers/local/nodes.h"
 
-#include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

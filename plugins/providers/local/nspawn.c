@@ -15,7 +15,6 @@
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"
 #include "sdk/kit/machine/setup.h"
-#include "sdk/kit/plugin.h"
 
 #define ROOT "/var/lib/memories/machine-root"
 #define ROOT_MAKER "memories-machine-root"

@@ -1,5 +1,4 @@
 /* programs.c - the slot `programs`: the states of the nodes' services, as their supervisors report them */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -2,13 +2,11 @@
 #include "plugins/providers/local/rootless.h"
 
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/node_client.h"
-#include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless/subid.h"
 #include "plugins/providers/local/run.h"

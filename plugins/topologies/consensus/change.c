@@ -4,7 +4,6 @@
  * The request has the spec with which the cluster has last worked ("proven"), and the one that it is to get ("wanted").
  */
 #include <inttypes.h>
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

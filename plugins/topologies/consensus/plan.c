@@ -1,6 +1,5 @@
 /* plan.c - turns a consensus configuration into a spec: checks that a schema can't express, and the nodes */
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -13,7 +13,6 @@
 #include <inttypes.h>
 #include <memories/kit/run.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -4,8 +4,6 @@
  * A node is added as a learner. A learner has no vote, so that the others keep their majority if it does not start.
  * When it has the leader's data it gets a vote, and the next node is added: etcd allows one learner at a time.
  */
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "sdk/kit/etcd/cluster.h"

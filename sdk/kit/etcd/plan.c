@@ -1,6 +1,5 @@
 /* plan.c - a member of etcd in a node's bootstrap, see memories/kit/etcd.h */
 #include <inttypes.h>
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -5,7 +5,6 @@
  * when it exists (join.c).
  */
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -1,6 +1,4 @@
 /* requests.c - sends requests to members: to their JSON gateway, or in gRPC if the cluster has users (grpc.h) */
-#include <string.h>
-
 #include "sdk/kit/etcd/cluster.h"
 #include "sdk/kit/etcd/grpc.h"
 #include "sdk/kit/http.h"

@@ -8,7 +8,6 @@
 #include "server/worker/raster/grid.h"
 
 #include <math.h>
-#include <string.h>
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"

@@ -2,7 +2,6 @@
 #include "server/worker/vector/candidates.h"
 
 #include <cpl_string.h>
-#include <string.h>
 
 #include "common/base/array.h"
 #include "common/base/buffer.h"

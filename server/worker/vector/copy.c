@@ -1,7 +1,6 @@
 /* copy.c - the features of a file without a spatial index, read once, see copy.h */
 #include "server/worker/vector/copy.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <math.h>
 #include <string.h>

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "common/base/json.h"
 #include "sdk/kit/header.h"
 
 #define TIMEOUT_MS 60000

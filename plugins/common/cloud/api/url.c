@@ -7,7 +7,6 @@
 #include <strings.h>
 
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 #define PORT_DIGITS "0123456789"
 #define PORT_MAX 65535

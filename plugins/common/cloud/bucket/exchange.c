@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/reason.h"

@@ -2,7 +2,6 @@
 #include "plugins/common/cloud/credentials/aws_sign.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -10,7 +9,6 @@
 #include "common/base/hex.h"
 #include "plugins/common/cloud/api/digest.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 #define ALGORITHM "AWS4-HMAC-SHA256"
 

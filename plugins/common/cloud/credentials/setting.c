@@ -2,7 +2,6 @@
 #include "plugins/common/cloud/credentials/setting.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

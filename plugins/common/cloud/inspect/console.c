@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/utf8.h"
 #include "plugins/common/cloud/inspect/follow.h"

@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 
 #define ALERT_DURATION_S 300
 

@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
-#include "sdk/kit/text.h"
 
 /* More than any text that a cloud takes when it is compressed. */
 #define TEXT_MAX (1024 * 1024)

@@ -1,7 +1,6 @@
 /* objects.c - a batch of operations on objects of a cloud's API, and how they are answered, see objects.h */
 #include "plugins/common/cloud/objects/objects.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

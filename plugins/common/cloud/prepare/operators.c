@@ -10,7 +10,6 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/api/url.h"
 #include "plugins/common/openings.h"
-#include "sdk/kit/text.h"
 #include <memories/kit/team.h>
 
 #define EVERYBODY "0.0.0.0/0"

@@ -1,7 +1,6 @@
 /* preparation.c - the preflight of a cloud's provider, see preparation.h */
 #include "plugins/common/cloud/prepare/preparation.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -11,7 +10,6 @@
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/disks.h"
 #include "plugins/common/cloud/prepare/operators.h"
-#include "sdk/kit/text.h"
 
 int preparation_begin(struct preparation *preparation, const struct preparation_terms *terms, struct cloud *cloud,
                       struct memories_call *call, json_object *request, json_object *result)

@@ -1,12 +1,10 @@
 /* metadata.c - credentials of the container or of the instance that this runs in */
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <time.h>
 
 #include "common/base/cleanup.h"
-#include "common/base/json.h"
 #include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/aws/credentials/sources.h"
 #include "sdk/kit/plugin.h"

@@ -2,11 +2,9 @@
 #include "plugins/providers/aws/credentials/settings.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/stat.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -5,10 +5,7 @@
  * is written back, for its refresh token is the only one that counts from then on.
  */
 #include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
@@ -18,7 +15,6 @@
 #include "plugins/common/cloud/credentials/file.h"
 #include "plugins/providers/aws/credentials/sources.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 #define TIMEOUT_MS 30000
 /* Before its end by this much a session is refreshed. */

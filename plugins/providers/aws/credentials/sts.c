@@ -1,6 +1,4 @@
 /* sts.c - credentials of a role, assumed by somebody who may, or with a token of an identity provider */
-#include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

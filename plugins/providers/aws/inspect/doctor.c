@@ -1,6 +1,5 @@
 /* doctor.c - who we are to AWS from here, and where it is: settings, region, endpoints, credentials, and what STS says
  */
-#include <string.h>
 #include <unistd.h>
 
 #include "common/base/cleanup.h"

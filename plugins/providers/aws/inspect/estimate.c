@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/aws/kinds/kinds.h"
-#include "sdk/kit/plugin.h"
 
 /* What the plan has looked at, the change looks at again; who is asking is known by then. */
 static int add_look(struct aws *aws, json_object *calls)

@@ -5,7 +5,6 @@
  * configuration asked for it. Sums over a period become rates.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

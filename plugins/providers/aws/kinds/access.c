@@ -1,6 +1,5 @@
 /* access.c - who may reach the nodes (security groups), and what the nodes may do (IAM) */
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

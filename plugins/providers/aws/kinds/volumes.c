@@ -2,7 +2,6 @@
 #include "plugins/providers/aws/kinds/volumes.h"
 
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "sdk/kit/plugin.h"

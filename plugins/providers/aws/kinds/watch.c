@@ -1,5 +1,4 @@
 /* watch.c - watching the nodes: alarms, and who is told */
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

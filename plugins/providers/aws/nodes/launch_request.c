@@ -7,7 +7,6 @@
 #include "plugins/providers/aws/nodes/launch.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 /* That a tag's value holds. */
 #define TAG_VALUE_MAX 256

@@ -10,7 +10,6 @@
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/launch.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 /* Everything that the request has, but the name; NULL for one that has an address of its own. */
 static char *likeness_of(const struct object *object)

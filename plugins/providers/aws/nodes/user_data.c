@@ -6,7 +6,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/aws/api/service.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 #define BYTES_MAX 16384
 #define AGENT_CONFIGURATION "/opt/aws/amazon-cloudwatch-agent/etc/amazon-cloudwatch-agent.json"

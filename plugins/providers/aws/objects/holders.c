@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/aws/objects/snapshot.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 /* How many of a list are named. */
 #define HOLDERS_TOLD 5

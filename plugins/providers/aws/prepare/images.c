@@ -5,7 +5,6 @@
  * another image, or until that one can't be had any more. Then new nodes get another, and those that are there keep
  * theirs: it stands with the node in the choices.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

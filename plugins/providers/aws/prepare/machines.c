@@ -13,7 +13,6 @@
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 /* No type has more memory than this for each of its processors. */
 #define GB_PER_PROCESSOR_MAX 33

@@ -1,10 +1,7 @@
 /* prepare.c - the preflight, see prepare.h */
 #include "plugins/providers/aws/prepare/prepare.h"
 
-#include <stdarg.h>
 #include <stddef.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

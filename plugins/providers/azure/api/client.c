@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 /* A token is renewed so long before it expires, as in Microsoft's libraries. */
 #define RENEW_MS 300000

@@ -8,7 +8,6 @@
 #include "plugins/providers/azure/api/failure.h"
 #include "sdk/kit/header.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 

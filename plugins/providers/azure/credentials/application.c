@@ -1,5 +1,4 @@
 /* application.c - applications (service principals), as the environment names them */
-#include <errno.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -1,6 +1,4 @@
 /* az.c - the token of the account that az itself works with (az login) */
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/credentials/command.h"

@@ -6,14 +6,12 @@
  * endpoint wants the content of a file that only its group can read.
  */
 #include <arpa/inet.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/credentials/file.h"
-#include "plugins/providers/azure/api/request.h"
 #include "plugins/providers/azure/credentials/sources.h"
 #include "sdk/kit/header.h"
 #include "sdk/kit/plugin.h"

@@ -6,7 +6,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/providers/azure/api/request.h"
 #include "sdk/kit/header.h"
 #include "sdk/kit/plugin.h"
 

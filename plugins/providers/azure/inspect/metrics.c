@@ -10,7 +10,6 @@
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/series.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
-#include "sdk/kit/text.h"
 
 /* Nodes in one request, as in Azure's own requests for several machines. */
 #define NODES_MAX 50

@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/azure/api/id.h"
 #include "sdk/kit/machine/cloud_config.h"
-#include "sdk/kit/text.h"
 
 json_object *azure_nodes(struct memories_call *call, json_object *resources)
 {

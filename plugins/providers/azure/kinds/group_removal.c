@@ -9,7 +9,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/objects/looks.h"
-#include "sdk/kit/text.h"
 
 #define NAMED_MAX 10
 

@@ -5,8 +5,6 @@
  * its own: Azure has no list of associations, and deletes them with the machine. So it is created together with the
  * agent.
  */
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/azure/inspect/telemetry.h"

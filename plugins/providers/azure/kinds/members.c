@@ -7,8 +7,6 @@
  *
  * Their health is "unknown". The API tells it only by a long-running operation, which is too much for each refresh.
  */
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"

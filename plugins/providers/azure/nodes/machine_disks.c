@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/nodes/user_data.h"
 #include "plugins/providers/azure/objects/looks.h"

@@ -6,7 +6,6 @@
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 #include "sdk/kit/machine/fence.h"
-#include "sdk/kit/text.h"
 
 /* Azure takes 65,536 bytes of base64 (learn.microsoft.com/azure/virtual-machines/user-data). */
 #define BYTES_MAX 49152

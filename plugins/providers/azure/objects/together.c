@@ -8,7 +8,6 @@
 #include "plugins/common/cloud/api/digest.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "sdk/kit/text.h"
 
 #define DEPLOYMENT_VERSION "2022-09-01"
 #define TEMPLATE_SCHEMA "https://schema.management.azure.com/schemas/2019-04-01/deploymentTemplate.json#"

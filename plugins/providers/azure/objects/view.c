@@ -1,8 +1,6 @@
 /* view.c - the objects in a resource group, see view.h */
 #include "plugins/providers/azure/objects/view.h"
 
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/azure/objects/looks.h"

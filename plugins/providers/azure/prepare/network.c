@@ -1,6 +1,4 @@
 /* network.c - chooses subnets, and the nodes' addresses in them */
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/prepare/ranges.h"

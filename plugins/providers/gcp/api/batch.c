@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "sdk/kit/header.h"
-#include "sdk/kit/text.h"
 
 #define BATCH_LEAST 2
 #define BATCH_MOST 1000

@@ -2,7 +2,6 @@
 #include "plugins/providers/gcp/credentials/credentials.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -1,7 +1,6 @@
 /* oauth.c - asking for access tokens, see oauth.h */
 #include "plugins/providers/gcp/credentials/oauth.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -8,7 +8,6 @@
 #include "plugins/providers/gcp/credentials/sources.h"
 #include "plugins/providers/gcp/credentials/url.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 #define TIMEOUT_MS 3000
 

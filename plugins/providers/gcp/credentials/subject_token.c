@@ -1,5 +1,4 @@
 /* subject_token.c - the token that an external account hands in: out of a file, from a URL, or printed by a program */
-#include <errno.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

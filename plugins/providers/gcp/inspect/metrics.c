@@ -11,7 +11,6 @@
 #include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/inspect/series.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
-#include "sdk/kit/text.h"
 
 #define STEP_LEAST_S 60
 /* A filter has 2,048 characters at most, and an id takes 22 of them. */

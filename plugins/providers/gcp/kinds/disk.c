@@ -7,7 +7,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
-#include "sdk/kit/text.h"
 
 static const struct {
     const char *input, *member;

@@ -1,6 +1,4 @@
 /* logs.c - where the nodes' logs are kept: a bucket of Cloud Logging, and a sink that leads there */
-#include <string.h>
-
 #include "common/base/json.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
 #include "plugins/providers/gcp/kinds/kinds.h"

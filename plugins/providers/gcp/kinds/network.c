@@ -1,10 +1,7 @@
 /* network.c - a deployment's own network: subnets, the way out of it, static addresses, what is let in */
-#include <string.h>
-
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
-#include "sdk/kit/plugin.h"
 
 /* ---- Network ---- */
 

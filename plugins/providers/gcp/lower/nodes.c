@@ -5,7 +5,6 @@
 #include "plugins/providers/gcp/nodes/redirect.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "plugins/providers/gcp/prepare/disks.h"
-#include "sdk/kit/text.h"
 
 /* "USER:KEY" of each line, as Google's metadata has it. */
 static const char *ssh_keys(const struct lowering *lowering)

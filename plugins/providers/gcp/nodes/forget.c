@@ -4,7 +4,6 @@
  * Metadata are changed while an instance runs; the next boot reads what is there then. They are written as a whole, so
  * that all instances are looked at first, by one list.
  */
-#include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/gcp/nodes/metadata.h"

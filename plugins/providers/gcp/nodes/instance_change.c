@@ -8,7 +8,6 @@
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/nodes/metadata.h"
 #include "plugins/providers/gcp/nodes/ssh_keys.h"
-#include "plugins/providers/gcp/nodes/user_data.h"
 
 /* Among the outputs of an update, until the disks have been found to be as wanted. Other looks leave them alone. */
 #define DISKS_DUE "disks_due"

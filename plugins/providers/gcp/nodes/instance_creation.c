@@ -13,7 +13,6 @@
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/objects/marks.h"
-#include "sdk/kit/text.h"
 
 /* ---- Who is created together ---- */
 

@@ -11,7 +11,6 @@
 #include "plugins/providers/gcp/nodes/metadata.h"
 #include "plugins/providers/gcp/nodes/ssh_keys.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
-#include "sdk/kit/text.h"
 
 const char *instance_zonal_name(struct memories_call *call, const char *zone, const char *collection, const char *name)
 {

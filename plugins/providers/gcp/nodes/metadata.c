@@ -4,7 +4,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "sdk/kit/plugin.h"
 
 const char *metadata_get(json_object *items, const char *key)
 {

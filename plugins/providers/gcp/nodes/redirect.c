@@ -10,7 +10,6 @@
 #include "common/base/json.h"
 #include "common/product/gateway.h"
 #include "common/product/packages.h"
-#include "sdk/kit/text.h"
 
 /* The kernel shifts a port to FIRST + (port - BASE) % SPAN, and iptables takes no BASE of 0. */
 #define SHIFT_BASE 1

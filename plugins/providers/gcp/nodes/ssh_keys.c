@@ -5,7 +5,6 @@
 
 #include "common/base/json.h"
 #include "plugins/providers/gcp/nodes/metadata.h"
-#include "sdk/kit/text.h"
 
 /* As Google's agent on the node reads them. */
 #define KEYS_KEY "ssh-keys"

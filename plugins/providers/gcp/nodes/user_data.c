@@ -11,7 +11,6 @@
 #include "plugins/providers/gcp/nodes/redirect.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "sdk/kit/machine/setup.h"
-#include "sdk/kit/text.h"
 
 /* The greatest size of one metadata value (cloud.google.com/compute/docs/metadata/setting-custom-metadata). */
 #define BYTES_MAX 262144

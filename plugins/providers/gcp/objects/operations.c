@@ -3,7 +3,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/objects/looks.h"
-#include "sdk/kit/plugin.h"
 
 /* The pause before the deletion of an object that was still in use is tried again. */
 #define IN_USE_POLL_MS 3000

@@ -5,7 +5,6 @@
 #include "plugins/common/cloud/prepare/balancers.h"
 #include "plugins/common/cloud/prepare/subnets.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
-#include "sdk/kit/text.h"
 
 /* Two failed checks take up to 13 s (kinds/balancer.c). The rest is for the news to reach all of Google's routers. */
 #define DRAIN_S 30

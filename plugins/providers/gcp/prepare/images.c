@@ -11,7 +11,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/gcp/objects/objects.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 

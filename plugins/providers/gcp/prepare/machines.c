@@ -4,7 +4,6 @@
  * A type that is named is checked against the hardware; without one the default is taken, or the cheapest that will do.
  * GPUs are part of some types, and others are attached to machines of the series N1 (gpus.h).
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -17,7 +16,6 @@
 #include "plugins/providers/gcp/prepare/machine_series.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 /* No type has more memory than this for each of its processors, but for a few that have a thousand of them. */
 #define GB_PER_PROCESSOR_MAX 30

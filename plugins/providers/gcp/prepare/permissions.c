@@ -5,12 +5,10 @@
  */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/gcp/kinds/disk.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
-#include "sdk/kit/text.h"
 
 static bool gets_data_disk(const struct demand *demand)
 {

@@ -11,7 +11,6 @@
 #include "common/product/gateway.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/configuration.h"
-#include "plugins/providers/local/files.h"
 #include "plugins/providers/local/notes.h"
 #include "plugins/providers/local/port.h"
 #include "plugins/providers/local/rootless/relay.h"

@@ -17,7 +17,6 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/child.h"
 #include "plugins/providers/local/node/definition.h"
 #include "plugins/providers/local/node/process.h"

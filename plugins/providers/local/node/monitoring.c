@@ -2,7 +2,6 @@
 #include "plugins/providers/local/node/monitoring.h"
 
 #include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/sysinfo.h>
 #include <unistd.h>

@@ -1,7 +1,6 @@
 /* node_start.c - starts the supervisors of local nodes, see node_client.h */
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>

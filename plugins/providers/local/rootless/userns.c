@@ -19,7 +19,6 @@
 #include <unistd.h>
 
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/rootless/subid.h"
 
 extern char **environ;

@@ -11,7 +11,6 @@
 #include <openssl/sha.h>
 #include <string.h>
 
-#include "common/base/cleanup.h"
 #include "sdk/kit/etcd/protobuf.h"
 
 #define SCHEDULED_KEY "scheduledCompactRev"
