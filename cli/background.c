@@ -73,8 +73,8 @@ static size_t count_resumes(struct program *program, const char *id)
 {
     AUTO_JSON json_object *audit = document_take(memories_audit(program->context, id, NULL));
     size_t count = 0;
-    for (size_t i = 0; i < json_count(audit); i++)
-        count += json_says(json_at(audit, i), "event", "resume");
+    json_each(audit, entry)
+        count += json_says(entry, "event", "resume");
     return count;
 }
 

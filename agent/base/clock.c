@@ -46,8 +46,8 @@ int64_t clock_at_least_ms(int64_t ms, int64_t real_ms)
 int64_t clock_limit_times(json_object *document, int64_t now_ms)
 {
     int64_t most_ms = 0;
-    for (size_t i = 0; i < json_count(document); i++) {
-        int64_t ahead_ms = clock_limit_times(json_at(document, i), now_ms);
+    json_each(document, element) {
+        int64_t ahead_ms = clock_limit_times(element, now_ms);
         most_ms = MAX(most_ms, ahead_ms);
     }
     json_each_member(document, key, value) {

@@ -31,8 +31,8 @@ static void drop_beginning(json_object *outbox, size_t begun, size_t over)
 {
     json_object *untold = json_get_array(json_object_array_get_idx(outbox, begun), "routes");
     json_object *end = json_object_array_get_idx(outbox, over);
-    for (size_t i = 0; i < json_count(untold); i++)
-        remove_route(end, json_string_at(untold, i));
+    json_each_string(untold, route)
+        remove_route(end, route);
     drop(outbox, begun);
     if (!json_count(json_get_array(end, "routes")))
         drop(outbox, over - 1);

@@ -148,8 +148,8 @@ static void tell_withheld(const struct installation *installation)
 {
     const struct unit *unit = &installation->unit;
     AUTO_BUFFER struct buffer names = { 0 };
-    for (size_t i = 0; i < json_count(installation->withheld); i++)
-        buffer_printf(&names, " %s", json_string_at(installation->withheld, i));
+    json_each_string(installation->withheld, name)
+        buffer_printf(&names, " %s", name);
     if (names.data)
         complain("warning: the unit does not get what may be a secret:%s\nIf the agent needs that, write lines "
                  "NAME=VALUE to %s, with mode 0600, and run: systemctl%s restart %s",

@@ -26,10 +26,8 @@ static int print_backup(const struct program *program, json_object *backup, bool
         print_field("Sealed", has_own_passphrase ? "yes; it can't be restored without its passphrase"
                                                  : "yes, with the passphrase of the shared state");
     print_other_fields(backup, known);
-    json_object *kept = json_get_array(backup, "keep");
-    for (size_t i = 0; i < json_count(kept); i++)
-        text_format_line(stdout, "Keep Too: ", "%s (%s)", json_get_string(json_at(kept, i), "path"),
-                         json_get_string(json_at(kept, i), "why"));
+    json_each(json_get_array(backup, "keep"), file)
+        text_format_line(stdout, "Keep Too: ", "%s (%s)", json_get_string(file, "path"), json_get_string(file, "why"));
     return EXIT_OK;
 }
 

@@ -99,8 +99,8 @@ static int print_audit(const struct program *program, json_object *audit)
 {
     static const char *const headings[] = { "AT", "EVENT", "ACTOR", "DETAIL", NULL };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_object_array_length(audit); i++) {
-        json_object *entry = json_at(audit, i), *detail = json_get(entry, "detail");
+    json_each(audit, entry) {
+        json_object *detail = json_get(entry, "detail");
         table_add(table, json_get_string(entry, "at"));
         table_add(table, json_get_string(entry, "event"));
         table_add(table, json_get_string(entry, "actor"));
@@ -254,8 +254,8 @@ static int print_members(const struct program *program, json_object *members)
     static const char *const headings[] = { "MEMBER", "ROLE", "HEALTHY", "ADDRESS", "MESSAGE", NULL };
     static const int droppable[] = { 3, -1 };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_object_array_length(members); i++) {
-        json_object *member = json_at(members, i), *healthy = json_get(member, "healthy");
+    json_each(members, member) {
+        json_object *healthy = json_get(member, "healthy");
         table_add(table, json_get_string(member, "name"));
         table_add(table, json_get_string(member, "role"));
         table_add(table, !healthy ? NULL : json_object_get_boolean(healthy) ? "yes" : "no");
@@ -281,8 +281,7 @@ static int print_gateways(const struct program *program, json_object *members)
 {
     static const char *const headings[] = { "BALANCED NODE", "HEALTH", "GATEWAY", "MESSAGE", NULL };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_object_array_length(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i);
+    json_each(members, member) {
         const char *message = json_get_string(member, "message");
         table_add(table, json_get_string(member, "node"));
         table_add(table, json_get_string(member, "health"));
@@ -341,8 +340,8 @@ static void print_known(json_object *json, const char *label, const char *key, u
 static void print_warnings(json_object *status)
 {
     json_object *certificates = json_get(status, "certificates"), *warnings = json_get_array(status, "warnings");
-    for (size_t i = 0; warnings && i < json_object_array_length(warnings); i++)
-        print_field("Warning", json_object_get_string(json_object_array_get_idx(warnings, i)));
+    json_each_string_while(warnings, warning, warnings)
+        print_field("Warning", warning);
     const char *warning = json_get_string(certificates, "warning"), *message = json_get_string(status, "message");
     if (warning && (!message || strcmp(message, warning)))
         print_field("Warning", warning);
@@ -363,8 +362,7 @@ static void print_last_time(const char *what, const char *subject, json_object *
 /* Prints what is known of programs or services that keep failing: their last start or failure, and their last lines. */
 static void print_troubles(json_object *entries)
 {
-    for (size_t i = 0; entries && i < json_object_array_length(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each_while(entries, entry, entries) {
         const char *lines = json_get_string(entry, "last_lines"), *node = json_get_string(entry, "node");
         /* "web on node1", or without the node for a service of a swarm */
         AUTO_FREE char *subject =

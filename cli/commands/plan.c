@@ -18,8 +18,7 @@
 static void print_notes(json_object *document)
 {
     json_object *notes = json_get_array(document, "notes");
-    for (size_t i = 0; notes && i < json_object_array_length(notes); i++) {
-        json_object *note = json_object_array_get_idx(notes, i);
+    json_each_while(notes, note, notes) {
         const char *where = json_get_string(note, "where"), *text = json_get_string(note, "text");
         const char *location = json_get_string(note, "location");
         bool is_warning = json_object_get_boolean(json_object_object_get(note, "warning"));
@@ -64,8 +63,7 @@ static size_t parent_of(json_object *operation, json_object *places)
 {
     json_object *depends = json_get_array(operation, "depends_on"), *place;
     size_t parent = NONE;
-    for (size_t i = 0; depends && i < json_object_array_length(depends); i++) {
-        const char *key = json_object_get_string(json_object_array_get_idx(depends, i));
+    json_each_string_while(depends, key, depends) {
         if (!key || !json_object_object_get_ex(places, key, &place))
             continue;
         size_t index = (size_t)json_object_get_int64(place);
@@ -119,8 +117,7 @@ static void print_files(json_object *change)
     int64_t more = -(int64_t)json_object_array_length(first);
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
         more += json_object_get_int64(json_object_object_get(files, kinds[i]));
-    for (size_t i = 0; i < json_object_array_length(first); i++) {
-        json_object *file = json_object_array_get_idx(first, i);
+    json_each(first, file) {
         printf("   %-7s ", json_get_string(file, "change"));
         text_put(stdout, json_get_string(file, "path"));
         putchar('\n');
@@ -132,16 +129,16 @@ static void print_files(json_object *change)
 /* Prints the old and the new value of each changed input, unless another line of the plan has them. */
 static void print_changes(json_object *changes, const char *indent, const char *more)
 {
-    for (size_t i = 0; changes && i < json_object_array_length(changes); i++) {
-        if (is_true(json_object_array_get_idx(changes, i), "repeated"))
+    json_each_while(changes, change, changes) {
+        if (is_true(change, "repeated"))
             continue;
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, text_columns(indent) + text_columns(more) + 2);
         fprintf(out, "%s%s", indent, more);
-        text_put(out, json_get_string(json_object_array_get_idx(changes, i), "text"));
+        text_put(out, json_get_string(change, "text"));
         fputc('\n', out);
         wrap_end(&wrap);
-        print_files(json_object_array_get_idx(changes, i));
+        print_files(change);
     }
 }
 
@@ -176,8 +173,7 @@ static void print_names(FILE *out, json_object *names, const char *before, const
 static void print_services(json_object *plan)
 {
     json_object *services = json_get_array(plan, "services");
-    for (size_t i = 0; services && i < json_object_array_length(services); i++) {
-        json_object *service = json_object_array_get_idx(services, i);
+    json_each_while(services, service, services) {
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
         fprintf(out, "%s service ", json_get_string(service, "change"));
@@ -206,8 +202,7 @@ static void print_restarts(FILE *out, json_object *plan)
 /* Prints which data are lost. It says so in words too, because not everybody sees red. */
 static void print_losses(FILE *out, json_object *losses, const char *what)
 {
-    for (size_t i = 0; losses && i < json_object_array_length(losses); i++) {
-        json_object *loss = json_object_array_get_idx(losses, i);
+    json_each_while(losses, loss, losses) {
         fprintf(out, "%s%s%s: ", screen_colour(stdout, COLOUR_RED), what, screen_colour(stdout, COLOUR_NONE));
         text_put(out, json_get_string(loss, "node"));
         print_names(out, json_get_array(loss, "paths"), " (", ")");

@@ -11,8 +11,8 @@
 /* Prints why plugins were refused. These texts are too long for a column of the table. */
 static void print_refusals(json_object *plugins)
 {
-    for (size_t i = 0; i < json_object_array_length(plugins); i++) {
-        json_object *plugin = json_at(plugins, i), *error = json_get(plugin, "error");
+    json_each(plugins, plugin) {
+        json_object *error = json_get(plugin, "error");
         const char *path = json_get_string(plugin, "path");
         if (!error)
             continue;

@@ -57,8 +57,7 @@ static int print_releases(struct program *program, json_object *answer)
     static const char *const headings[] = { "RELEASE", "AT", "ACTOR", "WHAT", NULL };
     json_object *releases = json_get_array(answer, "releases"), *untried = json_object_object_get(answer, "untried");
     struct table *table = table_new(headings);
-    for (size_t i = 0; releases && i < json_object_array_length(releases); i++) {
-        json_object *release = json_object_array_get_idx(releases, i);
+    json_each_while(releases, release, releases) {
         char label[40];
         snprintf(label, sizeof label, "%lld%s", (long long)number_of(release, "number"),
                  json_object_object_get(release, "current") ? " (current)" : "");

@@ -124,11 +124,9 @@ static void offer_releases(memories_context *context, const char *id, const char
 {
     AUTO_JSON json_object *answer = document_take(memories_releases(context, id, NULL));
     json_object *releases = json_get_array(answer, "releases");
-    for (size_t i = 0; releases && i < json_object_array_length(releases); i++) {
-        json_object *release = json_object_array_get_idx(releases, i);
+    json_each_while(releases, release, releases)
         offer(prefix, typed, json_object_get_string(json_object_object_get(release, "number")),
               json_get_string(release, "at"));
-    }
 }
 
 static void offer_environments(memories_context *context, const char *file, const char *prefix, const char *typed)

@@ -101,8 +101,6 @@ void guess_variables(struct project *project)
     json_object *seen = project_keep(project, json_object_new_object());
     for (const char *const *file = files; *file; file++)
         read_names(project, *file, seen);
-    json_object *demanded = rules_find_all(project, "{demanded}");
-    for (size_t i = 0; i < json_count(demanded); i++)
-        add_once(project, json_get_string(json_at(demanded, i), "file"), json_get_string(json_at(demanded, i), "name"),
-                 seen);
+    json_each(rules_find_all(project, "{demanded}"), variable)
+        add_once(project, json_get_string(variable, "file"), json_get_string(variable, "name"), seen);
 }

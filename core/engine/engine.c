@@ -267,8 +267,8 @@ static bool is_excepted(const struct engine *engine, json_object *resource, json
     const char *node = engine_node_of(engine->provider, resource);
     json_object *needed = json_get_array(resource, "depends_on");
     bool is = node && json_get(engine->except.nodes, node);
-    for (size_t i = 0; !is && i < json_count(needed); i++)
-        is = json_get(keys, json_string_at(needed, i));
+    json_each_string_while(needed, dependency, !is)
+        is = json_get(keys, dependency);
     return is;
 }
 
@@ -298,8 +298,8 @@ static json_object *needed_by(json_object *recorded, json_object *keys)
     AUTO_JSON json_object *needed = json_object_new_object();
     json_each(recorded, resource) {
         json_object *depends_on = json_get_array(resource, "depends_on");
-        for (size_t k = 0; json_get(keys, json_get_string(resource, "key")) && k < json_count(depends_on); k++)
-            if (json_set_bool(needed, json_string_at(depends_on, k), true))
+        json_each_string_while(depends_on, dependency, json_get(keys, json_get_string(resource, "key")))
+            if (json_set_bool(needed, dependency, true))
                 return NULL;
     }
     return STEAL(needed);

@@ -538,10 +538,10 @@ static int collect_items(struct planner *planner)
     if (!planner->items || !planner->index || !planner->plan->kept || !planner->plan->operations)
         return error_no_memory(planner->error);
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(desired); i++)
-        failed = add_item(planner, json_object_array_get_idx(desired, i), true);
-    for (size_t i = 0; !failed && i < json_count(recorded); i++)
-        failed = add_item(planner, json_object_array_get_idx(recorded, i), false);
+    json_each_while(desired, resource, !failed)
+        failed = add_item(planner, resource, true);
+    json_each_while(recorded, resource, !failed)
+        failed = add_item(planner, resource, false);
     return failed;
 }
 

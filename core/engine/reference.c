@@ -33,8 +33,8 @@ int reference_each(json_object *value, reference_fn *found, void *user_data)
             if (!failed)
                 failed = reference_each(inner, found, user_data);
     } else if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; !failed && i < json_object_array_length(value); i++)
-            failed = reference_each(json_object_array_get_idx(value, i), found, user_data);
+        json_each_while(value, element, !failed)
+            failed = reference_each(element, found, user_data);
     }
     return failed;
 }
@@ -78,9 +78,9 @@ static int resolve_object(const struct resolution *resolution, json_object *obje
 static int resolve_array(const struct resolution *resolution, json_object *array, json_object **resolved)
 {
     AUTO_JSON json_object *copy = json_object_new_array();
-    for (size_t i = 0; i < json_object_array_length(array); i++) {
+    json_each(array, element) {
         json_object *inner = NULL;
-        int failed = resolve(resolution, json_object_array_get_idx(array, i), &inner);
+        int failed = resolve(resolution, element, &inner);
         if (!failed && json_add(copy, inner))
             failed = error_no_memory(resolution->error);
         if (failed)

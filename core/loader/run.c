@@ -51,8 +51,8 @@ static const char *broken_rule(struct memories_call *call, const struct memories
     if (command->node ? call->plugin->kind != MEMORIES_PLUGIN_TOPOLOGY : command->service != NULL)
         return command->node ? "on a node, which only topologies may do" : "with a service, but without a node";
     pthread_mutex_lock(&call->lock);
-    for (size_t i = 0; i < json_count(call->environment->hidden); i++)
-        run_remember_secret(call, json_string_at(call->environment->hidden, i));
+    json_each_string(call->environment->hidden, secret)
+        run_remember_secret(call, secret);
     bool has_secret = false;
     for (const char *const *word = command->words; *word; word++)
         has_secret |= mask_finds(call->secrets, *word);

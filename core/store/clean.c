@@ -23,8 +23,8 @@ static void hide_texts(json_object *value)
     if (json_object_is_type(value, json_type_string)) {
         json_object_set_string(value, HIDDEN);
     } else if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; i < json_count(value); i++)
-            hide_texts(json_object_array_get_idx(value, i));
+        json_each(value, element)
+            hide_texts(element);
     } else if (json_object_is_type(value, json_type_object)) {
         json_each_member(value, name, member) {
             if (!json_object_is_type(member, json_type_string) || !is_harmless_member(name))
@@ -49,8 +49,8 @@ static void clean_config(const struct store *store, json_object *config)
 static void clean_causes(json_object *value)
 {
     if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; i < json_count(value); i++)
-            clean_causes(json_object_array_get_idx(value, i));
+        json_each(value, element)
+            clean_causes(element);
     } else if (json_object_is_type(value, json_type_object)) {
         const char *message = json_get_string(value, "message");
         if (message && strstr(message, FAILED_COMMAND))

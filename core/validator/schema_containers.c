@@ -219,8 +219,8 @@ static uint64_t hash_value(json_object *value)
         number += 0.0; /* so that -0 becomes 0, which is equal */
         return fnv1a_64(hash, &number, sizeof number);
     case json_type_array:
-        for (size_t i = 0; i < json_object_array_length(value); i++) {
-            uint64_t item = hash_value(json_object_array_get_idx(value, i));
+        json_each(value, element) {
+            uint64_t item = hash_value(element);
             hash = fnv1a_64(hash, &item, sizeof item);
         }
         return hash;
@@ -283,8 +283,8 @@ static void check_unique(struct checker *checker, json_object *array)
 static void check_contains(struct checker *checker, const struct node *node, json_object *array)
 {
     long least = node->min_contains >= 0 ? node->min_contains : 1, found = 0;
-    for (size_t i = 0; i < json_object_array_length(array); i++)
-        found += schema_fits(checker, node->contains, json_object_array_get_idx(array, i));
+    json_each(array, element)
+        found += schema_fits(checker, node->contains, element);
     const char *what = node->contains->title ? node->contains->title : "item of the kind that is asked for";
     if (found < least)
         checker_report(checker, array, "must have at least %ld %s, found %ld", least, what, found);

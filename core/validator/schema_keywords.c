@@ -45,8 +45,8 @@ static int compile_type(struct compiler *compiler, struct node *node, json_objec
         return add_type(compiler, node, value);
     if (!json_count(value))
         return compiler_fail(compiler, "`type` is an empty list");
-    for (size_t i = 0; i < json_count(value); i++) {
-        int failed = add_type(compiler, node, json_object_array_get_idx(value, i));
+    json_each(value, element) {
+        int failed = add_type(compiler, node, element);
         if (failed)
             return failed;
     }
@@ -153,8 +153,8 @@ static int compile_names(struct compiler *compiler, struct node *node, json_obje
 {
     (void)node;
     bool fits = json_object_is_type(value, json_type_array);
-    for (size_t i = 0; fits && i < json_count(value); i++)
-        fits = json_object_is_type(json_object_array_get_idx(value, i), json_type_string);
+    json_each_while(value, element, fits)
+        fits = json_object_is_type(element, json_type_string);
     if (!fits)
         return compiler_fail(compiler, "a list of names is needed, not %s", json_object_to_json_string(value));
     *(json_object **)place = value;

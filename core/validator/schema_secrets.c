@@ -50,8 +50,8 @@ static void hide(json_object *value)
         json_object_set_double(value, 0);
         break;
     case json_type_array:
-        for (size_t i = 0; i < json_count(value); i++)
-            hide(json_object_array_get_idx(value, i));
+        json_each(value, element)
+            hide(element);
         break;
     case json_type_object: {
         json_each_member(value, name, member) {

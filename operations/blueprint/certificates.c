@@ -27,8 +27,8 @@ static int each_certificate(json_object *json, file_fn *found, void *user_data)
 {
     int failed = 0;
     if (json_object_is_type(json, json_type_array)) {
-        for (size_t i = 0; !failed && i < json_count(json); i++)
-            failed = each_certificate(json_object_array_get_idx(json, i), found, user_data);
+        json_each_while(json, element, !failed)
+            failed = each_certificate(element, found, user_data);
     } else if (json_object_is_type(json, json_type_object)) {
         const char *reference = json_get_string(json, "secret");
         if (reference)
@@ -192,9 +192,8 @@ bool certificates_are_changeable(const struct plugin *provider, json_object *res
     json_each(resources, resource) {
         json_object *inputs = json_get_object(resource, "inputs");
         json_object *type = json_get_object(types, json_get_string(resource, "type"));
-        json_object *fixed = json_get_array(type, "replace_on");
-        for (size_t k = 0; k < json_count(fixed); k++)
-            if (each_certificate(json_get(inputs, json_string_at(fixed, k)), refuse_any, NULL))
+        json_each_string(json_get_array(type, "replace_on"), name)
+            if (each_certificate(json_get(inputs, name), refuse_any, NULL))
                 return false;
     }
     return true;

@@ -28,10 +28,9 @@ int kept_note(json_object *request, json_object *spec)
 
 int kept_add_resources(json_object *spec, json_object *resources)
 {
-    json_object *kept = kept_get(spec, "resources");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(kept); i++)
-        if (!json_find(resources, "key", json_get_string(json_at(kept, i), "key")))
-            failed = json_add(resources, json_ref(json_at(kept, i)));
+    json_each_while(kept_get(spec, "resources"), resource, !failed)
+        if (!json_find(resources, "key", json_get_string(resource, "key")))
+            failed = json_add(resources, json_ref(resource));
     return failed;
 }

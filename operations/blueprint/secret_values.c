@@ -194,8 +194,8 @@ static bool is_used(const struct place *place, json_object *value, const char *n
                 return true;
         }
     }
-    for (size_t i = 0; i < json_count(value); i++)
-        if (is_used(place, json_object_array_get_idx(value, i), name, as_file))
+    json_each(value, element)
+        if (is_used(place, element, name, as_file))
             return true;
     return false;
 }

@@ -57,9 +57,9 @@ static int give_up_ailing(struct session *session, json_object *recorded, json_o
     AUTO_ERROR memories_error *problem = NULL;
     if (successors_weigh(session, emptied, NULL, losses, &problem))
         return session_can_go_on(session, problem) ? 0 : error_move(error, STEAL(problem));
-    for (size_t i = 0; i < json_count(ailing); i++)
-        if (!json_find(losses, "node", json_string_at(ailing, i)))
-            json_object_object_del(kept, json_string_at(ailing, i));
+    json_each_string(ailing, node)
+        if (!json_find(losses, "node", node))
+            json_object_object_del(kept, node);
     return 0;
 }
 
@@ -96,8 +96,8 @@ int successors_add_unfinished(struct session *session, json_object *names, memor
 {
     json_object *leaving = pending_get(session->record, PENDING_REPLACING);
     AUTO_JSON json_object *recorded = session_recorded(session, error);
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        const char *node = engine_data_disk_node(session->provider, json_at(recorded, i));
+    json_each(recorded, resource) {
+        const char *node = engine_data_disk_node(session->provider, resource);
         if (node && json_has_string(leaving, node) && !json_has_string(names, node) && json_add_string(names, node))
             return error_no_memory(error);
     }
@@ -123,8 +123,8 @@ int successors_check_left(struct session *session, json_object *spec, json_objec
                           *wanted = json_index(json_get(spec, "nodes"), "name");
     if (!machines || !wanted)
         return error_no_memory(error);
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        const char *node = engine_data_disk_node(session->provider, json_at(recorded, i));
+    json_each(recorded, resource) {
+        const char *node = engine_data_disk_node(session->provider, resource);
         if (!node || json_get(machines, node))
             continue;
         bool is_given_up = json_has_string(pending_get(session->record, PENDING_REPLACING), node) ||

@@ -242,7 +242,7 @@ static int settle_one(json_object *tree, const struct schema *schema, json_objec
 int config_settle_typed(const memories_config *config, const struct schema *schema, memories_error **error)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(config->typed); i++)
-        failed = settle_one(config->config, schema, json_object_array_get_idx(config->typed, i), error);
+    json_each_while(config->typed, assignment, !failed)
+        failed = settle_one(config->config, schema, assignment, error);
     return failed;
 }

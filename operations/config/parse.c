@@ -383,8 +383,8 @@ static int spend_tree(struct reader *reader, yaml_mark_t mark, json_object *tree
     if (!failed && json_object_is_type(tree, json_type_string))
         failed = spend_text(reader, mark, (size_t)json_object_get_string_len(tree));
     if (json_object_is_type(tree, json_type_array))
-        for (size_t i = 0; !failed && i < json_object_array_length(tree); i++)
-            failed = spend_tree(reader, mark, json_object_array_get_idx(tree, i), depth + 1);
+        json_each_while(tree, element, !failed)
+            failed = spend_tree(reader, mark, element, depth + 1);
     if (json_object_is_type(tree, json_type_object)) {
         json_each_member(tree, key, value) {
             if (!failed)

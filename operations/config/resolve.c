@@ -30,8 +30,8 @@ static int resolve_sources(json_object *object, const char *name)
     json_object *asked = json_get_array(object, name), *sources = json_object_new_array();
     AUTO_JSON json_object *seen = json_object_new_object();
     int failed = !seen;
-    for (size_t i = 0; !failed && i < json_count(asked); i++) {
-        AUTO_JSON json_object *block = resolve_block(json_object_array_get_idx(asked, i));
+    json_each_while(asked, source, !failed) {
+        AUTO_JSON json_object *block = resolve_block(source);
         const char *text = json_object_get_string(block);
         if (!text)
             failed = MEMORIES_NO_MEMORY;

@@ -20,8 +20,8 @@ static size_t count_mentions(json_object *value, json_object *blocks)
 {
     size_t count =
         json_object_is_type(value, json_type_string) && json_has_string(blocks, json_object_get_string(value));
-    for (size_t i = 0; i < json_count(value); i++)
-        count += count_mentions(json_object_array_get_idx(value, i), blocks);
+    json_each(value, element)
+        count += count_mentions(element, blocks);
     json_each_member(value, name, member)
         count += count_mentions(member, blocks);
     return count;
@@ -39,9 +39,8 @@ static bool is_firewall(json_object *types, json_object *resource)
 
 static bool can_be_made(json_object *resource, json_object *there)
 {
-    json_object *needed = json_get_array(resource, "depends_on");
-    for (size_t i = 0; i < json_count(needed); i++)
-        if (!json_get(there, json_string_at(needed, i)))
+    json_each_string(json_get_array(resource, "depends_on"), dependency)
+        if (!json_get(there, dependency))
             return false;
     return true;
 }

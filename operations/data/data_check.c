@@ -195,8 +195,8 @@ static int blame_members(json_object *status, json_object *set)
     AUTO_FREE char *why =
         damage ? text_format("its data have %s", damage) : strdup("its data differ from those of other members");
     int failed = 0;
-    for (size_t i = 0; i < json_count(damaged); i++) {
-        json_object *member = json_find(json_get_array(status, "members"), "name", json_string_at(damaged, i));
+    json_each_string(damaged, node) {
+        json_object *member = json_find(json_get_array(status, "members"), "name", node);
         if (json_get_bool(member, "healthy", false))
             failed |= json_set_bool(member, "reached", true) | verdict_blame(member, why);
     }

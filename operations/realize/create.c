@@ -132,8 +132,8 @@ static int add_later_nodes(struct session *session, json_object *nodes, bool *ha
         return recorded ? error_no_memory(error) : MEMORIES_FAILED;
     json_object *rollout = json_get_object(record_spec(session->record), "rollout");
     int64_t missing = 0, at_once = json_get_int(rollout, "max_joining", 1);
-    for (size_t i = 0; i < json_count(wanted); i++) {
-        const char *name = json_get_string(json_object_array_get_idx(wanted, i), "name");
+    json_each(wanted, node) {
+        const char *name = json_get_string(node, "name");
         if (!json_get(present, name) && ++missing > at_once && json_set_bool(nodes, name, true))
             return error_no_memory(error);
     }

@@ -87,9 +87,9 @@ static int record_remains(struct session *session, json_object *entries, memorie
     json_object *earlier = pending_get(session->record, PENDING_FORGOTTEN);
     AUTO_JSON json_object *all = json_object_new_array(), *keys = json_index(entries, "key");
     int failed = !all || !keys;
-    for (size_t i = 0; !failed && i < json_count(earlier); i++)
-        if (!json_get(keys, json_get_string(json_at(earlier, i), "key")))
-            failed = json_add(all, json_ref(json_at(earlier, i)));
+    json_each_while(earlier, resource, !failed)
+        if (!json_get(keys, json_get_string(resource, "key")))
+            failed = json_add(all, json_ref(resource));
     if (failed || json_add_all(all, entries))
         return error_no_memory(error);
     return session_set_pending(session, PENDING_FORGOTTEN, STEAL(all), error);
@@ -198,9 +198,9 @@ static json_object *remains_of(const struct session *session, json_object *resou
 static int add_remains(struct session *session, json_object *entries, json_object *left, json_object *tried,
                        const char *otherwise)
 {
-    for (size_t i = 0; i < json_count(left); i++) {
-        const char *own = json_get_string(tried, json_get_string(json_at(left, i), "key"));
-        json_object *entry = own || otherwise ? remains_of(session, json_at(left, i), own ? own : otherwise) : NULL;
+    json_each(left, resource) {
+        const char *own = json_get_string(tried, json_get_string(resource, "key"));
+        json_object *entry = own || otherwise ? remains_of(session, resource, own ? own : otherwise) : NULL;
         if ((own || otherwise) && (!entry || json_add(entries, entry)))
             return MEMORIES_NO_MEMORY;
     }

@@ -138,8 +138,8 @@ int power_switch_rest(struct session *session, json_object *left_out, bool stopp
 bool power_is_all_off(struct session *session)
 {
     AUTO_JSON json_object *recorded = session_recorded(session, NULL);
-    for (size_t i = 0; i < json_count(recorded); i++)
-        if (engine_may_run(&session->engine, json_object_array_get_idx(recorded, i)))
+    json_each(recorded, resource)
+        if (engine_may_run(&session->engine, resource))
             return false;
     return recorded != NULL;
 }

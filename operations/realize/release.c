@@ -81,9 +81,8 @@ static json_object *request_of(struct session *session, json_object *recorded, j
 
 static bool depends_on_any(json_object *resource, json_object *keys)
 {
-    json_object *needed = json_get_array(resource, "depends_on");
-    for (size_t i = 0; i < json_count(needed); i++)
-        if (json_get(keys, json_object_get_string(json_object_array_get_idx(needed, i))))
+    json_each_string(json_get_array(resource, "depends_on"), dependency)
+        if (json_get(keys, dependency))
             return true;
     return false;
 }
@@ -257,8 +256,8 @@ static int destroy_left_disks(struct session *session, json_object *replaced, me
 {
     AUTO_JSON json_object *recorded = session_recorded(session, error), *owners = json_object_new_object();
     int failed = !recorded ? MEMORIES_FAILED : owners ? 0 : error_no_memory(error);
-    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
-        const char *owner = engine_data_disk_node(session->provider, json_at(recorded, i));
+    json_each_while(recorded, resource, !failed) {
+        const char *owner = engine_data_disk_node(session->provider, resource);
         if (owner && json_has_string(replaced, owner) && json_set_bool(owners, owner, false))
             failed = error_no_memory(error);
     }

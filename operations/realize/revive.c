@@ -132,8 +132,8 @@ int session_revive_halted(struct session *session, json_object *replaced, memori
     AUTO_JSON json_object *programs =
         units_are_used(session) ? programs_of_unhealthy_units(session, 0) : programs_ask_all(session, NULL);
     AUTO_JSON json_object *halted = find_halted(programs), *turn = NULL;
-    for (size_t i = 0; halted && i < json_count(replaced); i++)
-        json_object_object_del(halted, json_string_at(replaced, i));
+    json_each_string_while(replaced, node, halted)
+        json_object_object_del(halted, node);
     AUTO_JSON json_object *names = halted ? json_keys(halted) : NULL;
     if (!names)
         return error_no_memory(error);

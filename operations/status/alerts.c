@@ -38,8 +38,8 @@ static int add_alert(json_object *status, json_object *raised)
 int alerts_put(json_object *status, json_object *raised)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(raised); i++)
-        failed = add_alert(status, json_at(raised, i));
+    json_each_while(raised, alert, !failed)
+        failed = add_alert(status, alert);
     return failed ? MEMORIES_NO_MEMORY : 0;
 }
 

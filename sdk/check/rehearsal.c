@@ -149,8 +149,8 @@ static void find_levels(struct rehearsal *rehearsal)
             struct object *object = &rehearsal->objects[i];
             struct level_search search = { rehearsal, 0 };
             json_object *depends_on = json_get_array(json_object_array_get_idx(rehearsal->resources, i), "depends_on");
-            for (size_t n = 0; n < json_count(depends_on); n++)
-                raise_level(json_object_get_string(json_object_array_get_idx(depends_on, n)), &search);
+            json_each_string(depends_on, dependency)
+                raise_level(dependency, &search);
             reference_each(object->lowered, raise_level, &search);
             object->level = search.level;
             if (search.level >= rehearsal->levels)

@@ -203,8 +203,8 @@ static void add_firewall(struct spec *spec, json_object *network, json_object *d
     json_object *firewall = json_set_new_object(document, "firewall");
     spec->failed |= name ? json_set_string(firewall, "name", name) : MEMORIES_NO_MEMORY;
     json_object *rules = json_set_new_array(firewall, "rules");
-    for (size_t i = 0; i < json_count(asked); i++)
-        add_asked_rule(spec, rules, json_at(asked, i));
+    json_each(asked, rule)
+        add_asked_rule(spec, rules, rule);
     for (size_t i = 0; i < count; i++)
         add_opening(spec, rules, &openings[i], network);
     if (json_get_bool(spec->request, "login_key", false)) {

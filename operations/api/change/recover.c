@@ -276,8 +276,8 @@ static int note_changed(struct recovery *recovery, json_object *resource, json_o
 
 static bool is_there(const struct recovery *recovery, const char *node)
 {
-    for (size_t i = 0; i < json_count(recovery->adopted); i++) {
-        const char *of = json_get_string(json_object_array_get_idx(recovery->adopted, i), "node");
+    json_each(recovery->adopted, resource) {
+        const char *of = json_get_string(resource, "node");
         if (node && of && !strcmp(of, node))
             return true;
     }

@@ -46,8 +46,8 @@ static int add_journal(struct store *store, const char *id, int64_t last, json_o
     AUTO_JSON json_object *journal = store_journal_list(store, id, last, error);
     if (!journal)
         return MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(journal); i++) {
-        json_object *event = journal_event(json_object_array_get_idx(journal, i));
+    json_each(journal, line) {
+        json_object *event = journal_event(line);
         if (!event || json_add(trail, event))
             return error_no_memory(error);
     }
@@ -171,9 +171,9 @@ static int add_news(struct listening *listening, json_object *trail, memories_er
         store_journal_from(listening->store, listening->id, listening->journal_from, error);
     if (!journal)
         return MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(journal); i++) {
+    json_each(journal, line) {
         bool failed = false;
-        json_object *event = news_of(listening, json_object_array_get_idx(journal, i), &failed);
+        json_object *event = news_of(listening, line, &failed);
         if (failed) {
             json_object_put(event);
             return error_no_memory(error);

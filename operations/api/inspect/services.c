@@ -67,8 +67,8 @@ static json_object *describe_programs(json_object *spec, json_object *status, js
     json_each_while(nodes, node, !failed) {
         json_object *wanted = json_get_array(json_get_object(node, "bootstrap"), "services");
         const char *host = json_get_string(node, "name");
-        for (size_t k = 0; !failed && k < json_count(wanted); k++) {
-            const char *name = json_get_string(json_object_array_get_idx(wanted, k), "name");
+        json_each_while(wanted, service, !failed) {
+            const char *name = json_get_string(service, "name");
             failed = count_replica(services, name, json_get(json_get(by_node, host), name), json_get(members, host));
         }
     }

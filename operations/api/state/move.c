@@ -98,9 +98,9 @@ static int look(struct move *move, enum trace *trace, memories_error **error)
     if (failed || !move->replica || !move->mark)
         return failed;
     AUTO_JSON json_object *audit = store_audit_list(move->replica->store, move->id, STORE_ALL, error);
-    for (size_t i = 0; i < json_count(audit); i++) {
-        const char *event = json_get_string(json_at(audit, i), "event");
-        if (json_equal(json_get(json_at(audit, i), "detail"), move->mark))
+    json_each(audit, entry) {
+        const char *event = json_get_string(entry, "event");
+        if (json_equal(json_get(entry, "detail"), move->mark))
             *trace = TRACE_LAST;
         else if (*trace == TRACE_LAST && (text_equals(event, "pull") || text_equals(event, "deleted")))
             *trace = TRACE_OVERTAKEN;

@@ -130,8 +130,8 @@ static bool scan_word(const char **at, struct buffer *word)
 json_object *compose_words(struct import *import, json_object *value)
 {
     const char *at = compose_text(value);
-    for (size_t i = 0; i < json_count(value); i++)
-        if (!compose_text(json_object_array_get_idx(value, i)))
+    json_each(value, element)
+        if (!compose_text(element))
             return NULL;
     if (!at)
         return json_object_is_type(value, json_type_array) ? value : NULL;

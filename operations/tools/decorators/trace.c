@@ -426,8 +426,8 @@ static int32_t trace_call(struct decorator *decorator, const struct invocation *
     struct invocation inner = *invocation;
     if (invocation->shape == INVOCATION_INIT)
         inner.host = traced_host(trace, invocation->host);
-    for (size_t i = 0; i < json_count(call->environment->hidden); i++)
-        remember_secret(json_string_at(call->environment->hidden, i), 1);
+    json_each_string(call->environment->hidden, secret)
+        remember_secret(secret, 1);
     write_enter(trace, invocation, call);
     int64_t began_us = clock_monotonic_us();
     int32_t code = decorator_pass(decorator, &inner, call);

@@ -44,8 +44,8 @@ static size_t bytes_of(json_object *value)
     if (!is_object && !json_object_is_type(value, json_type_array))
         return VALUE_BYTES + (size_t)json_object_get_string_len(value);
     size_t bytes = CONTAINER_BYTES;
-    for (size_t i = 0; i < json_count(value); i++)
-        bytes += bytes_of(json_at(value, i));
+    json_each(value, element)
+        bytes += bytes_of(element);
     json_each_member(is_object ? value : NULL, name, member)
         bytes += strlen(name) + bytes_of(member);
     return bytes;

@@ -132,9 +132,8 @@ static int32_t write_file(const struct bootstrap_files *files, json_object *file
 
 static bool is_wanted(const struct bootstrap_files *files, const char *place)
 {
-    json_object *wanted = json_get_array(files->wanted, "files");
-    for (size_t i = 0; i < json_count(wanted); i++) {
-        const char *other = place_of(files, json_at(wanted, i));
+    json_each(json_get_array(files->wanted, "files"), file) {
+        const char *other = place_of(files, file);
         if (other && !strcmp(other, place))
             return true;
     }
@@ -154,11 +153,11 @@ static int32_t remove_unwanted(const struct bootstrap_files *files, json_object 
 int32_t bootstrap_files_write(const struct bootstrap_files *files, bool *changed, struct problem *problem)
 {
     json_object *former = json_get_array(files->former, "files"), *wanted = json_get_array(files->wanted, "files");
-    for (size_t i = 0; i < json_count(former); i++)
-        if (remove_unwanted(files, json_at(former, i), problem))
+    json_each(former, file)
+        if (remove_unwanted(files, file, problem))
             return problem->code;
-    for (size_t i = 0; i < json_count(wanted); i++)
-        if (write_file(files, json_at(wanted, i), changed, problem))
+    json_each(wanted, file)
+        if (write_file(files, file, changed, problem))
             return problem->code;
     return 0;
 }

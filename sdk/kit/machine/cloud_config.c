@@ -168,10 +168,10 @@ const char *cloud_config_large_parts(struct memories_call *call, const struct cl
 
 static const char *content_of(json_object *written, const char *path)
 {
-    for (size_t i = 0; path && i < json_count(written); i++) {
-        const char *there = json_get_string(json_at(written, i), "path");
+    json_each_while(written, file, path) {
+        const char *there = json_get_string(file, "path");
         if (there && !strcmp(there, path))
-            return json_get_string(json_at(written, i), "content");
+            return json_get_string(file, "content");
     }
     return NULL;
 }

@@ -75,9 +75,9 @@ static void append_packages(struct buffer *script, json_object *packages)
             continue;
         buffer_add(&names, " ");
         quote_shell(&names, name);
-        for (size_t c = 0; c < json_count(wanted); c++) {
+        json_each_string(wanted, command) {
             buffer_add(&commands, " ");
-            quote_shell(&commands, json_string_at(wanted, c));
+            quote_shell(&commands, command);
         }
     }
     if (!names.length && !names.failed)

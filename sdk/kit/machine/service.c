@@ -22,8 +22,8 @@ static json_object *expand_all(struct memories_call *call, const struct layout *
 {
     AUTO_JSON json_object *list = json_object_new_array();
     int failed = list ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(command); i++)
-        failed = json_add_string(list, layout_expand(call, layout, json_string_at(command, i)));
+    json_each_string_while(command, word, !failed)
+        failed = json_add_string(list, layout_expand(call, layout, word));
     return failed ? NULL : STEAL(list);
 }
 
@@ -157,9 +157,8 @@ const char *setup_service_exemptions(struct memories_call *call, const struct la
     struct buffer text = plugin_buffer(call);
     layout_add(&text, layout, "$nrconf{override_rc}{qr(^@stem@-)} = 0;\n");
     json_each(services, service) {
-        json_object *needed = json_get_array(service, "system_services");
-        for (size_t k = 0; k < json_count(needed); k++)
-            buffer_printf(&text, "$nrconf{override_rc}{qr(^%s\\.service)} = 0;\n", json_string_at(needed, k));
+        json_each_string(json_get_array(service, "system_services"), unit)
+            buffer_printf(&text, "$nrconf{override_rc}{qr(^%s\\.service)} = 0;\n", unit);
     }
     return buffer_text(&text);
 }

@@ -47,8 +47,8 @@ bool setup_has_docker(json_object *bootstrap)
 static int put_access_address(struct memories_call *call, json_object *value, const char *address)
 {
     int failed = 0;
-    for (size_t i = 0; i < json_count(value); i++)
-        failed |= put_access_address(call, json_at(value, i), address);
+    json_each(value, element)
+        failed |= put_access_address(call, element, address);
     json_each_member(value, name, member)
         failed |= put_access_address(call, member, address);
     if (!json_object_is_type(value, json_type_string) || !strstr(json_object_get_string(value), "%r"))

@@ -126,9 +126,9 @@ static const char *line_of(struct memories_call *call, const struct ssh_login *l
     if (!start)
         return NULL;
     buffer_add(&line, start);
-    for (size_t i = 0; i < json_count(command); i++) {
+    json_each_string(command, word) {
         buffer_add(&line, " ");
-        add_word(&line, json_string_at(command, i));
+        add_word(&line, word);
     }
     const char *text = buffer_text(&line);
     return text && login->is_preexisting && strpbrk(text, "!\n") ? for_any_shell(call, text) : text;

@@ -185,8 +185,8 @@ static void find_addressed(struct preparation *preparation, json_object *value, 
         json_each_member(value, name, inner)
             find_addressed(preparation, inner, node);
     }
-    for (size_t i = 0; i < json_count(value); i++)
-        find_addressed(preparation, json_at(value, i), node);
+    json_each(value, element)
+        find_addressed(preparation, element, node);
 }
 
 /* Sizes in the words of another cloud are recorded, as every provider does with what is not its own. */

@@ -48,11 +48,10 @@ static size_t count_nodes(const struct preparation *preparation, const struct ra
 /* Existing subnets keep their CIDRs, as long as the network is the same. */
 static void take_earlier(struct preparation *preparation, const struct ranges *ranges)
 {
-    json_object *earlier = json_get_array(preparation->earlier, "subnets");
-    for (size_t i = 0; i < json_count(earlier); i++) {
+    json_each(json_get_array(preparation->earlier, "subnets"), subnet) {
         struct block block;
-        if (block_parse(json_get_string(json_at(earlier, i), "cidr"), &block) && block_holds(ranges->network, block))
-            preparation->failed |= json_add(chosen_subnets(preparation), json_ref(json_at(earlier, i)));
+        if (block_parse(json_get_string(subnet, "cidr"), &block) && block_holds(ranges->network, block))
+            preparation->failed |= json_add(chosen_subnets(preparation), json_ref(subnet));
     }
 }
 

@@ -33,8 +33,8 @@ static const char *zone_in(json_object *value)
         json_each_member(value, name, inner)
             zone = zone ? zone : zone_in(inner);
     }
-    for (size_t i = 0; !zone && json_object_is_type(value, json_type_array) && i < json_count(value); i++)
-        zone = zone_in(json_at(value, i));
+    json_each_while(value, element, !zone && json_object_is_type(value, json_type_array))
+        zone = zone_in(element);
     return zone;
 }
 

@@ -154,12 +154,12 @@ json_object *firewall_rules(json_object *spec, json_object *choices)
     json_object *asked = json_get_array(json_get_object(json_get_object(spec, "network"), "firewall"), "rules");
     AUTO_JSON json_object *list = json_object_new_array(), *keys = json_object_new_object();
     struct rules rules = { .list = list, .keys = keys, .failed = !list || !keys };
-    for (size_t i = 0; !rules.failed && i < json_count(asked); i++) {
-        json_each_string(json_get_array(json_at(asked, i), "source_ranges"), source) {
+    json_each_while(asked, rule, !rules.failed) {
+        json_each_string(json_get_array(rule, "source_ranges"), source) {
             if (!strcmp(source, "network"))
-                add_from_network(&rules, json_at(asked, i), choices);
+                add_from_network(&rules, rule, choices);
             else
-                add_ports(&rules, json_at(asked, i), source);
+                add_ports(&rules, rule, source);
         }
     }
     add_checks(&rules, spec, choices);

@@ -102,8 +102,8 @@ static bool set_groups(struct object_step *step, json_object *instance)
     json_object *wanted = json_get_array(step->object->inputs, "security_groups");
     json_object *present = json_get_array(instance, "groupSet");
     bool is_same = json_count(wanted) == json_count(present);
-    for (size_t i = 0; is_same && i < json_count(wanted); i++)
-        is_same = json_find(present, "groupId", json_string_at(wanted, i));
+    json_each_string_while(wanted, group, is_same)
+        is_same = json_find(present, "groupId", group);
     if (is_same || !is_modified(step->object->inputs, "security_groups"))
         return false;
     json_object *parameters = begin_for_instance(step, "ModifyInstanceAttribute", "gets other security groups");

@@ -154,14 +154,13 @@ static int32_t read_image(struct preparation *preparation, json_object *images)
 
 static void read_parameters(struct preparation *preparation, json_object *images)
 {
-    json_object *found = questions_items(questions_of(preparation), ASK_PARAMETERS);
-    for (size_t i = 0; i < json_count(found); i++) {
-        const char *name = json_get_string(json_at(found, i), "Name");
+    json_each(questions_items(questions_of(preparation), ASK_PARAMETERS), parameter) {
+        const char *name = json_get_string(parameter, "Name");
         for (size_t k = 0; name && k < ARRAY_COUNT(architectures); k++) {
             if (!strstr(name, architectures[k].debian))
                 continue;
             json_object *choice = json_set_new_object(images, architectures[k].architecture);
-            preparation->failed |= json_set_string(choice, "id", json_get_string(json_at(found, i), "Value")) |
+            preparation->failed |= json_set_string(choice, "id", json_get_string(parameter, "Value")) |
                                    json_set_string(choice, "root_device", UBUNTU_ROOT_DEVICE) |
                                    json_set_int(choice, "size", UBUNTU_ROOT_GB);
         }

@@ -15,9 +15,9 @@ static int receivers_fill(const struct objects *objects, const struct object *ob
     json_object *people = json_get_array(object->inputs, "addresses");
     int failed = json_set_string(properties, "groupShortName", "memories") | json_set_bool(properties, "enabled", true);
     (void)objects;
-    for (size_t i = 0; i < json_count(people); i++) {
+    json_each_string(people, person) {
         json_object *receiver = json_add_new_object(receivers);
-        const char *address = json_string_at(people, i);
+        const char *address = person;
         failed |= json_set_string(receiver, "name", address) | json_set_string(receiver, "emailAddress", address) |
                   json_set_bool(receiver, "useCommonAlertSchema", true);
     }

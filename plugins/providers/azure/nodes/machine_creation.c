@@ -98,10 +98,9 @@ static int add_login(const struct object *object, json_object *properties)
     int failed = kind_copy(profile, "computerName", object, "host_name") |
                  json_set_string(profile, "adminUsername", LOGIN_NAME) |
                  json_set_bool(linux_options, "disablePasswordAuthentication", true);
-    for (size_t i = 0; i < json_count(given); i++) {
+    json_each_string(given, public_key) {
         json_object *key = json_add_new_object(keys);
-        failed |=
-            json_set_string(key, "path", LOGIN_KEYS_FILE) | json_set_string(key, "keyData", json_string_at(given, i));
+        failed |= json_set_string(key, "path", LOGIN_KEYS_FILE) | json_set_string(key, "keyData", public_key);
     }
     return failed;
 }

@@ -188,8 +188,8 @@ static int read_page(struct memories_call *call, struct rest_list *list, json_ob
     const char *token = json_get_string(page, "nextPageToken");
     int failed =
         json_object_is_type(items, json_type_object) ? take_places(list, items) : json_add_all(list->items, items);
-    for (size_t i = 0; i < json_count(unreachable); i++)
-        failed |= note_unreachable(list, json_string_at(unreachable, i));
+    json_each_string(unreachable, place)
+        failed |= note_unreachable(list, place);
     if (token && *token)
         return failed | ask_for_page(call, list, token, request);
     request->path = NULL;

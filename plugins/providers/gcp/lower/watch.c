@@ -93,8 +93,8 @@ static void lower_policy(struct resources *resources, json_object *alert, size_t
     resources_set_text(resources, policy, "label", resource_name(resources->call, deployment, GCP_NAME_MAX));
     resources->failed |= json_set(policy, "threshold", json_ref(json_get(alert, "threshold"))) |
                          json_set_int(policy, "duration_s", minutes * MINUTE_S);
-    for (size_t i = 0; i < json_count(people); i++) {
-        const char *channel = channel_key(resources, json_string_at(people, i));
+    json_each_string(people, person) {
+        const char *channel = channel_key(resources, person);
         json_object *pair = json_set_new_array(json_add_new_object(channels), "$output");
         resources->failed |= !channel || json_add_string(pair, channel) | json_add_string(pair, "path");
     }

@@ -70,12 +70,12 @@ static int add_accelerators(struct memories_call *call, json_object *body, json_
     json_object *asked = json_get_array(inputs, "accelerators");
     json_object *list = json_count(asked) ? json_set_new_array(body, "guestAccelerators") : NULL;
     int failed = 0;
-    for (size_t i = 0; i < json_count(asked); i++) {
+    json_each(asked, accelerator) {
         json_object *one = json_add_new_object(list);
-        const char *name = json_get_string(json_at(asked, i), "type");
+        const char *name = json_get_string(accelerator, "type");
         const char *type = instance_zonal_name(call, zone, "acceleratorTypes", name);
         failed |= (type ? json_set_string(one, "acceleratorType", type) : MEMORIES_NO_MEMORY) |
-                  json_set_int(one, "acceleratorCount", json_get_int(json_at(asked, i), "count", 1));
+                  json_set_int(one, "acceleratorCount", json_get_int(accelerator, "count", 1));
     }
     return failed;
 }

@@ -69,11 +69,11 @@ static const char *shortcoming(struct memories_call *call, json_object *type, js
     const struct gpu *attached = gpu_to_attach(name_of(type), json_get_object(hardware, "gpu"), &count);
     if (attached)
         gpus[machine.gpu_count++] = (struct machine_gpu){ attached->name, (double)count, attached->memory_mib };
-    for (size_t i = 0; i < json_count(built_in) && machine.gpu_count < GPU_KINDS_MAX; i++) {
-        const char *name = json_get_string(json_at(built_in, i), "guestAcceleratorType");
+    json_each_while(built_in, accelerator, machine.gpu_count < GPU_KINDS_MAX) {
+        const char *name = json_get_string(accelerator, "guestAcceleratorType");
         const struct gpu *gpu = gpu_find(name);
-        gpus[machine.gpu_count++] = (struct machine_gpu){ name, number(json_at(built_in, i), "guestAcceleratorCount"),
-                                                          gpu ? gpu->memory_mib : 0 };
+        gpus[machine.gpu_count++] =
+            (struct machine_gpu){ name, number(accelerator, "guestAcceleratorCount"), gpu ? gpu->memory_mib : 0 };
     }
     return machine_lacks(call, &machine, hardware);
 }

@@ -170,8 +170,8 @@ static bool has_part_of(json_object *subnet, struct block block)
     json_object *more = json_get_array(subnet, "secondaryIpRanges");
     struct block taken;
     bool has = block_parse(json_get_string(subnet, "ipCidrRange"), &taken) && block_overlaps(taken, block);
-    for (size_t i = 0; !has && i < json_count(more); i++)
-        has = block_parse(json_get_string(json_at(more, i), "ipCidrRange"), &taken) && block_overlaps(taken, block);
+    json_each_while(more, range, !has)
+        has = block_parse(json_get_string(range, "ipCidrRange"), &taken) && block_overlaps(taken, block);
     return has;
 }
 
@@ -179,9 +179,9 @@ static bool has_part_of(json_object *subnet, struct block block)
 static const char *find_taker(const struct preparation *preparation, struct block block)
 {
     json_object *foreign = gcp_preparing(preparation)->foreign;
-    for (size_t i = 0; i < json_count(foreign); i++)
-        if (has_part_of(json_at(foreign, i), block))
-            return json_get_string(json_at(foreign, i), "name");
+    json_each(foreign, subnet)
+        if (has_part_of(subnet, block))
+            return json_get_string(subnet, "name");
     return NULL;
 }
 

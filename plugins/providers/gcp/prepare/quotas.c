@@ -81,9 +81,8 @@ static void add_machine(struct preparation *preparation, const struct needs *nee
     double processors = sign * json_object_get_double(json_get(type, "guestCpus"));
     add(preparation, needs->regional, processor_quota(preparation, name), processors);
     add(preparation, needs->global, ALL_PROCESSORS, processors);
-    for (size_t i = 0; i < json_count(built_in); i++)
-        add(preparation, needs->global, ALL_GPUS,
-            sign * (double)json_get_int(json_at(built_in, i), "guestAcceleratorCount", 0));
+    json_each(built_in, accelerator)
+        add(preparation, needs->global, ALL_GPUS, sign * (double)json_get_int(accelerator, "guestAcceleratorCount", 0));
 }
 
 /* The difference counts. The way back is always open: a refused resize may have left the node with either type. */

@@ -153,8 +153,8 @@ static int lower_balancer(const struct lowering *lowering, json_object *resource
     failed |= json_set_int(inputs, "check_port", json_get_int(lowering->wanted, "check_port", 0));
     failed |= json_set_string(inputs, "check_path", json_get_string(lowering->wanted, "check_path"));
     json_object *ports = json_set_new_array(inputs, "ports"), *wanted = json_get_array(lowering->wanted, "ports");
-    for (size_t i = 0; i < json_count(wanted); i++)
-        failed |= add_port(lowering, ports, json_at(wanted, i));
+    json_each(wanted, port)
+        failed |= add_port(lowering, ports, port);
     return failed | json_add_string(json_set_new_array(resource, "depends_on"), LOCAL_NETWORK_KEY);
 }
 
