@@ -6,6 +6,7 @@
 
 #include "common/base/buffer.h"
 #include "core/base/json.h"
+#include "core/store/members.h"
 
 #define EVERYBODY "0.0.0.0/0"
 

@@ -8,6 +8,7 @@
 #include "core/base/true_clock.h"
 #include "core/http/date.h"
 #include "core/http/http.h"
+#include "core/http/observer.h"
 #include "core/loader/admission.h"
 #include "core/loader/call_object.h"
 #include "core/loader/run.h"
