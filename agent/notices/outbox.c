@@ -66,8 +66,7 @@ json_object *outbox_heads(json_object *outbox)
 {
     AUTO_JSON json_object *heads = json_object_new_object();
     json_each(outbox, notice) {
-        json_object *routes = json_get_array(notice, "routes");
-        json_each_string(routes, route)
+        json_each_string(json_get_array(notice, "routes"), route)
             if (!json_get(heads, route) && json_set(heads, route, json_ref(notice)))
                 return NULL;
     }

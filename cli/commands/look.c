@@ -340,7 +340,7 @@ static void print_known(json_object *json, const char *label, const char *key, u
 static void print_warnings(json_object *status)
 {
     json_object *certificates = json_get(status, "certificates"), *warnings = json_get_array(status, "warnings");
-    json_each_string_while(warnings, warning, warnings)
+    json_each_string(warnings, warning)
         print_field("Warning", warning);
     const char *warning = json_get_string(certificates, "warning"), *message = json_get_string(status, "message");
     if (warning && (!message || strcmp(message, warning)))
@@ -362,7 +362,7 @@ static void print_last_time(const char *what, const char *subject, json_object *
 /* Prints what is known of programs or services that keep failing: their last start or failure, and their last lines. */
 static void print_troubles(json_object *entries)
 {
-    json_each_while(entries, entry, entries) {
+    json_each(entries, entry) {
         const char *lines = json_get_string(entry, "last_lines"), *node = json_get_string(entry, "node");
         /* "web on node1", or without the node for a service of a swarm */
         AUTO_FREE char *subject =

@@ -17,8 +17,7 @@
 /* Prints the notes of a document to standard error. */
 static void print_notes(json_object *document)
 {
-    json_object *notes = json_get_array(document, "notes");
-    json_each_while(notes, note, notes) {
+    json_each(json_get_array(document, "notes"), note) {
         const char *where = json_get_string(note, "where"), *text = json_get_string(note, "text");
         const char *location = json_get_string(note, "location");
         bool is_warning = json_object_get_boolean(json_object_object_get(note, "warning"));
@@ -63,7 +62,7 @@ static size_t parent_of(json_object *operation, json_object *places)
 {
     json_object *depends = json_get_array(operation, "depends_on"), *place;
     size_t parent = NONE;
-    json_each_string_while(depends, key, depends) {
+    json_each_string(depends, key) {
         if (!key || !json_object_object_get_ex(places, key, &place))
             continue;
         size_t index = (size_t)json_object_get_int64(place);
@@ -129,7 +128,7 @@ static void print_files(json_object *change)
 /* Prints the old and the new value of each changed input, unless another line of the plan has them. */
 static void print_changes(json_object *changes, const char *indent, const char *more)
 {
-    json_each_while(changes, change, changes) {
+    json_each(changes, change) {
         if (is_true(change, "repeated"))
             continue;
         struct wrap wrap;
@@ -172,8 +171,7 @@ static void print_names(FILE *out, json_object *names, const char *before, const
 /* "change service web: image, env.LEVEL; its tasks are replaced" */
 static void print_services(json_object *plan)
 {
-    json_object *services = json_get_array(plan, "services");
-    json_each_while(services, service, services) {
+    json_each(json_get_array(plan, "services"), service) {
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
         fprintf(out, "%s service ", json_get_string(service, "change"));
@@ -202,7 +200,7 @@ static void print_restarts(FILE *out, json_object *plan)
 /* Prints which data are lost. It says so in words too, because not everybody sees red. */
 static void print_losses(FILE *out, json_object *losses, const char *what)
 {
-    json_each_while(losses, loss, losses) {
+    json_each(losses, loss) {
         fprintf(out, "%s%s%s: ", screen_colour(stdout, COLOUR_RED), what, screen_colour(stdout, COLOUR_NONE));
         text_put(out, json_get_string(loss, "node"));
         print_names(out, json_get_array(loss, "paths"), " (", ")");

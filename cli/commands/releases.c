@@ -57,7 +57,7 @@ static int print_releases(struct program *program, json_object *answer)
     static const char *const headings[] = { "RELEASE", "AT", "ACTOR", "WHAT", NULL };
     json_object *releases = json_get_array(answer, "releases"), *untried = json_object_object_get(answer, "untried");
     struct table *table = table_new(headings);
-    json_each_while(releases, release, releases) {
+    json_each(releases, release) {
         char label[40];
         snprintf(label, sizeof label, "%lld%s", (long long)number_of(release, "number"),
                  json_object_object_get(release, "current") ? " (current)" : "");

@@ -123,8 +123,7 @@ static void offer_jobs(memories_context *context, const char *id, const char *pr
 static void offer_releases(memories_context *context, const char *id, const char *prefix, const char *typed)
 {
     AUTO_JSON json_object *answer = document_take(memories_releases(context, id, NULL));
-    json_object *releases = json_get_array(answer, "releases");
-    json_each_while(releases, release, releases)
+    json_each(json_get_array(answer, "releases"), release)
         offer(prefix, typed, json_object_get_string(json_object_object_get(release, "number")),
               json_get_string(release, "at"));
 }

@@ -21,8 +21,7 @@ struct name_set {
 static int add_known_names(struct node *node, void *user_data)
 {
     struct name_set *set = user_data;
-    json_object *properties = json_get_object(node->source, "properties");
-    json_each_member(properties, name, schema) {
+    json_each_member(json_get_object(node->source, "properties"), name, schema) {
         if (json_object_is_type(schema, json_type_boolean) && !json_object_get_boolean(schema))
             continue;
         if (!ARRAY_RESERVE(set->names, set->capacity, set->count + 1))

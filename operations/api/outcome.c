@@ -32,8 +32,7 @@ static int put_summary(json_object *target, const char *id_name, const char *oth
 static int put_counts(json_object *target, json_object *record)
 {
     json_object *scaling = json_get_object(record_spec(record), "scaling");
-    json_object *groups = json_get_object(scaling, "groups");
-    json_each_member(groups, name, group) {
+    json_each_member(json_get_object(scaling, "groups"), name, group) {
         AUTO_FREE char *key = text_format("%s_count", name);
         if (!key || json_set_int(target, key, json_get_int(group, "count", 0)))
             return MEMORIES_NO_MEMORY;

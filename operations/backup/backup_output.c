@@ -104,8 +104,7 @@ static json_object *list_configured(const struct session *session)
         return NULL;
     json_each(nodes, node) {
         json_object *shipment = shipment_of(node);
-        json_object *files = json_get_array(shipment ? shipment : json_get_object(node, "bootstrap"), "files");
-        json_each(files, file) {
+        json_each(json_get_array(shipment ? shipment : json_get_object(node, "bootstrap"), "files"), file) {
             const char *path = json_get_string(file, "path");
             if (!path || strncmp(path, directory, strlen(directory)) != 0)
                 continue;

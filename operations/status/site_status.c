@@ -156,8 +156,7 @@ json_object *site_status_take_items(json_object *gateways)
     static const char *const of_gateway[] = { "node", "address", NULL };
     AUTO_JSON json_object *items = json_object_new_array();
     json_each(gateways, gateway) {
-        json_object *certificates = json_get_array(gateway, "certificates");
-        json_each(certificates, certificate) {
+        json_each(json_get_array(gateway, "certificates"), certificate) {
             json_object *each = json_get_array(certificate, "by_name");
             for (size_t n = 0; n < (each ? json_count(each) : 1); n++) {
                 json_object *item = each ? json_at(each, n) : certificate;

@@ -111,8 +111,7 @@ static int print_document(const struct tool_request *request, const struct dump 
 static char *resource_types(json_object *description)
 {
     struct buffer text = { 0 };
-    json_object *types = json_get_object(description, "resource_types");
-    json_each_member(types, name, type)
+    json_each_member(json_get_object(description, "resource_types"), name, type)
         buffer_printf(&text, "%s%s%s", text.length ? ", " : "", name,
                       json_get_bool(type, "is_node", false) ? " (a node)" : "");
     return buffer_take(&text);

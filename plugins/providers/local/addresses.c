@@ -484,8 +484,7 @@ static int32_t choose_addresses(struct chooser *chooser)
 /* Lists the addresses for each node's certificate. */
 static int32_t list_addresses(struct chooser *chooser)
 {
-    json_object *nodes = json_get_object(chooser->preparation->choices, "nodes");
-    json_each_member(nodes, name, choice) {
+    json_each_member(json_get_object(chooser->preparation->choices, "nodes"), name, choice) {
         const char *access_address = json_get_string(choice, "access_address");
         json_object *addresses = json_set_new_array(choice, "addresses");
         if (json_add_string(addresses, json_get_string(choice, "address")) ||

@@ -52,8 +52,7 @@ int launches_open(struct aws *aws, const char *state_dir)
     AUTO_JSON json_object *launches = json_tokener_parse(text);
     int failed = 0;
     json_each_while(launches, launch, json_object_is_type(launches, json_type_array)) {
-        json_object *nodes = json_get_array(launch, "nodes");
-        json_each_string_while(nodes, node, is_launch(launch))
+        json_each_string_while(json_get_array(launch, "nodes"), node, is_launch(launch))
             failed |= json_set(aws->launches, node, json_ref(launch));
     }
     return failed;
