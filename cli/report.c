@@ -332,7 +332,6 @@ static volatile sig_atomic_t pipe_broken;
 
 static void on_broken_pipe(int number)
 {
-    (void)number;
     pipe_broken = 1;
 }
 

@@ -234,8 +234,6 @@ json_object *json_ref(json_object *json)
 /* Called by json-c to print a number: the locale of the host program may have a decimal comma. */
 static int print_double(json_object *number, struct printbuf *out, int level, int flags)
 {
-    (void)level;
-    (void)flags;
     char text[40];
     double value = json_object_get_double(number);
     snprintf(text, sizeof text, "%.15g", value);

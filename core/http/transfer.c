@@ -37,9 +37,6 @@ static size_t on_send(char *buffer, size_t size, size_t count, void *user_data)
  * creates something has to know that the result is unknown. */
 static int on_send_again(void *user_data, curl_off_t offset, int origin)
 {
-    (void)user_data;
-    (void)offset;
-    (void)origin;
     return CURL_SEEKFUNC_FAIL;
 }
 

@@ -121,13 +121,11 @@ static int32_t host_cancelled(struct memories_call *call)
 
 static int64_t host_now_ms(struct memories_call *call)
 {
-    (void)call;
     return clock_now_ms();
 }
 
 static int64_t host_monotonic_ms(struct memories_call *call)
 {
-    (void)call;
     return clock_monotonic_ms();
 }
 

@@ -67,7 +67,6 @@ static void clean_detail(sqlite3_context *context, int count, sqlite3_value **va
     const char *event = (const char *)sqlite3_value_text(values[0]),
                *text = (const char *)sqlite3_value_text(values[1]);
     AUTO_JSON json_object *detail = text ? json_parse(text, "an entry of the audit trail", NULL) : NULL;
-    (void)count;
     if (!detail || !event)
         return;
     if (!strcmp(event, "deploy") || !strcmp(event, "update"))
@@ -85,7 +84,6 @@ static void clean_detail(sqlite3_context *context, int count, sqlite3_value **va
 static void clean_error(sqlite3_context *context, int count, sqlite3_value **values)
 {
     const char *text = (const char *)sqlite3_value_text(values[0]);
-    (void)count;
     if (text && strstr(text, FAILED_COMMAND))
         sqlite3_result_text(context, FAILED_COMMAND, -1, SQLITE_STATIC);
     else
@@ -106,7 +104,6 @@ static void plain_secrets(sqlite3_context *context, int count, sqlite3_value **v
     AUTO_JSON json_object *secrets = json_object_new_object();
     AUTO_FREE char *found =
         secrets && !json_each_text(config, NULL, add_plain_secret, secrets) ? json_text(secrets) : NULL;
-    (void)count;
     if (found)
         sqlite3_result_text(context, found, -1, SQLITE_TRANSIENT);
     else

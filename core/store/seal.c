@@ -46,7 +46,6 @@ static void fail(sqlite3_context *context, const struct seal *seal, const char *
 static void seal_text(sqlite3_context *context, int count, sqlite3_value **values)
 {
     const struct seal *seal = sqlite3_user_data(context);
-    (void)count;
     if (sqlite3_value_type(values[0]) == SQLITE_NULL)
         return;
     const unsigned char *text = sqlite3_value_text(values[0]);
@@ -76,7 +75,6 @@ static void seal_text(sqlite3_context *context, int count, sqlite3_value **value
 static void unseal_text(sqlite3_context *context, int count, sqlite3_value **values)
 {
     const struct seal *seal = sqlite3_user_data(context);
-    (void)count;
     if (sqlite3_value_type(values[0]) == SQLITE_NULL)
         return;
     const unsigned char *sealed = sqlite3_value_blob(values[0]);
@@ -132,7 +130,6 @@ static void unhex_text(sqlite3_context *context, int count, sqlite3_value **valu
 {
     const char *text = (const char *)sqlite3_value_text(values[0]);
     int bytes = sqlite3_value_bytes(values[0]) / 2;
-    (void)count;
     unsigned char *blob = text ? sqlite3_malloc(bytes + 1) : NULL;
     for (int i = 0; blob && i < bytes; i++) {
         int high = digit(text[(size_t)2 * i]), low = digit(text[(size_t)2 * i + 1]);

@@ -40,7 +40,6 @@ static int add_type(struct compiler *compiler, struct node *node, json_object *n
 
 static int compile_type(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)place;
     if (!json_object_is_type(value, json_type_array))
         return add_type(compiler, node, value);
     if (!json_count(value))
@@ -55,7 +54,6 @@ static int compile_type(struct compiler *compiler, struct node *node, json_objec
 
 static int compile_choices(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)place;
     if (!json_count(value))
         return compiler_fail(compiler, "`enum` needs a list of values");
     node->choices = value;
@@ -64,8 +62,6 @@ static int compile_choices(struct compiler *compiler, struct node *node, json_ob
 
 static int compile_constant(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)compiler;
-    (void)place;
     node->constant = value;
     node->has_constant = true;
     return 0;
@@ -73,7 +69,6 @@ static int compile_constant(struct compiler *compiler, struct node *node, json_o
 
 static int compile_count(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)node;
     bool whole = json_object_is_type(value, json_type_int) ||
                  (json_object_is_type(value, json_type_double) &&
                   (double)json_object_get_int64(value) == json_object_get_double(value));
@@ -85,7 +80,6 @@ static int compile_count(struct compiler *compiler, struct node *node, json_obje
 
 static int compile_number(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)node;
     if (!json_object_is_type(value, json_type_int) && !json_object_is_type(value, json_type_double))
         return compiler_fail(compiler, "a number is needed, not %s", json_object_to_json_string(value));
     *(json_object **)place = value;
@@ -102,7 +96,6 @@ static int compile_multiple(struct compiler *compiler, struct node *node, json_o
 
 static int compile_flag(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)node;
     if (!json_object_is_type(value, json_type_boolean))
         return compiler_fail(compiler, "true or false is needed, not %s", json_object_to_json_string(value));
     *(bool *)place = json_object_get_boolean(value);
@@ -111,7 +104,6 @@ static int compile_flag(struct compiler *compiler, struct node *node, json_objec
 
 static int compile_text(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)node;
     if (!json_object_is_type(value, json_type_string))
         return compiler_fail(compiler, "a string is needed, not %s", json_object_to_json_string(value));
     *(const char **)place = json_object_get_string(value);
@@ -141,7 +133,6 @@ static int compile_pattern(struct compiler *compiler, struct node *node, json_ob
 static int compile_format(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
     const char *name = NULL;
-    (void)place;
     int failed = compile_text(compiler, node, value, &name);
     if (failed)
         return failed;
@@ -151,7 +142,6 @@ static int compile_format(struct compiler *compiler, struct node *node, json_obj
 
 static int compile_names(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)node;
     bool fits = json_object_is_type(value, json_type_array);
     json_each_while(value, element, fits)
         fits = json_object_is_type(element, json_type_string);
@@ -178,13 +168,11 @@ static int compile_dependent(struct compiler *compiler, struct node *node, json_
 
 static int compile_schema(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)node;
     return compiler_compile(compiler, value, place);
 }
 
 static int compile_list(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)node;
     struct node_list *list = place;
     size_t count = json_count(value);
     if (!count)
@@ -205,7 +193,6 @@ static int compile_list(struct compiler *compiler, struct node *node, json_objec
 
 static int compile_named(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)node;
     struct named_list *list = place;
     if (!json_object_is_type(value, json_type_object))
         return compiler_fail(compiler, "a mapping of names to schemas is needed");
@@ -243,8 +230,6 @@ static int compile_patterns(struct compiler *compiler, struct node *node, json_o
 /* $defs are compiled to find their errors. They are used only through $ref. */
 static int compile_definitions(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)node;
-    (void)place;
     if (!json_object_is_type(value, json_type_object))
         return compiler_fail(compiler, "a mapping of names to schemas is needed");
     json_each_member(value, key, schema) {
@@ -259,7 +244,6 @@ static int compile_definitions(struct compiler *compiler, struct node *node, jso
 static int compile_reference(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
     const char *target = NULL;
-    (void)place;
     int failed = compile_text(compiler, node, value, &target);
     if (!failed && target[0] != '#')
         return compiler_fail(compiler, "\"%s\" refers to another document; only references within one (#/…) work",
@@ -273,23 +257,16 @@ static int compile_reference(struct compiler *compiler, struct node *node, json_
 
 static int compile_identity(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)value;
-    (void)place;
     return node->source == compiler->schema->document ? 0 : compiler_fail(compiler, "`$id` may stand at the top only");
 }
 
 static int compile_annotation(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)compiler;
-    (void)node;
-    (void)value;
-    (void)place;
     return 0;
 }
 
 static int compile_examples(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
-    (void)place;
     if (!json_object_is_type(value, json_type_array))
         return compiler_fail(compiler, "`examples` is a list");
     node->examples = value;

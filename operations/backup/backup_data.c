@@ -30,7 +30,6 @@ static int on_archive(const char *bytes, size_t count, void *user_data)
 
 static int on_data(const char *node, const char *bytes, size_t count, void *user_data)
 {
-    (void)node;
     return backup_writer_add(user_data, bytes, count);
 }
 

@@ -195,7 +195,6 @@ int hooks_end(struct session *session, struct way_back *way, memories_error **er
 int hooks_catch_up(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    (void)error;
     if (hooks_end(session, NULL, &problem))
         session_say(session, MEMORIES_EVENT_PHASE, "backup", memories_error_message(problem));
     return 0;

@@ -304,7 +304,6 @@ static int undo(struct session *session, memories_error **error)
 /* The machines of a new deployment get their data by a login, which must be possible. */
 static int check(struct session *session, json_object *spec, const memories_backup_file *source, memories_error **error)
 {
-    (void)source;
     return spec && !is_here(session) ? exec_check(session, error) : 0;
 }
 

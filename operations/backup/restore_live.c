@@ -71,7 +71,6 @@ struct copy {
 static int on_data(const char *node, const char *bytes, size_t count, void *user_data)
 {
     struct copy *copy = user_data;
-    (void)node;
     if (!copy->number && write_all(copy->file, bytes, count))
         copy->number = errno;
     return copy->number;
@@ -139,7 +138,6 @@ static int end_former_way_back(struct session *session, memories_error **error)
 static int prepare(struct session *session, const struct backup_file *file, const char *token, memories_error **error)
 {
     AUTO_FREE char *staged = restore_staged_path(session);
-    (void)token;
     int failed = staged ? end_former_way_back(session, error) : error_no_memory(error);
     return failed ? failed : restore_stage(session, file, staged, error);
 }
@@ -185,7 +183,6 @@ static int take_phases(struct session *session, memories_error **error)
 /* Removes the files of a process that ended before the restore was on record. */
 static int sweep(struct session *session, memories_error **error)
 {
-    (void)error;
     if (!pending_get(session->record, PENDING_RESTORING))
         restore_forget(session);
     return 0;

@@ -146,7 +146,6 @@ int64_t certificates_list_number(json_object *resource)
 
 static int raise_number(json_object *file, const char *reference, void *user_data)
 {
-    (void)user_data;
     bool is_list = !strcmp(reference, SECRET_REVOCATIONS);
     return is_list ? json_set_int(file, LIST_NUMBER, json_get_int(file, LIST_NUMBER, 0) + 1) : 0;
 }
@@ -158,7 +157,6 @@ int certificates_expect_revocation(json_object *resources, memories_error **erro
 
 static int mark_new_login(json_object *login, const char *reference, void *user_data)
 {
-    (void)user_data;
     return strcmp(reference, SECRET_LOGIN) ? 0 : json_set_string(login, FINGERPRINT, "of a new key");
 }
 
@@ -180,7 +178,6 @@ int certificates_tell_authority(const struct secrets *secrets, json_object *requ
 
 static int refuse_any(json_object *file, const char *reference, void *user_data)
 {
-    (void)file, (void)reference, (void)user_data;
     return MEMORIES_UNSUPPORTED;
 }
 

@@ -254,7 +254,6 @@ static memories_config *parse(const char *text, size_t bytes, const char *name, 
 memories_config *memories_config_parse(memories_context *context, const char *text, size_t bytes, const char *name,
                                        memories_error **error)
 {
-    (void)context;
     if (argument_given(text, "text", error) || argument_given(name, "name", error))
         return NULL;
     memories_config *config = parse(text, bytes, name, error);

@@ -231,6 +231,6 @@ void context_say(memories_context *context, uint32_t kind, const char *deploymen
 
 void context_on_log(const char *plugin, int32_t level, const char *text, void *user_data)
 {
-    (void)plugin;
-    context_say(user_data, level <= MEMORIES_LOG_WARNING ? MEMORIES_EVENT_WARNING : MEMORIES_EVENT_LOG, NULL, NULL, text);
+    context_say(user_data, level <= MEMORIES_LOG_WARNING ? MEMORIES_EVENT_WARNING : MEMORIES_EVENT_LOG, NULL, NULL,
+                text);
 }

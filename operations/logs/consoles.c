@@ -20,7 +20,6 @@
 
 static int take(const char *node, const char *bytes, size_t count, void *user_data)
 {
-    (void)node;
     struct buffer *text = user_data;
     AUTO_FREE char *header = log_header_name(bytes, count);
     if (!header)

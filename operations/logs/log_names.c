@@ -40,7 +40,6 @@ static int add_planned(struct session *session, json_object *names)
 
 static int take_header(const char *node, const char *bytes, size_t count, void *user_data)
 {
-    (void)node;
     AUTO_FREE char *name = log_header_name(bytes, count);
     char *dot = name ? strrchr(name, '.') : NULL;
     if (dot && is_task(dot + 1))

@@ -26,7 +26,6 @@ struct words {
 
 static int take(const char *node, const char *bytes, size_t count, void *user_data)
 {
-    (void)node;
     struct words *words = user_data;
     struct buffer *text = &words->text;
     AUTO_FREE char *header = log_header_name(bytes, count);

@@ -248,7 +248,6 @@ json_object *check_ask(struct check *check, const char *slot, void *instance, js
 
 json_object *check_request(struct check *check, const char *deployment)
 {
-    (void)check;
     AUTO_JSON json_object *request = json_object_new_object();
     if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", deployment))
         return NULL;

@@ -29,7 +29,6 @@ static int on_stream(const char *node, const char *bytes, size_t count, void *us
 /* A slot broke a rule after it had answered all operations. The core uses the answers, and only logs the rest. */
 static void on_log(const char *plugin, int level, const char *text, void *user_data)
 {
-    (void)plugin;
     if (level == MEMORIES_LOG_ERROR && strstr(text, "is defective: slot"))
         check_fail(user_data, NULL, NULL, "%s", text);
 }

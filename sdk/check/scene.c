@@ -331,7 +331,6 @@ typedef bool hardship_fn(struct check *check, size_t number, bool begin);
 
 static bool starving(struct check *check, size_t number, bool begin)
 {
-    (void)check;
     bool met = probe_counts().allocations >= number;
     probe.fail_allocation = begin ? number : 0;
     return met;

@@ -27,7 +27,6 @@ OF_THREAD struct {
 
 int32_t plugin_init(const struct memories_host *host, struct memories_call *call)
 {
-    (void)call;
     plugin_host = host;
     return MEMORIES_OK;
 }

@@ -176,7 +176,6 @@ static void print_tap(json_object *document)
 /* Shows the present case on a terminal. The next one replaces it. */
 static void on_case(const char *case_name, void *user_data)
 {
-    (void)user_data;
     if (screen_is_terminal(stderr))
         fprintf(stderr, "\r\033[K%s", case_name ? case_name : "");
 }

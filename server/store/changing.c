@@ -180,7 +180,6 @@ int store_apply(struct store *store, struct change *changes, size_t count, const
 
 static int run_reset(struct transaction *transaction, const struct job *job)
 {
-    (void)job;
     struct state *state = &transaction->state;
     schema_empty(transaction->database);
     *state = (struct state){ .generation = state->generation, .last_number = state->last_number };

@@ -32,8 +32,6 @@ static int64_t choose_reserve_bytes(int directory)
 /* Stands in for SQLite's own checkpoints, which would come before the acknowledgement. */
 static int note_wal_pages(void *context, sqlite3 *sqlite, const char *name, int pages)
 {
-    (void)sqlite;
-    (void)name;
     ((struct room *)context)->wal_pages = pages;
     return SQLITE_OK;
 }

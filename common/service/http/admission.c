@@ -228,7 +228,6 @@ static enum MHD_Result take_parameter(void *context, enum MHD_ValueKind kind, co
     struct query_reader *reader = context;
     struct request *request = reader->request;
     bool is_text = true;
-    (void)kind;
     name = decode(&request->arena, name, &is_text);
     value = decode(&request->arena, value ? value : "", &is_text);
     if (!name || !value)

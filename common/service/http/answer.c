@@ -58,7 +58,6 @@ static ssize_t read_step(void *context, uint64_t position, char *bytes, size_t r
 {
     struct exchange *exchange = context;
     struct request *request = &exchange->request;
-    (void)position;
     if (exchange->sent_bytes == request->answer.length && request->produce && !produce_part(exchange))
         return MHD_CONTENT_READER_END_WITH_ERROR;
     client_allow(exchange->client, READING_TIMEOUTS * exchange->service->settings.timeout_ms);

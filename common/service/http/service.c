@@ -106,7 +106,6 @@ static enum MHD_Result advance(void *context, struct MHD_Connection *connection,
                                const char *version, const char *bytes, size_t *count, void **state)
 {
     struct exchange *exchange = *state;
-    (void)version;
     if (!exchange)
         return (*state = new_exchange(context, connection)) ? take_head(*state, method, target) : MHD_NO;
     if (*count) {
@@ -135,7 +134,6 @@ static void finish(void *context, struct MHD_Connection *connection, void **stat
 {
     struct service *service = context;
     struct exchange *exchange = *state;
-    (void)connection;
     if (!exchange)
         return;
     if (exchange->is_body_unread && code == MHD_REQUEST_TERMINATED_COMPLETED_OK)
@@ -154,8 +152,6 @@ static void finish(void *context, struct MHD_Connection *connection, void **stat
 /* admission.c decodes, since a %00 would cut the path short here. */
 static size_t keep_encoded(void *context, struct MHD_Connection *connection, char *text)
 {
-    (void)context;
-    (void)connection;
     return strlen(text);
 }
 

@@ -207,7 +207,6 @@ static void begin(struct import *import, const char *path)
 
 char *memories_import(memories_context *context, const char *path, memories_error **error)
 {
-    (void)context;
     if (argument_given(path, "path", error))
         return NULL;
     AUTO_JSON json_object *kept = json_object_new_array();

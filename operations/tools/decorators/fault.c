@@ -145,7 +145,6 @@ static int32_t fault_call(struct decorator *decorator, const struct invocation *
 
 static struct decorator *make_fault(const struct plugin *plugin, void *data, memories_error **error)
 {
-    (void)plugin;
     struct fault *fault = calloc(1, sizeof *fault);
     if (!fault)
         return error_null(error);

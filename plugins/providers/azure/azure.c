@@ -88,7 +88,6 @@ static int32_t logs(void *instance, struct memories_call *call, const char *requ
 
 static int32_t enter(void *instance, struct memories_call *call, const char *request)
 {
-    (void)instance;
     return cloud_enter(call, request, "memories");
 }
 

@@ -185,7 +185,6 @@ static int lower_node(const struct lowering *lowering, json_object *node, struct
 
 int32_t local_lower(void *instance, struct memories_call *call, const char *request)
 {
-    (void)instance;
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of lower");
     if (!document)
         return MEMORIES_INTERNAL;

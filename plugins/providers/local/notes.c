@@ -68,8 +68,6 @@ static int note_size(json_object *notes, const char *where, json_object *value, 
 /* The note does not have the value, so that one note is enough for nodes in different zones. */
 static int note_place(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    (void)value;
-    (void)machine;
     return notes_add(notes, where, "it is recorded, not honoured: every node is on this machine");
 }
 
@@ -102,7 +100,6 @@ static int note_architecture(json_object *notes, const char *where, json_object 
 
 static int note_disk(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    (void)value;
     return notes_add(
         notes, where,
         "the disk is recorded, not honoured: nodes keep their data in the state directory, %.1f GB are free",
@@ -111,8 +108,6 @@ static int note_disk(json_object *notes, const char *where, json_object *value, 
 
 static int note_gpu(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    (void)value;
-    (void)machine;
     return notes_add(notes, where, "GPUs are recorded, not honoured: nodes see the devices of this machine");
 }
 
@@ -135,8 +130,6 @@ static int note_rules(json_object *notes, const char *where, json_object *value,
 
 static int note_operators(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    (void)value;
-    (void)machine;
     return notes_add(notes, where, "it is recorded, not honoured: local nodes are managed by this machine alone");
 }
 
@@ -151,7 +144,6 @@ static int note_nat(json_object *notes, const char *where, json_object *value, c
 
 static int note_scaling(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    (void)value;
     if (machine->has_growing_nodes)
         return 0;
     return notes_add(notes, where,
@@ -167,7 +159,6 @@ static int note_measuring(json_object *notes, const char *where, json_object *va
 
 static int note_metrics(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    (void)machine;
     if (json_count(value) >= METRICS_COUNT)
         return 0;
     return notes_add(notes, where, "the choice is recorded, not honoured: all %d metrics are measured", METRICS_COUNT);
@@ -181,7 +172,6 @@ static int note_retention(json_object *notes, const char *where, json_object *va
 
 static int note_log_service(json_object *notes, const char *where, json_object *value, const struct machine *machine)
 {
-    (void)machine;
     if (!json_get_bool(value, "enabled", true))
         return 0;
     return notes_add(notes, where, "it is recorded, not honoured: logs stay in each node's directory (memories logs)");

@@ -96,7 +96,6 @@ static void for_each_state(struct check *check, struct scene *scene, const char 
 
 static void judge_converge(struct check *check, struct scene *scene, json_object *answer, const char *state)
 {
-    (void)scene;
     check_step_answer(check, "converge", answer, state);
 }
 

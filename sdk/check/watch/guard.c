@@ -95,7 +95,6 @@ static const struct piece *piece_at(const char *address)
 
 static void on_crash(int number, siginfo_t *info, void *context)
 {
-    (void)context;
     bool has_address = number == SIGSEGV || number == SIGBUS;
     const size_t page = (size_t)sysconf(_SC_PAGESIZE);
     const char *address = info->si_addr;

@@ -559,7 +559,6 @@ static int32_t probe_call(struct decorator *decorator, const struct invocation *
 
 static struct decorator *make_probe(const struct plugin *plugin, void *data, memories_error **error)
 {
-    (void)plugin, (void)data, (void)error;
     static struct decorator decorator = { .call = probe_call };
     return &decorator;
 }

@@ -39,7 +39,6 @@ static bool replace_by_zeros(const void *address)
 
 static void handle_bus_error(int number, siginfo_t *details, void *context)
 {
-    (void)context;
     int error = errno;
     if (details->si_code <= 0 || !replace_by_zeros(details->si_addr)) {
         sigaction(number, &former_action, NULL);

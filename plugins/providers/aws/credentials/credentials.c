@@ -95,7 +95,6 @@ static int32_t from_config_file(const struct credential_search *search, struct c
 /* The session of `aws login` needs keys and proofs that only the AWS CLI keeps. */
 static int32_t from_login(const struct credential_search *search, struct credentials *found)
 {
-    (void)found;
     if (!credential_setting(search, "login_session"))
         return MEMORIES_OK;
     return plugin_fail(search->call, MEMORIES_UNSUPPORTED, plugin_format(search->call, "profile %s", search->profile),

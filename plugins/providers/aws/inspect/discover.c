@@ -240,7 +240,6 @@ static bool ask_user_data(struct objects *objects, struct object *object, struct
 
 static void take_user_data(struct objects *objects, struct object *object, const struct aws_reply *reply)
 {
-    (void)objects;
     object->seen = json_ref(reply->document);
     object->error = reply->error;
 }

@@ -18,7 +18,6 @@
 static int group_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
     const char *description = plugin_format(objects->call, "memories: %s", objects->cloud->deployment);
-    (void)object;
     return json_set_string(parameters, "GroupDescription", description);
 }
 
@@ -179,7 +178,6 @@ static int32_t rules_update(struct objects *objects)
 
 static int rules_compare(const struct snapshot *snapshot, const struct object *object, json_object *names)
 {
-    (void)snapshot;
     bool differ =
         firewall_rules_differ(json_get_array(object->inputs, "rules"), json_get_array(object->outputs, "rules"));
     return differ ? json_add_string(names, "rules") : 0;
@@ -199,7 +197,6 @@ static int count_update(json_object *operation, json_object *calls)
 static int rules_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     int failed = 0;
-    (void)call;
     json_each(operations, operation)
         failed |= operation_is(operation, "update") ? count_update(operation, calls)
                                                     : kind_count_calls(&kind_security_group_rules, operation, calls);
@@ -230,7 +227,6 @@ static int role_fill(const struct objects *objects, const struct object *object,
                       "{\"Version\":\"2012-10-17\",\"Statement\":[{\"Effect\":\"Allow\","
                       "\"Principal\":{\"Service\":\"ec2.amazonaws.com%s\"},\"Action\":\"sts:AssumeRole\"}]}",
                       china ? ".cn" : "");
-    (void)object;
     return json_set_string(parameters, "AssumeRolePolicyDocument", policy);
 }
 

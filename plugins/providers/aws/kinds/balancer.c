@@ -54,7 +54,6 @@ static const char *scheme_of(const struct object *object)
 
 static int balancer_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
-    (void)objects;
     return kind_copy(parameters, "Name", object, "name") | json_set_string(parameters, "Type", "network") |
            json_set_string(parameters, "Scheme", scheme_of(object)) |
            kind_copy(parameters, "Subnets", object, "subnets");
@@ -101,7 +100,6 @@ static int balancer_compare(const struct snapshot *snapshot, const struct object
 
 static int subnets_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
-    (void)objects;
     return json_set_string(parameters, "LoadBalancerArn", object_text(object, "id")) |
            kind_copy(parameters, "Subnets", object, "subnets");
 }
@@ -109,7 +107,6 @@ static int subnets_fill(const struct objects *objects, const struct object *obje
 static int balancer_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     int failed = 0;
-    (void)call;
     json_each(operations, operation)
         failed |= kind_count_calls(&kind_load_balancer, operation, calls);
     return failed | calls_add(calls, "wait", "DescribeLoadBalancers", operations_count(operations, "delete"));
@@ -141,7 +138,6 @@ const struct kind kind_load_balancer = {
 /* Its targets are addresses, because an instance can't be registered while it is stopped. */
 static int group_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
-    (void)objects;
     return kind_copy(parameters, "Name", object, "name") | kind_copy(parameters, "VpcId", object, "vpc") |
            json_set_string(parameters, "TargetType", "ip") | json_set_string(parameters, "Protocol", "TCP") |
            kind_copy(parameters, "Port", object, "port") | json_set_string(parameters, "HealthCheckProtocol", "HTTP") |
@@ -198,7 +194,6 @@ static int attributes_fill(const struct objects *objects, const struct object *o
 {
     json_object *list = json_set_new_array(parameters, "Attributes");
     int failed = kind_copy(parameters, "TargetGroupArn", object, "group");
-    (void)objects;
     for (size_t i = 0; i < ARRAY_COUNT(attributes); i++) {
         json_object *attribute = json_add_new_object(list);
         failed |= json_set_string(attribute, "Key", attributes[i][0]);
@@ -228,7 +223,6 @@ const struct kind kind_target_group_attributes = {
 
 static int listener_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
-    (void)objects;
     json_object *action = json_add_new_object(json_set_new_array(parameters, "DefaultActions"));
     return json_set_string(action, "Type", "forward") | kind_copy(action, "TargetGroupArn", object, "group") |
            kind_copy(parameters, "LoadBalancerArn", object, "balancer") |

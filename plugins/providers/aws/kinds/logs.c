@@ -225,7 +225,6 @@ static int log_group_compare(const struct snapshot *snapshot, const struct objec
 static int log_group_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     int failed = 0;
-    (void)call;
     json_each(operations, operation) {
         bool has_days = json_get(json_get_object(operation, "inputs"), "retention_days");
         bool is_update = operation_is(operation, "update"), is_creation = !is_update && !operation_is(operation, "delete");

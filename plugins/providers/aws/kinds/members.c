@@ -120,7 +120,6 @@ typedef const char *address_for_fn(const struct objects *objects, const struct o
 
 static const char *address_to_register(const struct objects *objects, const struct object *object, const char *group)
 {
-    (void)objects;
     bool is_there = json_has_string(json_get_array(object->outputs, "groups"), group) && !has_moved(object);
     bool is_wanted = json_has_string(json_get_array(object->inputs, "groups"), group);
     return is_wanted && !is_there ? json_get_string(object->inputs, "address") : NULL;
@@ -256,7 +255,6 @@ static int32_t members_deregister(struct objects *objects)
 static int members_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     size_t created = 0, updated = 0, deleted = 0;
-    (void)call;
     json_each(operations, operation) {
         size_t wanted = json_count(json_get_array(json_get_object(operation, "inputs"), "groups"));
         size_t present = json_count(json_get_array(json_get_object(operation, "before"), "groups"));

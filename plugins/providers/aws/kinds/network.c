@@ -238,8 +238,6 @@ const struct kind kind_route_table_association = {
 
 static int address_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
-    (void)objects;
-    (void)object;
     return json_set_string(parameters, "Domain", "vpc");
 }
 

@@ -120,7 +120,6 @@ int volumes_count_modifications(size_t count, json_object *calls)
 
 static int volume_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
-    (void)objects;
     return json_set_bool(parameters, "Encrypted", true) | kind_copy(parameters, "Iops", object, "iops") |
            kind_copy(parameters, "Throughput", object, "throughput");
 }
@@ -173,7 +172,6 @@ static int volume_compare(const struct snapshot *snapshot, const struct object *
 static int volume_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     size_t created = operations_count(operations, "create"), deleted = operations_count(operations, "delete");
-    (void)call;
     return calls_add(calls, "create", "CreateVolume", created) | calls_add(calls, "delete", "DeleteVolume", deleted) |
            calls_add(calls, "wait", "DescribeVolumes", (size_t)(created > 0) + (deleted > 0)) |
            volumes_count_modifications(operations_count(operations, "update"), calls);

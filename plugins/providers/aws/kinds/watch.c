@@ -26,7 +26,6 @@ const struct kind kind_topic = {
 
 static int subscription_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
-    (void)objects;
     return kind_copy(parameters, "TopicArn", object, "topic") | json_set_string(parameters, "Protocol", "email") |
            kind_copy(parameters, "Endpoint", object, "address");
 }
@@ -156,7 +155,6 @@ static int alarm_compare(const struct snapshot *snapshot, const struct object *o
 static int alarm_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     size_t updated = operations_count(operations, "update"), deleted = operations_count(operations, "delete");
-    (void)call;
     return calls_add(calls, "create", "PutMetricAlarm", json_count(operations) - updated - deleted) |
            calls_add(calls, "update", "PutMetricAlarm", updated) |
            calls_add(calls, "delete", "DeleteAlarms", deleted > 0);

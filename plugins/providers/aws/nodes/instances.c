@@ -147,8 +147,6 @@ static bool has_other_monitoring(const struct object *object, bool on)
 /* Nothing has to be done: the refresh that follows reports the loss. */
 static void take_lost(struct objects *objects, struct object *object)
 {
-    (void)objects;
-    (void)object;
 }
 
 /* Instances run as well when this is not allowed, so that it is only told. */

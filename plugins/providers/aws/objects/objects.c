@@ -239,7 +239,6 @@ static void take_removal(struct objects *objects, struct object *object, const s
 
 static bool is_unanswered(const struct objects *objects, const struct object *object)
 {
-    (void)objects;
     return !object->outputs;
 }
 

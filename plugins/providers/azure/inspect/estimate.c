@@ -17,7 +17,6 @@ static int add_kind(struct memories_call *call, const struct kind *kind, json_ob
 
 static int add_kinds(struct cloud *cloud, struct memories_call *call, json_object *request, json_object *calls)
 {
-    (void)cloud;
     return calls_add_by_kind(call, kinds, KINDS_COUNT, json_get_array(request, "operations"), add_kind, calls);
 }
 

@@ -213,7 +213,6 @@ static void take_change(struct objects *objects, struct object *object, const st
 static int32_t balancer_advance(struct objects *objects, struct object *object, const struct view *view,
                                 json_object *seen)
 {
-    (void)view;
     bool is_repeated = balancer_has_failed(seen) && !json_get_bool(object->outputs, "creating", false);
     if (balancer_is_busy(seen) || (has_ports(object, seen) && has_check(object, seen) && !is_repeated))
         return MEMORIES_OK;

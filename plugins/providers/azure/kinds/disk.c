@@ -15,7 +15,6 @@ static int disk_fill(const struct objects *objects, const struct object *object,
     json_object *properties = json_set_new_object(body, "properties");
     json_object *initial = json_get_object(object->inputs, "initial");
     const struct object typed = { .inputs = initial ? initial : object->inputs };
-    (void)objects;
     return kind_copy(json_set_new_object(body, "sku"), "name", &typed, initial ? "type" : "disk_type") |
            kind_copy(properties, "diskSizeGB", object, "size") |
            kind_copy(properties, "diskIOPSReadWrite", &typed, "iops") |
@@ -37,7 +36,6 @@ static int32_t disk_create(struct objects *objects)
 
 static int disk_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
-    (void)call;
     return together_count_calls(&disks_together, operations, "disks.createOrUpdate", calls);
 }
 
@@ -73,7 +71,6 @@ static int32_t disk_update(struct objects *objects)
 /* A disk whose last change has failed still has its data. */
 static void disk_judge(json_object *seen, struct observed *observed)
 {
-    (void)seen;
     if (observed->state == MEMORIES_STATE_BROKEN)
         observed->state = MEMORIES_STATE_READY;
 }

@@ -20,14 +20,12 @@
 static int workspace_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
     json_object *properties = json_set_new_object(body, "properties");
-    (void)objects;
     return json_set_string(json_set_new_object(properties, "sku"), "name", "PerGB2018") |
            kind_copy(properties, "retentionInDays", object, "retention_days");
 }
 
 static int workspace_tell(const struct view *view, json_object *seen, json_object *outputs)
 {
-    (void)view;
     return json_set_string(outputs, "customer_id", json_get_string(json_get_object(seen, "properties"), "customerId"));
 }
 
@@ -59,7 +57,6 @@ static int rule_fill(const struct objects *objects, const struct object *object,
     json_object *places = json_set_new_object(properties, "destinations");
     json_object *place = json_add_new_object(json_set_new_array(places, "logAnalytics"));
     json_object *flow = json_add_new_object(json_set_new_array(properties, "dataFlows"));
-    (void)objects;
     return json_set_string(body, "kind", "Linux") | json_set_string(source, "name", "services") |
            json_add_string(json_set_new_array(source, "streams"), STREAM) |
            json_add_string(json_set_new_array(source, "facilityNames"), AZURE_LOG_FACILITY) |
@@ -81,7 +78,6 @@ const struct kind kind_rule = {
 static int agent_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
     json_object *properties = json_set_new_object(body, "properties");
-    (void)objects;
     return json_set_string(properties, "publisher", "Microsoft.Azure.Monitor") |
            kind_copy(properties, "type", object, "name") | json_set_string(properties, "typeHandlerVersion", "1.0") |
            json_set_bool(properties, "autoUpgradeMinorVersion", true) |

@@ -211,8 +211,6 @@ static int32_t members_look(struct objects *objects, const struct view *view)
 
 static int members_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
-    (void)call;
-    (void)operations;
     return calls_add(calls, "create", "loadBalancers.list", 1) |
            calls_add(calls, "create", "backendAddressPools.createOrUpdate", 1);
 }

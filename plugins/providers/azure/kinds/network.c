@@ -19,7 +19,6 @@ const struct kind kind_group = {
 /* The inputs have the members of Azure's API. */
 static int firewall_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     return kind_copy(json_set_new_object(body, "properties"), "securityRules", object, "rules");
 }
 
@@ -58,7 +57,6 @@ const struct kind kind_firewall = {
 
 static int address_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     return json_set_string(json_set_new_object(body, "sku"), "name", "Standard") |
            json_set_string(json_set_new_object(body, "properties"), "publicIPAllocationMethod", "Static") |
            kind_copy(body, "zones", object, "zones");
@@ -66,7 +64,6 @@ static int address_fill(const struct objects *objects, const struct object *obje
 
 static int address_tell(const struct view *view, json_object *seen, json_object *outputs)
 {
-    (void)view;
     return json_set_string(outputs, "public_ip", json_get_string(json_get_object(seen, "properties"), "ipAddress"));
 }
 
@@ -74,7 +71,6 @@ static int address_tell(const struct view *view, json_object *seen, json_object 
 static int address_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     bool any_static = false;
-    (void)call;
     json_each(operations, operation)
         any_static |= json_get_bool(json_get_object(operation, "inputs"), "static", false);
     json_object *home = json_get_object(json_get_object(json_at(operations, 0), "inputs"), "home");
@@ -98,7 +94,6 @@ const struct kind kind_address = {
 
 static int nat_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     json_object *addresses = json_set_new_array(json_set_new_object(body, "properties"), "publicIpAddresses");
     return json_set_string(json_set_new_object(body, "sku"), "name", "Standard") |
            json_set_string(json_add_new_object(addresses), "id", json_get_string(object->inputs, "address"));
@@ -122,7 +117,6 @@ static int network_fill(const struct objects *objects, const struct object *obje
     const char *firewall = json_get_string(object->inputs, "firewall"), *nat = json_get_string(object->inputs, "nat");
     int failed = json_add_string(json_set_new_array(json_set_new_object(properties, "addressSpace"), "addressPrefixes"),
                                  json_get_string(object->inputs, "cidr"));
-    (void)objects;
     for (size_t i = 0; i < json_count(asked); i++) {
         json_object *subnet = json_add_new_object(subnets), *own = json_set_new_object(subnet, "properties");
         failed |= json_set_string(subnet, "name", json_get_string(json_at(asked, i), "name")) |
@@ -156,7 +150,6 @@ static int interface_fill(const struct objects *objects, const struct object *ob
     json_object *properties = json_set_new_object(body, "properties");
     json_object *configuration = json_add_new_object(json_set_new_array(properties, "ipConfigurations"));
     json_object *own = json_set_new_object(configuration, "properties");
-    (void)objects;
     return json_set_string(configuration, "name", "primary") |
            json_set_string(own, "privateIPAllocationMethod", "Static") |
            kind_copy(own, "privateIPAddress", object, "address") |

@@ -14,7 +14,6 @@ static int receivers_fill(const struct objects *objects, const struct object *ob
     json_object *receivers = json_set_new_array(properties, "emailReceivers");
     json_object *people = json_get_array(object->inputs, "addresses");
     int failed = json_set_string(properties, "groupShortName", "memories") | json_set_bool(properties, "enabled", true);
-    (void)objects;
     json_each_string(people, person) {
         json_object *receiver = json_add_new_object(receivers);
         const char *address = person;

@@ -188,7 +188,6 @@ static const struct together machines_together = {
 int machine_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     size_t attached = 0;
-    (void)call;
     json_each(operations, operation) {
         json_object *inputs = json_get_object(operation, "inputs");
         attached += json_get(inputs, "public_address") && brings_interface(inputs);

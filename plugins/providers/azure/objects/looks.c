@@ -16,7 +16,6 @@
 /* One request may have created several objects. */
 static const char *poll_of(const struct objects *objects, const struct object *object)
 {
-    (void)objects;
     return json_get_string(object->outputs, "poll");
 }
 

@@ -23,7 +23,6 @@ static int32_t locate(struct memories_call *call, const void *setting, const str
                       const char **url, struct rest_reply *reply)
 {
     const char *base = gcp_service_url(call, ((const struct gcp_setting *)setting)->settings, request->service);
-    (void)reply;
     *url = base ? plugin_format(call, "%s%s", base, request->path) : NULL;
     return base ? MEMORIES_OK : MEMORIES_INVALID; /* reported */
 }

@@ -280,7 +280,6 @@ static int32_t roles_read(struct objects *objects, json_object *referred)
 /* Roles are changed by reading the project's policy and writing it. */
 static int roles_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
-    (void)call;
     return calls_add(calls, "create", "projects.getIamPolicy", json_count(operations)) |
            calls_add(calls, "create", "projects.setIamPolicy", json_count(operations));
 }

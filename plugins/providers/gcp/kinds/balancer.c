@@ -33,7 +33,6 @@ static int compare_scheme(const struct object *object, const char *present, json
 
 static int address_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     int failed = json_set_string(body, "addressType", scheme_of(object));
     if (!is_internal(object))
         return failed | json_set_string(body, "networkTier", GCP_STATIC_TIER);
@@ -65,7 +64,6 @@ const struct kind kind_balancer = {
 
 static int check_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     json_object *http = json_set_new_object(body, "httpHealthCheck");
     return json_set_string(body, "type", "HTTP") | kind_copy(http, "port", object, "port") |
            kind_copy(http, "requestPath", object, "request_path") |
@@ -87,7 +85,6 @@ const struct kind kind_check = {
 
 static int group_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     return json_set_string(body, "networkEndpointType", "GCE_VM_IP") | kind_copy(body, "network", object, "network") |
            kind_copy(body, "subnetwork", object, "subnet");
 }
@@ -164,7 +161,6 @@ const struct kind kind_service = {
 /* An internal one names its tier too: the project's default may be Standard, which Google refuses for it. */
 static int rule_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     return json_set_string(body, "loadBalancingScheme", scheme_of(object)) |
            kind_copy(body, "IPAddress", object, "address") | json_set_string(body, "IPProtocol", "TCP") |
            json_add_string(json_set_new_array(body, "ports"), json_get_string(object->inputs, "port")) |

@@ -9,7 +9,6 @@
 
 static int bucket_fill_change(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     return kind_copy(body, "retentionDays", object, "retention_days");
 }
 

@@ -205,7 +205,6 @@ static bool any_has_changed(const struct objects *objects)
 static int32_t members_read(struct objects *objects, json_object *referred)
 {
     static const struct errand question = { compose_question, take_health, group_of };
-    (void)referred;
     int32_t code = any_has_changed(objects) ? MEMORIES_OK : objects_run_errand(objects, &question);
     return code ? code : list_members(objects, take_unchecked);
 }
@@ -218,7 +217,6 @@ static int members_count_calls(struct memories_call *call, json_object *operatio
 {
     AUTO_JSON json_object *names = json_object_new_object();
     int failed = !names;
-    (void)call;
     json_each_while(operations, operation, !failed) {
         const char *name = json_get_string(json_get_object(operation, "inputs"), "group");
         failed = name ? json_set_bool(names, name, true) : 0;

@@ -9,8 +9,6 @@
  * Docker assumes; with Google's 1460 a full packet of an overlay network would not fit. */
 static int network_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
-    (void)object;
     return json_set_bool(body, "autoCreateSubnetworks", false) | json_set_int(body, "mtu", GCP_MTU) |
            json_set_string(json_set_new_object(body, "routingConfig"), "routingMode", "REGIONAL");
 }
@@ -28,7 +26,6 @@ const struct kind kind_network = {
 /* Nodes without a public address reach Google's own services all the same. */
 static int subnetwork_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     return kind_copy(body, "network", object, "network") | kind_copy(body, "ipCidrRange", object, "cidr") |
            json_set_bool(body, "privateIpGoogleAccess", true);
 }
@@ -45,7 +42,6 @@ const struct kind kind_subnetwork = {
 
 static int router_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     json_object *nat = json_add_new_object(json_set_new_array(body, "nats"));
     return kind_copy(body, "network", object, "network") | json_set_string(nat, "name", "nat") |
            json_set_string(nat, "natIpAllocateOption", "AUTO_ONLY") |
@@ -63,8 +59,6 @@ const struct kind kind_router = {
 
 static int address_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
-    (void)object;
     return json_set_string(body, "addressType", "EXTERNAL") | json_set_string(body, "networkTier", GCP_STATIC_TIER);
 }
 
@@ -94,7 +88,6 @@ const struct kind kind_address = {
 /* The inputs are in Google's words. */
 static int firewall_fill_change(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     return kind_copy(body, "allowed", object, "allowed") | kind_copy(body, "sourceRanges", object, "sources");
 }
 

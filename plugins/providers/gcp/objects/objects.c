@@ -94,7 +94,6 @@ const char *object_collection(const struct objects *objects, const struct object
 
 struct rest_request object_reading(const struct objects *objects, const struct object *object)
 {
-    (void)objects;
     const char *path = json_get_string(object->outputs, "path");
     return (struct rest_request){ .service = object->kind->service, .method = "GET", .path = path };
 }
@@ -261,7 +260,6 @@ const struct machine_lookup machine_lookup = { list_machines, object_reading, ma
 
 static bool lacks_path(const struct objects *objects, const struct object *object)
 {
-    (void)objects;
     return !json_get(object->outputs, "path");
 }
 

@@ -33,7 +33,6 @@ void object_answer_operation(const struct objects *objects, struct object *objec
 /* One request may have created several objects. */
 static const char *operation_of(const struct objects *objects, const struct object *object)
 {
-    (void)objects;
     return json_get_string(object->outputs, "operation");
 }
 

@@ -84,7 +84,6 @@ static int32_t update(const struct batch *batch, const struct memories_operation
 
 static int32_t destroy(const struct batch *batch, const struct memories_operation *operation, struct problem *problem)
 {
-    (void)operation;
     balancer_remove(batch->local, problem);
     joins_tell(batch);
     return problem->code;
