@@ -129,10 +129,9 @@ static void print_next_steps(const memories_error *error)
 
 static void print_error_json(json_object *error)
 {
-    json_object *line = json_object_new_object();
+    AUTO_JSON json_object *line = json_object_new_object();
     json_object_object_add(line, "error", error);
     document_put(stderr, line, JSON_FORM, "\n");
-    json_object_put(line);
 }
 
 int report_error(const struct program *program, memories_error *error)
@@ -156,7 +155,7 @@ int report_error(const struct program *program, memories_error *error)
 static PRINTF_LIKE(4, 0) int report_formatted(const struct program *program, int exit_code, const char *hint,
                                               const char *format, va_list arguments)
 {
-    char *message = text_vformat(format, arguments);
+    AUTO_FREE char *message = text_vformat(format, arguments);
     const char *text = message ? message : "out of memory";
     if (program_has(program, OPTION_JSON) || program->settings.json_seen) {
         json_object *json = json_object_new_object();
@@ -175,7 +174,6 @@ static PRINTF_LIKE(4, 0) int report_formatted(const struct program *program, int
         if (hint)
             text_put_line(stderr, "  ", hint);
     }
-    free(message);
     return exit_code;
 }
 
@@ -231,13 +229,12 @@ void print_field(const char *label, const char *value)
 /* Prints "Primary Node" for primary_node. */
 static void print_label(FILE *out, const char *name)
 {
-    char *label = strdup(name);
+    AUTO_FREE char *label = strdup(name);
     for (char *at = label; at && *at; at++) {
         bool begins = at == label || at[-1] == ' ';
         *at = (char)(*at == '_' ? ' ' : begins && *at >= 'a' && *at <= 'z' ? *at - 'a' + 'A' : *at);
     }
     text_put(out, label ? label : name);
-    free(label);
 }
 
 /* Prints a string as it is, and everything else as JSON. */
@@ -361,11 +358,10 @@ int print_finish(const struct program *program, int exit_code)
 
 bool document_put(FILE *stream, json_object *json, int form, const char *end)
 {
-    char *text = json_write(json, form);
+    AUTO_FREE char *text = json_write(json, form);
     if (!text)
         return false;
     fprintf(stream, "%s%s", text, end);
-    free(text);
     return true;
 }
 

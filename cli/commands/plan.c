@@ -77,7 +77,7 @@ static bool tree_build(struct tree *tree, json_object *operations)
     tree->count = json_object_array_length(operations);
     tree->nodes = calloc(tree->count + 1, sizeof *tree->nodes);
     tree->first_root = tree->last_root = NONE;
-    json_object *places = json_object_new_object();
+    AUTO_JSON json_object *places = json_object_new_object();
     for (size_t i = 0; tree->nodes && places && i < tree->count; i++) {
         json_object *operation = json_object_array_get_idx(operations, i);
         struct node *node = &tree->nodes[i];
@@ -92,9 +92,7 @@ static bool tree_build(struct tree *tree, json_object *operations)
         if (node->key)
             json_object_object_add(places, node->key, json_object_new_int64((int64_t)i));
     }
-    bool built = tree->nodes && places;
-    json_object_put(places);
-    return built;
+    return tree->nodes && places;
 }
 
 struct branches {

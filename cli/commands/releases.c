@@ -44,12 +44,11 @@ static char *describe(json_object *release)
 
 static void add_row(struct table *table, json_object *release, const char *label)
 {
-    char *what = describe(release);
+    AUTO_FREE char *what = describe(release);
     table_add(table, label);
     table_add(table, json_get_string(release, "at"));
     table_add(table, json_get_string(release, "actor"));
     table_add(table, what);
-    free(what);
 }
 
 static int print_releases(struct program *program, json_object *answer)

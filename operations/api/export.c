@@ -58,7 +58,7 @@ memories_config *memories_export(memories_context *context, const char *id, memo
 {
     context_begin(context);
     AUTO_JSON json_object *record = find_record(context, id, error);
-    json_object *config = record ? hide_secrets(context, record, error) : NULL;
+    AUTO_JSON json_object *config = record ? hide_secrets(context, record, error) : NULL;
     if (!config)
         return NULL;
     memories_config exported = { .file = (char *)"",
@@ -66,9 +66,7 @@ memories_config *memories_export(memories_context *context, const char *id, memo
                                  .provider = (char *)record_provider(record),
                                  .name = (char *)record_name(record),
                                  .config = config };
-    memories_config *copy = config_copy(&exported, error);
-    json_object_put(config);
-    return copy;
+    return config_copy(&exported, error);
 }
 
 /* ---- Back into a configuration ---- */

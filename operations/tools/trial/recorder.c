@@ -192,12 +192,11 @@ static void on_exchange(struct http_observer *observer, const struct memories_ca
     if (request->identity || request->unix_socket) /* to a node */
         return;
     LOCK_SCOPE(&recorder->lock);
-    json_object *entry = json_object_new_object();
+    AUTO_JSON json_object *entry = json_object_new_object();
     if (json_set_int(entry, "at_ms", began_ms - recorder->began_ms) || json_set_int(entry, "ms", took_ms) ||
         json_set_int(entry, "slot", note_slot(recorder, call, began_ms)) ||
         exchange_describe(entry, recorder->anonymous, request, response) || keep_call(recorder, entry))
         recorder->omitted++;
-    json_object_put(entry);
 }
 
 /* ---- The recorder ---- */

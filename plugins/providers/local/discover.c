@@ -25,23 +25,19 @@ static int add_resource(json_object *resources, const struct local *local, const
 
 static int add_network(json_object *resources, const struct local *local)
 {
-    json_object *network = NULL;
+    AUTO_JSON json_object *network = NULL;
     uint32_t state = network_state(local, &network);
     /* The network may be absent while nodes exist, which wait for it. It is a resource all the same. */
-    int failed = add_resource(resources, local, LOCAL_NETWORK_KEY, LOCAL_NETWORK_TYPE, state, network_outputs(network));
-    json_object_put(network);
-    return failed;
+    return add_resource(resources, local, LOCAL_NETWORK_KEY, LOCAL_NETWORK_TYPE, state, network_outputs(network));
 }
 
 static int add_node(json_object *resources, const struct local *local, const char *node)
 {
-    json_object *definition = NULL;
+    AUTO_JSON json_object *definition = NULL;
     AUTO_FREE char *key = text_format(LOCAL_NODE_PREFIX "%s", node);
     uint32_t state = node_state(local, node, &definition);
-    int failed = key ? add_resource(resources, local, key, LOCAL_NODE_TYPE, state, node_outputs(local, definition))
-                     : MEMORIES_NO_MEMORY;
-    json_object_put(definition);
-    return failed;
+    return key ? add_resource(resources, local, key, LOCAL_NODE_TYPE, state, node_outputs(local, definition))
+               : MEMORIES_NO_MEMORY;
 }
 
 static int add_members(json_object *resources, const struct local *local, json_object *record)
@@ -127,13 +123,12 @@ static int add_choices(json_object *choices, const struct local *local, json_obj
 
 static int32_t choices_of(const struct local *local, json_object *result, struct problem *problem)
 {
-    json_object *network = NULL;
+    AUTO_JSON json_object *network = NULL;
     AUTO_LOCAL_NAMES struct local_names names = { 0 };
     if (local_nodes_list(local, &names, problem))
         return problem->code;
     network_state(local, &network);
     int failed = network ? add_choices(json_set_new_object(result, "choices"), local, network, &names) : 0;
-    json_object_put(network);
     return failed ? problem_no_memory(problem) : 0;
 }
 

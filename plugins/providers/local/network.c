@@ -64,16 +64,13 @@ uint32_t network_state(const struct local *local, json_object **network)
 
 json_object *network_outputs(json_object *network)
 {
-    json_object *outputs = json_object_new_object();
+    AUTO_JSON json_object *outputs = json_object_new_object();
     int failed = json_set_string(outputs, "id", json_get_string(network, "id"));
     failed |= json_set_string(outputs, "name", json_get_string(network, "name"));
     failed |= json_set_string(outputs, "isolation", json_get_string(network, "isolation"));
     failed |= json_set_string(outputs, "cidr", json_get_string(network, "cidr"));
     failed |= json_set(outputs, "addresses", json_ref(json_get_array(network, "blocks")));
-    if (!failed)
-        return outputs;
-    json_object_put(outputs);
-    return NULL;
+    return failed ? NULL : STEAL(outputs);
 }
 
 /* Releases all claims of the deployment except those on `blocks` (NULL: all of them). */

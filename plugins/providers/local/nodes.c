@@ -79,7 +79,7 @@ json_object *node_outputs(const struct local *local, json_object *definition)
     const char *name = json_get_string(definition, "name");
     AUTO_FREE char *directory = name ? local_node_directory(local, name) : NULL;
     AUTO_FREE char *data = directory ? text_format("%s/data", directory) : NULL;
-    json_object *outputs = json_object_new_object();
+    AUTO_JSON json_object *outputs = json_object_new_object();
     int failed = data || !name ? json_set_string(outputs, "data_directory", data) : MEMORIES_NO_MEMORY;
     failed |= json_set_string(outputs, "instance_id", json_get_string(definition, "instance_id"));
     failed |= json_set_string(outputs, "address", address);
@@ -88,10 +88,7 @@ json_object *node_outputs(const struct local *local, json_object *definition)
     failed |= json_set_string(outputs, "zone", json_get_string(inputs, "zone"));
     failed |= json_set_string(outputs, "machine_type", json_get_string(inputs, "machine_type"));
     failed |= json_set_string(outputs, "isolation", json_get_string(definition, "isolation"));
-    if (!failed)
-        return outputs;
-    json_object_put(outputs);
-    return NULL;
+    return failed ? NULL : STEAL(outputs);
 }
 
 int32_t plugged_nodes_read(const struct local *local, struct plugged_nodes *nodes, struct problem *problem)

@@ -78,11 +78,9 @@ static int32_t compose(struct rest_message *message, struct memories_call *call,
 
 json_object *rest_parse(const struct memories_http_response *response)
 {
-    json_object *document = response->body_bytes ? json_tokener_parse(response->body) : json_object_new_object();
-    if (json_object_is_type(document, json_type_object))
-        return document;
-    json_object_put(document);
-    return NULL;
+    AUTO_JSON json_object *document =
+        response->body_bytes ? json_tokener_parse(response->body) : json_object_new_object();
+    return json_object_is_type(document, json_type_object) ? STEAL(document) : NULL;
 }
 
 static void read_refusal(struct memories_call *call, const struct rest_api *api, const void *setting,

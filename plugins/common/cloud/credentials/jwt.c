@@ -54,9 +54,6 @@ json_object *jwt_read(struct memories_call *call, const char *token)
     size_t count;
     const unsigned char *text =
         end ? plugin_base64_decode(call, begin + 1, (size_t)(end - begin - 1), BASE64_JOSE, &count) : NULL;
-    json_object *document = text ? json_tokener_parse((const char *)text) : NULL;
-    if (json_object_is_type(document, json_type_object))
-        return document;
-    json_object_put(document);
-    return NULL;
+    AUTO_JSON json_object *document = text ? json_tokener_parse((const char *)text) : NULL;
+    return json_object_is_type(document, json_type_object) ? STEAL(document) : NULL;
 }

@@ -30,7 +30,7 @@ static bool parse_sample(const char *line, struct node_sample *sample)
 /* Non-zero: `each` has ended the reading. */
 static int read_samples(FILE *file, int64_t start_ms, int64_t end_ms, node_sample_fn *each, void *context)
 {
-    char *line = NULL;
+    AUTO_FREE char *line = NULL;
     size_t size = 0;
     int stop = 0;
     while (!stop && getline(&line, &size, file) > 0) {
@@ -38,7 +38,6 @@ static int read_samples(FILE *file, int64_t start_ms, int64_t end_ms, node_sampl
         if (parse_sample(line, &sample) && sample.time_ms >= start_ms && sample.time_ms < end_ms)
             stop = each(context, &sample);
     }
-    free(line);
     return stop;
 }
 
