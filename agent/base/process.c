@@ -1,6 +1,7 @@
 /* process.c - ends a child process, see process.h */
 #include "agent/base/process.h"
 
+#include <errno.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>

@@ -1,6 +1,7 @@
 /* haproxy.c - starts a process of HAProxy, and ends it; see haproxy.h */
 #include "common/service/gateway/haproxy.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
