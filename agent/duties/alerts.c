@@ -18,8 +18,7 @@ static const struct condition unwatched = { KEY_PREFIX "unwatched", 10 * MINUTE_
 /* "alerts/cpu/80/300", for a rule of the configuration and for an alert that it has raised. */
 static char *key_of(json_object *alert)
 {
-    return text_format(KEY_PREFIX "%s/%.10g/%lld", json_get_string(alert, "type"),
-                       json_object_get_double(json_get(alert, "threshold")),
+    return text_format(KEY_PREFIX "%s/%.10g/%lld", json_get_string(alert, "type"), json_get_double(alert, "threshold"),
                        (long long)json_get_int(alert, "duration_s", 0));
 }
 

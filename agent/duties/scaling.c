@@ -49,11 +49,6 @@ static json_object *ask_decision(const struct visit *visit, memories_error **err
     return decision;
 }
 
-static double percent_of(json_object *decision, const char *key)
-{
-    return json_object_get_double(json_get(decision, key));
-}
-
 struct load_text {
     char text[80];
 };
@@ -62,7 +57,7 @@ static struct load_text describe_load(json_object *decision)
 {
     struct load_text load;
     snprintf(load.text, sizeof load.text, "the load is %.1f %% and its target %g %%",
-             percent_of(decision, "utilization"), percent_of(decision, "target"));
+             json_get_double(decision, "utilization"), json_get_double(decision, "target"));
     return load;
 }
 
@@ -108,7 +103,7 @@ static void stay(struct visit *visit, json_object *decision)
 {
     int64_t count = json_get_int(decision, "count", 0);
     bool is_at_limit = count >= json_get_int(decision, "max", 0) &&
-                       percent_of(decision, "utilization") > percent_of(decision, "target");
+                       json_get_double(decision, "utilization") > json_get_double(decision, "target");
     if (is_at_limit && may_remark(visit, "at_limit_ms"))
         visit_remark(visit, "%s, but the configuration allows no more than these %" PRId64 " nodes",
                      describe_load(decision).text, count);

@@ -18,7 +18,7 @@
 static void print_cost(FILE *stream, json_object *offer)
 {
     json_object *cost = json_get(offer, "cost");
-    double per_hour = json_object_get_double(json_get(cost, "per_hour"));
+    double per_hour = json_get_double(cost, "per_hour");
     long minutes = (long)(json_object_get_int64(json_get(offer, "limit_s")) + 59) / 60;
     if (!cost)
         fputs("What that costs is not known here: look at the provider's prices first.\n", stream);
@@ -26,7 +26,7 @@ static void print_cost(FILE *stream, json_object *offer)
         fprintf(stream, "It costs %.2f %s an hour at most.\n", per_hour, json_get_string(cost, "currency"));
     else
         fputs("It costs nothing.\n", stream);
-    double total = json_object_get_double(json_get(cost, "total"));
+    double total = json_get_double(cost, "total");
     if (total > 0)
         fprintf(stream, "With a full hour for each stage, that is %.2f %s.\n", total,
                 json_get_string(cost, "currency"));

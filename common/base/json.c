@@ -66,6 +66,11 @@ const char *json_get_string_or(json_object *object, const char *key, const char 
     return text ? text : otherwise;
 }
 
+double json_get_double(json_object *object, const char *key)
+{
+    return json_object_get_double(json_get(object, key));
+}
+
 size_t json_count(json_object *array)
 {
     return array && json_object_is_type(array, json_type_array) ? json_object_array_length(array) : 0;

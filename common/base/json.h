@@ -6,6 +6,8 @@
 
 /* As json_get_string, with `otherwise` in place of NULL. */
 const char *json_get_string_or(json_object *object, const char *key, const char *otherwise);
+/* A member as json-c converts it to a number, also from a string; 0 if there is none. */
+double json_get_double(json_object *object, const char *key);
 
 /* json_equal for two objects, where NULL counts as an empty one. */
 bool json_same_members(json_object *a, json_object *b);

@@ -41,6 +41,11 @@ const char *text_after(const char *text, const char *beginning)
     return text_begins_with(text, beginning) ? text + strlen(beginning) : NULL;
 }
 
+const char *text_or_null(const char *text)
+{
+    return text && *text ? text : NULL;
+}
+
 bool text_is_among(const char *text, const char *const *texts, size_t count)
 {
     for (size_t i = 0; i < count; i++)
@@ -93,8 +98,7 @@ void text_free_list(char **list)
 
 const char *text_of_variable(const char *name)
 {
-    const char *value = secure_getenv(name);
-    return value && *value ? value : NULL;
+    return text_or_null(secure_getenv(name));
 }
 
 char *text_make_printable(char *text)

@@ -52,7 +52,7 @@ static int note_balancer(const struct plugin *provider, struct blueprint *bluepr
 static int note_disk_alerts(struct blueprint *blueprint)
 {
     json_each(json_get_array(json_get(blueprint->spec, "monitoring"), "alerts"), alert)
-        if (json_says(alert, "type", "disk") && json_object_get_double(json_get(alert, "threshold")) <= 100)
+        if (json_says(alert, "type", "disk") && json_get_double(alert, "threshold") <= 100)
             return notes_warn(blueprint->notes, "config.monitoring.alerts",
                               "`type: disk` watches disk traffic, in bytes a second, and its threshold looks like a "
                               "percentage; for how full a disk is, write `type: space`");

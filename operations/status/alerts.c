@@ -17,9 +17,8 @@ static char *describe(json_object *raised)
     bool is_share = type && (!strcmp(type, "cpu") || !strcmp(type, "memory"));
     const char *unit = is_share ? "%" : "bytes a second";
     return text_format("%s of %s was at %.1f %s over %lld s, above %.10g %s", type ? type : "a value",
-                       node ? node : "a node", json_object_get_double(json_get(raised, "value")), unit,
-                       (long long)json_get_int(raised, "duration_s", 0),
-                       json_object_get_double(json_get(raised, "threshold")), unit);
+                       node ? node : "a node", json_get_double(raised, "value"), unit,
+                       (long long)json_get_int(raised, "duration_s", 0), json_get_double(raised, "threshold"), unit);
 }
 
 static int add_alert(json_object *status, json_object *raised)
@@ -29,7 +28,7 @@ static int add_alert(json_object *status, json_object *raised)
     AUTO_FREE char *message = describe(raised);
     char since[CLOCK_TEXT_BYTES];
     clock_format(json_get_int(raised, "since_ms", 0), false, since);
-    double value = json_object_get_double(json_get(raised, "value"));
+    double value = json_get_double(raised, "value");
     return !message || json_take_members(alert, raised, copied) ||
            json_set(alert, "value", json_object_new_double(round(value * 1e4) / 1e4)) ||
            json_set_string(alert, "since", since) || json_set_string(alert, "message", message);
@@ -48,8 +47,7 @@ int alerts_put_space(json_object *status, json_object *rules, json_object *disk)
     int failed = 0;
     json_each(rules, rule) {
         json_object *value = json_get(disk, "used_percent");
-        if (json_says(rule, "type", "space") &&
-            json_object_get_double(value) > json_object_get_double(json_get(rule, "threshold")))
+        if (json_says(rule, "type", "space") && json_object_get_double(value) > json_get_double(rule, "threshold"))
             failed |= json_set_all(rule, disk) || json_set(rule, "value", json_ref(value)) ||
                       json_set_int(rule, "since_ms", clock_now_ms()) || add_alert(status, rule);
     }

@@ -94,7 +94,7 @@ static double mean_of(json_object *points)
 {
     double sum = 0;
     json_each(points, point)
-        sum += json_object_get_double(json_get(point, "value"));
+        sum += json_get_double(point, "value");
     return sum / (double)json_count(points);
 }
 

@@ -43,7 +43,7 @@ static bool find_mean(json_object *points, int64_t duration_ms, int64_t period_m
     int64_t end_ms = count ? time_of(points, count - 1) + period_ms : 0;
     double sum = 0;
     while (first) {
-        sum += json_object_get_double(json_get(json_object_array_get_idx(points, --first), "value"));
+        sum += json_get_double(json_object_array_get_idx(points, --first), "value");
         *mean = sum / (double)(count - first);
         *since_ms = time_of(points, first);
         if (end_ms - *since_ms >= duration_ms)
@@ -69,7 +69,7 @@ static int judge_node(struct judgement *judgement, json_object *rule, json_objec
             judgement->has_unsized = true;
         mean = ram_gb > 0 ? mean / ram_gb * 100 : 0;
     }
-    if (mean <= json_object_get_double(json_get(rule, "threshold")))
+    if (mean <= json_get_double(rule, "threshold"))
         return 0;
     AUTO_JSON json_object *alert = json_object_new_object();
     return json_set_string(alert, "node", node) || json_take_members(alert, rule, copied) ||

@@ -333,7 +333,7 @@ static int add_totals(json_object *offer, const struct trial_target *target, int
     json_each(stages, stage) {
         if (!json_says(stage, "status", "planned"))
             continue;
-        double per_hour = json_object_get_double(json_get(json_get(stage, "cost"), "per_hour"));
+        double per_hour = json_get_double(json_get(stage, "cost"), "per_hour");
         has_cost = has_cost && json_get(stage, "cost");
         has_minutes = has_minutes && json_get(stage, "minutes");
         minutes += json_get_int(stage, "minutes", 0);

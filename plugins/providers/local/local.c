@@ -11,6 +11,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/balancer/resources.h"
 #include "plugins/providers/local/files.h"
 #include "sdk/kit/plugin.h"
@@ -67,11 +68,6 @@ const char *local_node_of_key(const char *key)
 {
     size_t length = strlen(LOCAL_NODE_PREFIX);
     return strncmp(key, LOCAL_NODE_PREFIX, length) || !local_node_name_allowed(key + length) ? NULL : key + length;
-}
-
-static const char *text_or_null(const char *text)
-{
-    return *text ? text : NULL;
 }
 
 static struct memories_error_detail detail_of(const struct problem *problem)

@@ -59,7 +59,7 @@ void series_add(struct series *series, const char *metric, const char *node, int
         series->failed |= MEMORIES_NO_MEMORY;
         return;
     }
-    value += json_object_get_double(json_get(points, key));
+    value += json_get_double(points, key);
     series->failed |= json_set_new(points, key, json_object_new_double(value));
 }
 

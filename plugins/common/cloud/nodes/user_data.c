@@ -60,7 +60,7 @@ struct cloud_config user_data_config(json_object *inputs, const char *const *nod
         .may_forget = true,
         .keeps_alive = true,
         .is_taken = form == USER_DATA_WITHOUT_SECRETS,
-        .swap_bytes = (int64_t)(json_object_get_double(json_get(inputs, "swap_gb")) * BYTES_PER_GB),
+        .swap_bytes = (int64_t)(json_get_double(inputs, "swap_gb") * BYTES_PER_GB),
     };
 }
 

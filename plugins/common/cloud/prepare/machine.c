@@ -38,7 +38,7 @@ static const char *gpu_lacks(struct memories_call *call, const struct machine *m
         count += gpu->count;
         memory_mib = gpu->memory_mib;
     }
-    double wanted_gb = json_object_get_double(json_get(wanted, "memory"));
+    double wanted_gb = json_get_double(wanted, "memory");
     if (!found)
         return plugin_format(call, "it has no %s GPU", model ? model : "");
     if (count < (double)wanted_count)
@@ -53,7 +53,7 @@ const char *machine_lacks(struct memories_call *call, const struct machine *mach
     json_object *cpu = json_get_object(hardware, "cpu"), *gpu = json_get_object(hardware, "gpu");
     int64_t processors = json_get_int(cpu, "vcpus", 0);
     const char *architecture = json_get_string(cpu, "architecture");
-    double ram_gb = json_object_get_double(json_get(json_get_object(hardware, "memory"), "ram"));
+    double ram_gb = json_get_double(json_get_object(hardware, "memory"), "ram");
     if (machine->processors < (double)processors)
         return plugin_format(call, "it has %.0f vCPUs, fewer than %lld", machine->processors, (long long)processors);
     if (machine->memory_mib * BYTES_PER_MIB < ram_gb * BYTES_PER_GB)
@@ -73,7 +73,7 @@ const char *hardware_architecture(json_object *hardware)
 struct processor_range hardware_processors(json_object *hardware, double gb_per_processor)
 {
     int64_t asked = json_get_int(json_get_object(hardware, "cpu"), "vcpus", USUAL_PROCESSORS);
-    double ram_gb = json_object_get_double(json_get(json_get_object(hardware, "memory"), "ram"));
+    double ram_gb = json_get_double(json_get_object(hardware, "memory"), "ram");
     int64_t for_memory = (int64_t)(ram_gb / gb_per_processor), least = asked > for_memory ? asked : for_memory;
     int64_t times = json_get_object(hardware, "gpu") ? PROCESSORS_TIMES_WITH_GPU : PROCESSORS_TIMES;
     return (struct processor_range){ least, least * times };

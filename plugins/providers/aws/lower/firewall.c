@@ -198,7 +198,7 @@ static int32_t ask_quota(struct preparation *preparation, double *allowed)
                          "shows when its rules are made",
                          failed->code ? failed->code : failed->error.message);
     json_object *answer = json_at(questions_items(questions_of(preparation), which), 0);
-    *allowed = json_object_get_double(json_get(json_get_object(answer, "Quota"), "Value"));
+    *allowed = json_get_double(json_get_object(answer, "Quota"), "Value");
     return MEMORIES_OK;
 }
 

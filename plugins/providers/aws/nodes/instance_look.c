@@ -17,11 +17,6 @@
 #define POLL_MOST_MS 5000
 #define STOP_POLL_MS 2000
 
-static const char *text_or_null(const char *text)
-{
-    return text && *text ? text : NULL;
-}
-
 /* Whether AWS measures it each minute, and bills that. */
 static bool is_monitored(json_object *instance)
 {

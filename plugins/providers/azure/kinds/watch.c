@@ -56,7 +56,7 @@ static const struct watched *find_watched(const struct object *object)
 static double threshold_of(const struct object *object)
 {
     const struct watched *watched = find_watched(object);
-    return watched->offset + watched->factor * json_object_get_double(json_get(object->inputs, "threshold"));
+    return watched->offset + watched->factor * json_get_double(object->inputs, "threshold");
 }
 
 /* A rule watches each machine of the resource group, also those that are added later. It fires when all of its criteria
@@ -97,7 +97,7 @@ static int alert_compare(const struct object *object, json_object *seen, json_ob
 {
     json_object *criteria = json_get_object(json_get_object(seen, "properties"), "criteria");
     json_object *criterion = json_at(json_get_array(criteria, "allOf"), 0);
-    double difference = json_object_get_double(json_get(criterion, "threshold")) - threshold_of(object);
+    double difference = json_get_double(criterion, "threshold") - threshold_of(object);
     return difference > 1e-9 || difference < -1e-9 ? json_add_string(names, "threshold") : 0;
 }
 

@@ -22,14 +22,9 @@ static json_object *find_usage(json_object *usages, const char *name)
     return NULL;
 }
 
-static double amount(json_object *object, const char *name)
-{
-    return json_object_get_double(json_get(object, name));
-}
-
 static bool is_exceeded(json_object *usage, double count)
 {
-    return usage && count > 0 && amount(usage, "currentValue") + count > amount(usage, "limit");
+    return usage && count > 0 && json_get_double(usage, "currentValue") + count > json_get_double(usage, "limit");
 }
 
 bool quota_has_room(const struct preparation *preparation, json_object *size, size_t count)
@@ -42,7 +37,7 @@ bool quota_has_room(const struct preparation *preparation, json_object *size, si
 
 static int add(json_object *needed, const char *name, double count)
 {
-    return name ? json_set_new(needed, name, json_object_new_double(amount(needed, name) + count)) : 0;
+    return name ? json_set_new(needed, name, json_object_new_double(json_get_double(needed, name) + count)) : 0;
 }
 
 /* There are quotas of processors for the region, and for each family of sizes. */
@@ -237,17 +232,18 @@ int32_t quotas_check(struct preparation *preparation)
     struct shortage shortage = find_shortage(preparation);
     if (!shortage.usage)
         return MEMORIES_OK;
-    const char *otherwise = plugin_format(preparation->call, "%sask for more: " QUOTAS_PAGE,
-                                          amount(shortage.usage, "currentValue") > 0 ? "remove something, or " : "");
+    const char *otherwise =
+        plugin_format(preparation->call, "%sask for more: " QUOTAS_PAGE,
+                      json_get_double(shortage.usage, "currentValue") > 0 ? "remove something, or " : "");
     const char *hint;
     code = quota_hint(preparation, fits, find_size, otherwise, &hint);
     if (code)
         return code;
     return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota", hint,
                        "the subscription may have %.0f %s in %s, %.0f are in use, and the nodes need %.0f more",
-                       amount(shortage.usage, "limit"),
+                       json_get_double(shortage.usage, "limit"),
                        json_get_string(json_get_object(shortage.usage, "name"), "value"), preparation->region,
-                       amount(shortage.usage, "currentValue"), shortage.needed);
+                       json_get_double(shortage.usage, "currentValue"), shortage.needed);
 }
 
 /* ---- For doctor ---- */
@@ -256,7 +252,8 @@ static void narrow(struct quota_room *room, json_object *usages, const char *nam
 {
     json_object *usage = find_usage(usages, name);
     if (usage)
-        quota_room_narrow(room, name, amount(usage, "limit"), amount(usage, "currentValue"), per_node);
+        quota_room_narrow(room, name, json_get_double(usage, "limit"), json_get_double(usage, "currentValue"),
+                          per_node);
 }
 
 /* Of the default size that has the most. */

@@ -68,7 +68,7 @@ static const struct watched *find_watched(const char *name)
 static int add_condition(const struct objects *objects, const struct object *object, const struct watched *watched,
                          const char *metric, json_object *conditions)
 {
-    double threshold = json_object_get_double(json_get(object->inputs, "threshold"));
+    double threshold = json_get_double(object->inputs, "threshold");
     const char *duration =
         plugin_format(objects->call, "%llds", (long long)json_get_int(object->inputs, "duration_s", 300));
     const char *filter = plugin_format(objects->call,
@@ -121,8 +121,8 @@ static int policy_compare(const struct object *object, json_object *seen, json_o
 {
     const struct watched *watched = find_watched(json_get_string(object->inputs, "watched"));
     json_object *limit = json_get_object(json_at(json_get_array(seen, "conditions"), 0), "conditionThreshold");
-    double wanted = json_object_get_double(json_get(object->inputs, "threshold")) * (watched ? watched->scale : 1);
-    double difference = json_object_get_double(json_get(limit, "thresholdValue")) - wanted;
+    double wanted = json_get_double(object->inputs, "threshold") * (watched ? watched->scale : 1);
+    double difference = json_get_double(limit, "thresholdValue") - wanted;
     return difference > 1e-9 || difference < -1e-9 ? json_add_string(names, "threshold") : 0;
 }
 

@@ -46,7 +46,7 @@ static int64_t round_up(int64_t count)
 const struct gpu *gpu_to_attach(const char *machine_type, json_object *wanted, int64_t *count)
 {
     const char *model = json_get_string(wanted, "type");
-    double memory_gb = json_object_get_double(json_get(wanted, "memory"));
+    double memory_gb = json_get_double(wanted, "memory");
     *count = wanted ? json_get_int(wanted, "count", 1) : 0;
     if (!*count || *count > ATTACHED_MAX || strncmp(machine_type, "n1-", strlen("n1-")) != 0)
         return NULL;

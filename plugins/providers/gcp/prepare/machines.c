@@ -34,11 +34,6 @@ static const char *zone_of(json_object *type)
     return zone ? zone : "";
 }
 
-static double number(json_object *object, const char *key)
-{
-    return json_object_get_double(json_get(object, key));
-}
-
 static const char *architecture_by_name(const char *type)
 {
     static const char *const arm[] = { "t2a-", "c4a-", "n4a-", "a4x-" };
@@ -61,8 +56,8 @@ static const char *shortcoming(struct memories_call *call, json_object *type, js
 {
     json_object *built_in = json_get_array(type, "accelerators");
     struct machine_gpu gpus[GPU_KINDS_MAX];
-    struct machine machine = { .processors = number(type, "guestCpus"),
-                               .memory_mib = number(type, "memoryMb"),
+    struct machine machine = { .processors = json_get_double(type, "guestCpus"),
+                               .memory_mib = json_get_double(type, "memoryMb"),
                                .architecture = architecture_of(type),
                                .gpus = gpus };
     int64_t count = 0;
@@ -72,8 +67,8 @@ static const char *shortcoming(struct memories_call *call, json_object *type, js
     json_each_while(built_in, accelerator, machine.gpu_count < GPU_KINDS_MAX) {
         const char *name = json_get_string(accelerator, "guestAcceleratorType");
         const struct gpu *gpu = gpu_find(name);
-        gpus[machine.gpu_count++] =
-            (struct machine_gpu){ name, number(accelerator, "guestAcceleratorCount"), gpu ? gpu->memory_mib : 0 };
+        gpus[machine.gpu_count++] = (struct machine_gpu){ name, json_get_double(accelerator, "guestAcceleratorCount"),
+                                                          gpu ? gpu->memory_mib : 0 };
     }
     return machine_lacks(call, &machine, hardware);
 }
@@ -280,9 +275,9 @@ static int order(json_object *one, json_object *other)
     const double properties[][2] = {
         { !text_equals(name_of(one), DEFAULT_TYPE), !text_equals(name_of(other), DEFAULT_TYPE) },
         { series_rank(name_of(one)) == SERIES_SPECIAL, series_rank(name_of(other)) == SERIES_SPECIAL },
-        { number(one, "guestCpus"), number(other, "guestCpus") },
+        { json_get_double(one, "guestCpus"), json_get_double(other, "guestCpus") },
         { (double)series_rank(name_of(one)), (double)series_rank(name_of(other)) },
-        { number(one, "memoryMb"), number(other, "memoryMb") },
+        { json_get_double(one, "memoryMb"), json_get_double(other, "memoryMb") },
         { (double)json_count(json_get_array(one, "accelerators")),
           (double)json_count(json_get_array(other, "accelerators")) },
         { json_get_bool(one, "isSharedCpu", false), json_get_bool(other, "isSharedCpu", false) },
@@ -305,7 +300,7 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
     json_object *types = gcp_preparing(preparation)->types, *best = NULL;
     json_each(types, type) {
         bool is_x86_64 = !strcmp(architecture_of(type), "x86_64");
-        if (machine_is_usual(is_x86_64, number(type, "memoryMb"), demand->hardware) &&
+        if (machine_is_usual(is_x86_64, json_get_double(type, "memoryMb"), demand->hardware) &&
             (!best || order(type, best) < 0) && !shortcoming(preparation->call, type, demand->hardware) &&
             takes_disks(preparation, name_of(type), demand) &&
             *zones_with(preparation, name_of(type), demand->hardware, demand->zone))
@@ -322,7 +317,7 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
             preparation, preparation_where(preparation, demand),
             "%s is taken: a low-cost machine type with what the hardware asks for (it has %.0f vCPUs, %.0f "
             "MiB of memory)",
-            demand->chosen_type, number(best, "guestCpus"), number(best, "memoryMb"));
+            demand->chosen_type, json_get_double(best, "guestCpus"), json_get_double(best, "memoryMb"));
     return MEMORIES_OK;
 }
 
@@ -402,7 +397,7 @@ static bool suits_all(struct preparation *preparation, json_object *type)
         if (i && is_alike(demand, demand - 1))
             continue;
         if (strcmp(architecture_of(type), demand->architecture) != 0 ||
-            !machine_is_usual(true, number(type, "memoryMb"), demand->hardware) ||
+            !machine_is_usual(true, json_get_double(type, "memoryMb"), demand->hardware) ||
             shortcoming(preparation->call, type, demand->hardware) ||
             !takes_disks(preparation, name_of(type), demand) ||
             !*zones_with(preparation, name_of(type), demand->hardware, demand->zone))
@@ -417,7 +412,7 @@ int32_t machines_find_smaller(struct preparation *preparation, quota_test *fits,
     *type = NULL;
     if (!quota_may_change_type(preparation))
         return MEMORIES_OK;
-    double most = number(machine_find_type(preparation, preparation->demands[0].chosen_type), "guestCpus");
+    double most = json_get_double(machine_find_type(preparation, preparation->demands[0].chosen_type), "guestCpus");
     int32_t code =
         ask(preparation, false, plugin_format(preparation->call, "(guestCpus >= 1) (guestCpus <= %.0f)", most));
     json_object *types = gcp_preparing(preparation)->types, *best = NULL;

@@ -45,7 +45,7 @@ static const char *processor_quota(struct preparation *preparation, const char *
 
 static void add(struct preparation *preparation, json_object *needed, const char *metric, double count)
 {
-    double known = json_object_get_double(json_get(needed, metric));
+    double known = json_get_double(needed, metric);
     preparation->failed |= json_set_new(needed, metric, json_object_new_double(known + count));
 }
 
@@ -78,7 +78,7 @@ static bool needs_new_address(struct preparation *preparation, const struct dema
 static void add_machine(struct preparation *preparation, const struct needs *needs, const char *name, double sign)
 {
     json_object *type = machine_find_type(preparation, name), *built_in = json_get_array(type, "accelerators");
-    double processors = sign * json_object_get_double(json_get(type, "guestCpus"));
+    double processors = sign * json_get_double(type, "guestCpus");
     add(preparation, needs->regional, processor_quota(preparation, name), processors);
     add(preparation, needs->global, ALL_PROCESSORS, processors);
     json_each(built_in, accelerator)
@@ -189,11 +189,6 @@ static const char *remedy_for(const char *metric, bool is_used)
                                        : "remove something, or ";
 }
 
-static double amount(json_object *object, const char *key)
-{
-    return json_object_get_double(json_get(object, key));
-}
-
 struct shortage {
     json_object *quota; /* borrowed; NULL: all suffice */
     const char *place;
@@ -205,8 +200,8 @@ static struct shortage shortage_in(json_object *needed, json_object *owner, cons
 {
     json_each_member(needed, metric, value) {
         json_object *quota = find_quota(owner, metric);
-        double count = json_object_get_double(value), limit = amount(quota, "limit");
-        if (quota && limit >= 0 && count > 0 && amount(quota, "usage") + count > limit)
+        double count = json_object_get_double(value), limit = json_get_double(quota, "limit");
+        if (quota && limit >= 0 && count > 0 && json_get_double(quota, "usage") + count > limit)
             return (struct shortage){ quota, place, count };
     }
     return (struct shortage){ 0 };
@@ -234,7 +229,7 @@ static int32_t refuse(struct preparation *preparation, const struct shortage *sh
     const char *project = gcp_preparing(preparation)->project;
     const char *metric = json_get_string(shortage->quota, "metric");
     const char *otherwise = plugin_format(preparation->call, "%sask for more: " QUOTAS_PAGE "?project=%s",
-                                          remedy_for(metric, amount(shortage->quota, "usage") > 0), project);
+                                          remedy_for(metric, json_get_double(shortage->quota, "usage") > 0), project);
     const char *hint;
     int32_t code =
         quota_hint(preparation, fits, strstr(metric, "CPUS") ? machines_find_smaller : NULL, otherwise, &hint);
@@ -242,8 +237,8 @@ static int32_t refuse(struct preparation *preparation, const struct shortage *sh
         return code;
     return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota", hint,
                        "the project %s may have %.0f %s in %s, %.0f are in use, and the nodes need %.0f more", project,
-                       amount(shortage->quota, "limit"), metric, shortage->place, amount(shortage->quota, "usage"),
-                       shortage->needed);
+                       json_get_double(shortage->quota, "limit"), metric, shortage->place,
+                       json_get_double(shortage->quota, "usage"), shortage->needed);
 }
 
 /* Only if a node is new, or may get another type. */
@@ -288,7 +283,7 @@ static void narrow(struct quota_room *room, const struct rest_reply *owner, cons
 {
     json_object *quota = find_quota(owner->document, metric);
     if (quota)
-        quota_room_narrow(room, metric, amount(quota, "limit"), amount(quota, "usage"), per_node);
+        quota_room_narrow(room, metric, json_get_double(quota, "limit"), json_get_double(quota, "usage"), per_node);
 }
 
 int32_t quotas_examine(struct doctor *doctor, struct gcp_client *client, const char *project, const char *region)

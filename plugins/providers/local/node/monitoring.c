@@ -34,7 +34,7 @@ void monitoring_close(struct monitoring *monitoring)
 static bool read_alert(json_object *from, struct alert *alert)
 {
     const char *type = json_get_string(from, "type");
-    *alert = (struct alert){ .threshold = json_object_get_double(json_get(from, "threshold")),
+    *alert = (struct alert){ .threshold = json_get_double(from, "threshold"),
                              .duration_ms = json_get_int(from, "duration_s", 0) * 1000 };
     for (size_t i = 0; type && i < ARRAY_COUNT(type_names); i++) {
         alert->type = (enum alert_type)i;

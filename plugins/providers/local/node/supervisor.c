@@ -344,11 +344,6 @@ static void begin_stop(struct supervisor *supervisor)
     stop_services(supervisor);
 }
 
-static const char *text_or_null(const char *text)
-{
-    return text && *text ? text : NULL;
-}
-
 static int add_service_status(json_object *services, const struct service *service)
 {
     json_object *status = json_add_new_object(services);
