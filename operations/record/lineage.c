@@ -43,7 +43,7 @@ int64_t lineage_losses(json_object *set)
     return 1 + json_get_int(set, "relapses", 0);
 }
 
-bool lineage_is_damaged(json_object *set, json_object *copy)
+static bool lineage_is_damaged(json_object *set, json_object *copy)
 {
     return json_has_string(json_get_array(set, "damaged"), json_get_string(copy, "node"));
 }

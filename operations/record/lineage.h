@@ -32,7 +32,6 @@ enum copy_kind lineage_kind_of(json_object *set, json_object *copy);
 bool lineage_is_lost(json_object *set);
 /* Of a set that is lost or given up: how many losses that stands for. */
 int64_t lineage_losses(json_object *set);
-bool lineage_is_damaged(json_object *set, json_object *copy);
 
 /* Updates the set by what its copies are now. may_adopt: a set without a lineage gets that of its copies, if they all
  * agree. 0 or MEMORIES_NO_MEMORY. */

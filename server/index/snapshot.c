@@ -94,7 +94,7 @@ bool part_is_in_files(const struct part *part)
     return true;
 }
 
-bool part_is_damaged(const struct part *part)
+static bool part_is_damaged(const struct part *part)
 {
     for (size_t i = 0; i < part->layer_count; i++)
         if (part->layers[i].segment->checks.is_damaged)

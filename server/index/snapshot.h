@@ -70,7 +70,6 @@ static inline uint32_t part_notes(const struct part *part)
 size_t part_bytes(const struct part *part);
 bool part_has_file(const struct part *part);
 bool part_is_in_files(const struct part *part);
-bool part_is_damaged(const struct part *part);
 /* As segment_scrub. */
 bool part_scrub(const struct part *part);
 /* As stamps_find. */

@@ -57,21 +57,20 @@ struct effect embeddings_write(struct database *database, const struct change *c
     const struct note *note = &change->note;
     int64_t space = rows_find_space(database, note->space), number = rows_find_note(database, space, note->id);
     if (change->is_deletion)
-        return embeddings_remove(database, number)
-                   ? (struct effect){ .space = space, .embedded = number, .had_embedding = true }
-                   : (struct effect){ 0 };
+        return embeddings_remove(database, number) ? (struct effect){ .space = space, .embedded = number }
+                                                   : (struct effect){ 0 };
     if (database_run(database, "SELECT revision FROM note WHERE number = ?", "i", number) != change->expected ||
         !is_embeddable(database, number))
         return (struct effect){ 0 };
 
-    bool had_embedding = embeddings_remove(database, number);
+    embeddings_remove(database, number);
     int64_t model = ensure_model(database, note->model);
     database_run(database, "INSERT INTO embedding VALUES(?, ?, ?, ?)", "iiii", number, note->revision,
                  (int64_t)note->position, model);
     count_embeddings(database, model, 1, !note->vector);
     if (note->vector)
         rows_add_vector(database, number, note);
-    return (struct effect){ .space = space, .embedded = number, .had_embedding = had_embedding, .note = note };
+    return (struct effect){ .space = space, .embedded = number, .note = note };
 }
 
 bool embeddings_read(struct database *database, int64_t number, struct arena *arena, struct change *change)

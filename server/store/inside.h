@@ -62,7 +62,6 @@ struct effect {
     int64_t space;           /* its number */
     int64_t removed, added;  /* the numbers of the note before and after; 0: there is none */
     int64_t embedded;        /* or the number of a note that stays, and gets or loses an embedding */
-    bool had_embedding;      /* that note, before */
     const struct note *note; /* the added one, or the new embedding; or NULL */
 };
 

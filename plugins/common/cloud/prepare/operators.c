@@ -46,7 +46,8 @@ static bool is_public(uint32_t address)
     return true;
 }
 
-bool operators_read_address(const char *answer, char block[BLOCK_TEXT_BYTES])
+/* "198.51.100.7/32" out of an answer that consists of one public IPv4 address; false: it is anything else. */
+static bool operators_read_address(const char *answer, char block[BLOCK_TEXT_BYTES])
 {
     char text[BLOCK_TEXT_BYTES];
     size_t length = answer ? strlen(answer) : 0;

@@ -21,7 +21,4 @@ int32_t operators_choose(struct preparation *preparation);
  * they are. 0, or MEMORIES_NO_MEMORY. */
 int operators_admit(json_object *spec, json_object *choices);
 
-/* "198.51.100.7/32" out of an answer that consists of one public IPv4 address; false: it is anything else. */
-bool operators_read_address(const char *answer, char block[BLOCK_TEXT_BYTES]);
-
 #endif
