@@ -43,7 +43,7 @@ static struct kept *find(const char *key)
 static struct kept *take_or_reserve(const char *key, struct buffer *answer)
 {
     struct kept *kept;
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     while ((kept = find(key))->until_ms == PENDING)
         pthread_cond_wait(&answered, &lock);
     bool is_known = kept->key && !strcmp(kept->key, key) && clock_monotonic_ms() < kept->until_ms;
@@ -53,7 +53,6 @@ static struct kept *take_or_reserve(const char *key, struct buffer *answer)
         forget(kept);
         *kept = (struct kept){ .key = strdup(key), .until_ms = PENDING };
     }
-    pthread_mutex_unlock(&lock);
     return is_known ? NULL : kept;
 }
 

@@ -50,13 +50,12 @@ static const char *broken_rule(struct memories_call *call, const struct memories
         return "without a program";
     if (command->node ? call->plugin->kind != MEMORIES_PLUGIN_TOPOLOGY : command->service != NULL)
         return command->node ? "on a node, which only topologies may do" : "with a service, but without a node";
-    pthread_mutex_lock(&call->lock);
+    LOCK_SCOPE(&call->lock);
     json_each_string(call->environment->hidden, secret)
         run_remember_secret(call, secret);
     bool has_secret = false;
     for (const char *const *word = command->words; *word; word++)
         has_secret |= mask_finds(call->secrets, *word);
-    pthread_mutex_unlock(&call->lock);
     return has_secret ? "with a secret in its words, expected it in its input" : NULL;
 }
 

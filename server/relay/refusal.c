@@ -19,12 +19,11 @@ static const char *lasting_code(const char *code)
     size_t length = code ? strspn(code, "abcdefghijklmnopqrstuvwxyz0123456789_") : 0, i = 0;
     if (!length || length >= CODE_BYTES || code[length])
         return OTHER_CODE;
-    pthread_mutex_lock(&mutex);
+    LOCK_SCOPE(&mutex);
     while (i < CODES_MAX && *codes[i] && strcmp(codes[i], code))
         i++;
     if (i < CODES_MAX && !*codes[i])
         memcpy(codes[i], code, length);
-    pthread_mutex_unlock(&mutex);
     return i < CODES_MAX ? codes[i] : OTHER_CODE;
 }
 

@@ -39,7 +39,7 @@ static const char *type_of(const char *name)
 static const char *etag_of(struct static_file *file)
 {
     static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     if (!*file->etag) {
         struct sha256_ctx hash;
         uint8_t digest[SHA256_DIGEST_SIZE];
@@ -48,7 +48,6 @@ static const char *etag_of(struct static_file *file)
         sha256_digest(&hash, sizeof digest, digest);
         hex_write(digest, ETAG_BYTES, file->etag);
     }
-    pthread_mutex_unlock(&lock);
     return file->etag;
 }
 

@@ -10,10 +10,9 @@
 int calls_forget(struct cloud *cloud)
 {
     json_object *none = json_object_new_object();
-    pthread_mutex_lock(&cloud->lock);
+    LOCK_SCOPE(&cloud->lock);
     if (none)
         json_replace(&cloud->called, none);
-    pthread_mutex_unlock(&cloud->lock);
     return none ? 0 : MEMORIES_NO_MEMORY;
 }
 

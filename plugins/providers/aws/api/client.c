@@ -88,9 +88,8 @@ int32_t aws_client_signer(struct aws_client *client, struct memories_call *call,
 
 const struct settings *aws_client_settings(struct aws_client *client, struct memories_call *call)
 {
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     int32_t code = load_settings(client, call);
-    pthread_mutex_unlock(&client->lock);
     return code ? NULL : &client->settings;
 }
 
