@@ -117,6 +117,33 @@ START_TEST(a_map_keeps_the_shape_or_fails_as_a_whole)
 }
 END_TEST
 
+START_TEST(a_loop_takes_nulls_and_obeys_continue_and_break)
+{
+    AUTO_JSON json_object *array = json_tokener_parse("[\"a\",null,7,\"end\",\"b\"]"), *seen = json_object_new_array();
+    json_each_string(array, text) {
+        if (!text)
+            continue;
+        if (text_equals(text, "end"))
+            break;
+        json_add_string(seen, text);
+    }
+    assert_json(json_ref(seen), "[\"a\",\"7\"]");
+    json_each(NULL, element)
+        ck_abort_msg("NULL has the element %s", json_object_get_string(element));
+    json_each(json_at(array, 0), element)
+        ck_abort_msg("a string has the element %s", json_object_get_string(element));
+}
+END_TEST
+
+START_TEST(a_loop_evaluates_its_array_once_and_sees_it_grow)
+{
+    json_object *array = json_tokener_parse("[1,2]"), *once = array;
+    json_each_while(STEAL(once), element, json_count(array) < 5)
+        json_add(array, json_ref(element));
+    assert_json(array, "[1,2,1,2,1]");
+}
+END_TEST
+
 int main(void)
 {
     TCase *tests = tcase_create("json_list");
@@ -128,5 +155,7 @@ int main(void)
     tcase_add_test(tests, a_long_list_is_cut);
     tcase_add_test(tests, texts_are_visited_with_their_paths);
     tcase_add_test(tests, a_map_keeps_the_shape_or_fails_as_a_whole);
+    tcase_add_test(tests, a_loop_takes_nulls_and_obeys_continue_and_break);
+    tcase_add_test(tests, a_loop_evaluates_its_array_once_and_sees_it_grow);
     return run_tests(tests);
 }
