@@ -8,6 +8,7 @@
 #include <sys/resource.h>
 
 #include "common/base/buffer.h"
+#include "common/base/hex.h"
 #include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
