@@ -1,8 +1,8 @@
 /* enter.c - the slot `enter`: memories-node runs a program beside a node's services, or restarts one of them */
+#include "plugins/providers/local/node/enter.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/local.h"
-#include "plugins/providers/local/node/enter.h"
 #include "plugins/providers/local/program.h"
 #include "sdk/kit/machine/enter.h"
 #include "sdk/kit/plugin.h"
