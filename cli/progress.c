@@ -220,8 +220,7 @@ static void put_line(struct progress *progress, const char *line, uint64_t gist,
     if (gist)
         progress->told[progress->told_count++ % PROGRESS_TOLD_MAX] = gist;
     progress->last_line_ms = now;
-    free(progress->held);
-    progress->held = NULL;
+    free(STEAL(progress->held));
 }
 
 /* ---- The thread ---- */
@@ -230,7 +229,7 @@ static void put_line(struct progress *progress, const char *line, uint64_t gist,
 static void *thread_main(void *user_data)
 {
     struct progress *progress = user_data;
-    pthread_mutex_lock(&progress->lock);
+    LOCK_SCOPE(&progress->lock);
     for (; !progress->stop; progress->spin++) {
         if (progress->live)
             paint(progress, interrupt_news(progress), true);
@@ -241,7 +240,6 @@ static void *thread_main(void *user_data)
     }
     if (progress->live)
         paint(progress, interrupt_news(progress), false);
-    pthread_mutex_unlock(&progress->lock);
     return NULL;
 }
 
@@ -279,8 +277,7 @@ static void print_failures(struct progress *progress, const memories_error *erro
         free(progress->failures[i].line);
         free(progress->failures[i].text);
     }
-    free(progress->failures);
-    progress->failures = NULL;
+    free(STEAL(progress->failures));
     progress->failure_count = 0;
 }
 
@@ -546,8 +543,7 @@ void progress_event(const struct memories_event *event, void *user_data)
 {
     struct progress *progress = user_data;
     interrupt_repeat();
-    pthread_mutex_lock(&progress->lock);
+    LOCK_SCOPE(&progress->lock);
     note(progress, event);
     show(progress, event);
-    pthread_mutex_unlock(&progress->lock);
 }

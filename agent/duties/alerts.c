@@ -18,8 +18,7 @@ static const struct condition unwatched = { KEY_PREFIX "unwatched", 10 * MINUTE_
 /* "alerts/cpu/80/300", for a rule of the configuration and for an alert that it has raised. */
 static char *key_of(json_object *alert)
 {
-    return text_format(KEY_PREFIX "%s/%.10g/%lld", json_get_string(alert, "type"),
-                       json_object_get_double(json_get(alert, "threshold")),
+    return text_format(KEY_PREFIX "%s/%.10g/%lld", json_get_string(alert, "type"), json_get_double(alert, "threshold"),
                        (long long)json_get_int(alert, "duration_s", 0));
 }
 
@@ -27,8 +26,7 @@ static char *key_of(json_object *alert)
 static json_object *group_by_key(json_object *alerts)
 {
     AUTO_JSON json_object *groups = json_object_new_object();
-    for (size_t i = 0; i < json_count(alerts); i++) {
-        json_object *alert = json_object_array_get_idx(alerts, i);
+    json_each(alerts, alert) {
         AUTO_FREE char *key = key_of(alert);
         if (!key || json_add(json_ensure_array(groups, key), json_ref(alert)))
             return NULL;
@@ -50,8 +48,8 @@ static void tell(struct visit *visit, const char *key, json_object *rules, json_
     size_t others = json_count(raised) / json_count(rules);
     others -= others > 0;
     struct subject subject = visit_subject(visit);
-    for (size_t i = 0; i < json_count(rules); i++) {
-        subject.addresses = json_get_array(json_object_array_get_idx(rules, i), "notify");
+    json_each(rules, rule) {
+        subject.addresses = json_get_array(rule, "notify");
         if (others)
             incident_begin(subject, key, "%s; so it was on %zu more node%s", message, others, others > 1 ? "s" : "");
         else
@@ -97,11 +95,9 @@ static json_object *ask_metrics(struct visit *visit)
 static void forget_others(struct visit *visit, json_object *wanted, const char *ending)
 {
     incidents_dismiss(visit_subject(visit), KEY_PREFIX, wanted, ending);
-    json_object_object_foreach(visit->state, key, unused) {
-        (void)unused;
+    json_each_member(visit->state, key, unused)
         if (!json_get(wanted, key))
             json_object_object_del(visit->state, key);
-    }
 }
 
 void alerts_run(struct visit *visit)
@@ -118,7 +114,7 @@ void alerts_run(struct visit *visit)
     AUTO_JSON json_object *report = needs_metrics ? ask_metrics(visit) : json_ref(visit->status);
     AUTO_JSON json_object *raised = report ? group_by_key(json_get_array(report, "alerts")) : NULL;
     AUTO_JSON json_object *in_status = group_by_key(json_get_array(visit->status, "alerts"));
-    json_object_object_foreach(wanted, key, rules) {
+    json_each_member(wanted, key, rules) {
         json_object *source = json_find(rules, "type", "space") ? in_status : raised;
         if (source)
             judge(visit, key, rules, json_get(source, key));

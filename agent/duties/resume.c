@@ -8,8 +8,6 @@
  *     "is_foreign"    a person has begun the work; that stays so when the agent goes on with it
  *     "failure"       why the work has failed, and "is_retryable"
  */
-#include <string.h>
-
 #include "agent/duties/duties.h"
 #include "agent/duties/resume_rules.h"
 #include "agent/visit/act.h"
@@ -53,9 +51,9 @@ static bool note_failure(struct visit *visit)
     AUTO_JSON json_object *events =
         document_take(memories_audit_last(visit->context, visit->id, EVENTS_SEARCHED, NULL));
     json_object *error = NULL;
-    for (size_t i = 0; i < json_count(events); i++)
-        if (json_says(json_object_array_get_idx(events, i), "event", "failed"))
-            error = json_get(json_object_array_get_idx(events, i), "detail");
+    json_each(events, event)
+        if (json_says(event, "event", "failed"))
+            error = json_get(event, "detail");
     const char *message = json_get_string(error, "message"), *cause = json_get_string(error, "cause");
     AUTO_FREE char *text =
         text_format("%s%s%s", message ? message : "its events tell why", cause ? ": " : "", cause ? cause : "");

@@ -31,8 +31,8 @@ static void drop_beginning(json_object *outbox, size_t begun, size_t over)
 {
     json_object *untold = json_get_array(json_object_array_get_idx(outbox, begun), "routes");
     json_object *end = json_object_array_get_idx(outbox, over);
-    for (size_t i = 0; i < json_count(untold); i++)
-        remove_route(end, json_string_at(untold, i));
+    json_each_string(untold, route)
+        remove_route(end, route);
     drop(outbox, begun);
     if (!json_count(json_get_array(end, "routes")))
         drop(outbox, over - 1);
@@ -65,13 +65,10 @@ void outbox_add(json_object *outbox, json_object *notice)
 json_object *outbox_heads(json_object *outbox)
 {
     AUTO_JSON json_object *heads = json_object_new_object();
-    for (size_t i = 0; i < json_count(outbox); i++) {
-        json_object *notice = json_object_array_get_idx(outbox, i), *routes = json_get_array(notice, "routes");
-        for (size_t k = 0; k < json_count(routes); k++) {
-            const char *route = json_string_at(routes, k);
+    json_each(outbox, notice) {
+        json_each_string(json_get_array(notice, "routes"), route)
             if (!json_get(heads, route) && json_set(heads, route, json_ref(notice)))
                 return NULL;
-        }
     }
     return STEAL(heads);
 }

@@ -55,16 +55,12 @@ bool routes_learn(struct routes *routes, struct subject subject)
 
 void routes_forget_deleted(struct routes *routes, json_object *existing, json_object *used)
 {
-    json_object_object_foreach(used, route, unused) {
-        (void)unused;
+    json_each_member(used, route, unused) {
         const char *id = text_after(route, WEBHOOK_PREFIX);
         if (id && !json_get(existing, id))
             json_set_bool(entry_of(routes, id), "is_deleted", true);
     }
-    if (!routes->deployments)
-        return;
-    json_object_object_foreach(routes->deployments, id, entry) {
-        (void)entry;
+    json_each_member(routes->deployments, id, entry) {
         if (json_get(existing, id))
             continue;
         AUTO_FREE char *own = text_format(WEBHOOK_PREFIX "%s", id);
@@ -89,12 +85,10 @@ static bool reaches(const struct routes *routes, json_object *array, const char 
 {
     const char *url, *other_url;
     routes_find_url(routes, route, &url);
-    for (size_t i = 0; i < json_count(array); i++) {
-        const char *other = json_string_at(array, i);
+    json_each_string(array, other)
         if (strcmp(other, route) == 0 ||
             (url && (!routes_find_url(routes, other, &other_url) || (other_url && strcmp(url, other_url) == 0))))
             return true;
-    }
     return false;
 }
 
@@ -107,8 +101,8 @@ static void add(const struct routes *routes, json_object *array, const char *pre
 
 static void add_addresses(const struct routes *routes, json_object *array, json_object *addresses)
 {
-    for (size_t i = 0; i < json_count(addresses); i++)
-        add(routes, array, MAIL_PREFIX, json_string_at(addresses, i));
+    json_each_string(addresses, address)
+        add(routes, array, MAIL_PREFIX, address);
 }
 
 static void add_deployment(const struct routes *routes, json_object *array, const char *id)
@@ -130,9 +124,8 @@ void routes_add(const struct routes *routes, struct subject subject, json_object
         add(routes, array, ROUTE_EVENTS, "");
         add_deployment(routes, array, json_get_string(subject.record, "id"));
     } else if (routes->deployments) {
-        json_object_object_foreach(routes->deployments, id, entry) {
+        json_each_member(routes->deployments, id, entry)
             if (!json_get_bool(entry, "is_deleted", false))
                 add_deployment(routes, array, id);
-        }
     }
 }

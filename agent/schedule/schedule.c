@@ -106,12 +106,10 @@ static bool use_records(struct schedule *schedule, json_object *by_id)
     struct deployment **link = &schedule->deployments;
     for (; *link; link = &(*link)->next) {
         call_off_outdated(*link, json_get(by_id, (*link)->id));
-        json_object_put((*link)->record);
-        (*link)->record = json_ref(json_get(by_id, (*link)->id));
+        json_replace(&(*link)->record, json_ref(json_get(by_id, (*link)->id)));
         json_object_object_del(by_id, (*link)->id);
     }
-    json_object_object_foreach(by_id, id, record) {
-        (void)id;
+    json_each_member(by_id, id, record) {
         if (!(*link = deployment_new(record)))
             return false;
         link = &(*link)->next;
@@ -123,11 +121,9 @@ static bool use_records(struct schedule *schedule, json_object *by_id)
 static void remove_orphans(const struct settings *settings, json_object *by_id)
 {
     AUTO_JSON json_object *ids = saved_ids(settings);
-    for (size_t i = 0; i < json_count(ids); i++) {
-        const char *id = json_string_at(ids, i);
+    json_each_string(ids, id)
         if (!json_get(by_id, id))
             saved_remove(settings, id);
-    }
 }
 
 /* Returns whether there were any. */

@@ -43,7 +43,7 @@ static struct kept *find(const char *key)
 static struct kept *take_or_reserve(const char *key, struct buffer *answer)
 {
     struct kept *kept;
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     while ((kept = find(key))->until_ms == PENDING)
         pthread_cond_wait(&answered, &lock);
     bool is_known = kept->key && !strcmp(kept->key, key) && clock_monotonic_ms() < kept->until_ms;
@@ -53,20 +53,18 @@ static struct kept *take_or_reserve(const char *key, struct buffer *answer)
         forget(kept);
         *kept = (struct kept){ .key = strdup(key), .until_ms = PENDING };
     }
-    pthread_mutex_unlock(&lock);
     return is_known ? NULL : kept;
 }
 
 /* text: NULL if there is nothing to keep. */
 static void settle(struct kept *kept, const char *text, int64_t keep_ms)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     kept->text = text ? strdup(text) : NULL;
     kept->until_ms = clock_monotonic_ms() + keep_ms;
     if (!kept->text)
         forget(kept);
     pthread_cond_broadcast(&answered);
-    pthread_mutex_unlock(&lock);
 }
 
 int answers_get(const char *key, int64_t keep_ms, answer_fn *ask, void *question, struct buffer *answer,
@@ -82,11 +80,10 @@ int answers_get(const char *key, int64_t keep_ms, answer_fn *ask, void *question
 
 static void forget_before(int64_t ms)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     for (struct kept *kept = all; kept < all + ANSWERS_MAX; kept++)
         if (kept->until_ms < ms)
             forget(kept);
-    pthread_mutex_unlock(&lock);
 }
 
 void answers_expire(void)

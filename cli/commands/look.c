@@ -99,8 +99,8 @@ static int print_audit(const struct program *program, json_object *audit)
 {
     static const char *const headings[] = { "AT", "EVENT", "ACTOR", "DETAIL", NULL };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_object_array_length(audit); i++) {
-        json_object *entry = json_at(audit, i), *detail = json_get(entry, "detail");
+    json_each(audit, entry) {
+        json_object *detail = json_get(entry, "detail");
         table_add(table, json_get_string(entry, "at"));
         table_add(table, json_get_string(entry, "event"));
         table_add(table, json_get_string(entry, "actor"));
@@ -153,9 +153,8 @@ static int print_details(const struct program *program, const memories_deploymen
     if (json_get_string(json_object_object_get(json, "holder"), "reason"))
         print_holder(json);
     print_field("Rolled Back", json_get_string(json, "rolled_back"));
-    json_object *gateways = json_get_array(json, "gateway_addresses");
-    for (size_t i = 0; i < json_count(gateways); i++)
-        print_field("Gateway", json_string_at(gateways, i));
+    json_each_string(json_get_array(json, "gateway_addresses"), gateway)
+        print_field("Gateway", gateway);
     print_dns_records(json);
     print_field("Access", json_get_string(json, "access"));
     printf("Resources: %zu resource%s\n", count, count == 1 ? "" : "s");
@@ -255,8 +254,8 @@ static int print_members(const struct program *program, json_object *members)
     static const char *const headings[] = { "MEMBER", "ROLE", "HEALTHY", "ADDRESS", "MESSAGE", NULL };
     static const int droppable[] = { 3, -1 };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_object_array_length(members); i++) {
-        json_object *member = json_at(members, i), *healthy = json_get(member, "healthy");
+    json_each(members, member) {
+        json_object *healthy = json_get(member, "healthy");
         table_add(table, json_get_string(member, "name"));
         table_add(table, json_get_string(member, "role"));
         table_add(table, !healthy ? NULL : json_object_get_boolean(healthy) ? "yes" : "no");
@@ -273,19 +272,16 @@ static void print_balancer(json_object *balancer)
 {
     json_object *ports = json_get_array(balancer, "ports");
     print_field("Load Balancer", json_get_string(balancer, "address"));
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *endpoints = json_get_array(json_at(ports, i), "endpoints");
-        for (size_t k = 0; k < json_count(endpoints); k++)
-            print_field("Endpoint", json_string_at(endpoints, k));
-    }
+    json_each(ports, port)
+        json_each_string(json_get_array(port, "endpoints"), endpoint)
+            print_field("Endpoint", endpoint);
 }
 
 static int print_gateways(const struct program *program, json_object *members)
 {
     static const char *const headings[] = { "BALANCED NODE", "HEALTH", "GATEWAY", "MESSAGE", NULL };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_object_array_length(members); i++) {
-        json_object *member = json_object_array_get_idx(members, i);
+    json_each(members, member) {
         const char *message = json_get_string(member, "message");
         table_add(table, json_get_string(member, "node"));
         table_add(table, json_get_string(member, "health"));
@@ -306,9 +302,9 @@ static int print_rows(const struct program *program, json_object *rows, const ch
 {
     const int droppable[] = { columns[0][3] ? 3 : -1, -1 };
     struct table *table = table_new(columns[0]);
-    for (size_t i = 0; i < json_count(rows); i++)
+    json_each(rows, row)
         for (const char *const *key = columns[1]; *key; key++)
-            table_add(table, json_get_string(json_at(rows, i), *key));
+            table_add(table, json_get_string(row, *key));
     table_may_drop(table, droppable);
     putchar('\n');
     return print_table(program, table, 1);
@@ -319,8 +315,8 @@ static int print_jobs(const struct program *program, json_object *jobs)
     static const char *const headings[] = { "JOB", "STATE", "LAST RESULT", "LAST START", "NEXT START", NULL };
     static const int droppable[] = { 3, -1 };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_count(jobs); i++) {
-        json_object *job = json_at(jobs, i), *last = json_get(job, "last");
+    json_each(jobs, job) {
+        json_object *last = json_get(job, "last");
         const char *since = json_get_string(job, "running_since");
         table_add(table, json_get_string(job, "name"));
         table_add(table, json_get_string(job, "state"));
@@ -344,8 +340,8 @@ static void print_known(json_object *json, const char *label, const char *key, u
 static void print_warnings(json_object *status)
 {
     json_object *certificates = json_get(status, "certificates"), *warnings = json_get_array(status, "warnings");
-    for (size_t i = 0; warnings && i < json_object_array_length(warnings); i++)
-        print_field("Warning", json_object_get_string(json_object_array_get_idx(warnings, i)));
+    json_each_string(warnings, warning)
+        print_field("Warning", warning);
     const char *warning = json_get_string(certificates, "warning"), *message = json_get_string(status, "message");
     if (warning && (!message || strcmp(message, warning)))
         print_field("Warning", warning);
@@ -366,8 +362,7 @@ static void print_last_time(const char *what, const char *subject, json_object *
 /* Prints what is known of programs or services that keep failing: their last start or failure, and their last lines. */
 static void print_troubles(json_object *entries)
 {
-    for (size_t i = 0; entries && i < json_object_array_length(entries); i++) {
-        json_object *entry = json_object_array_get_idx(entries, i);
+    json_each(entries, entry) {
         const char *lines = json_get_string(entry, "last_lines"), *node = json_get_string(entry, "node");
         /* "web on node1", or without the node for a service of a swarm */
         AUTO_FREE char *subject =

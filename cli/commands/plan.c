@@ -17,9 +17,7 @@
 /* Prints the notes of a document to standard error. */
 static void print_notes(json_object *document)
 {
-    json_object *notes = json_get_array(document, "notes");
-    for (size_t i = 0; notes && i < json_object_array_length(notes); i++) {
-        json_object *note = json_object_array_get_idx(notes, i);
+    json_each(json_get_array(document, "notes"), note) {
         const char *where = json_get_string(note, "where"), *text = json_get_string(note, "text");
         const char *location = json_get_string(note, "location");
         bool is_warning = json_object_get_boolean(json_object_object_get(note, "warning"));
@@ -64,8 +62,7 @@ static size_t parent_of(json_object *operation, json_object *places)
 {
     json_object *depends = json_get_array(operation, "depends_on"), *place;
     size_t parent = NONE;
-    for (size_t i = 0; depends && i < json_object_array_length(depends); i++) {
-        const char *key = json_object_get_string(json_object_array_get_idx(depends, i));
+    json_each_string(depends, key) {
         if (!key || !json_object_object_get_ex(places, key, &place))
             continue;
         size_t index = (size_t)json_object_get_int64(place);
@@ -80,7 +77,7 @@ static bool tree_build(struct tree *tree, json_object *operations)
     tree->count = json_object_array_length(operations);
     tree->nodes = calloc(tree->count + 1, sizeof *tree->nodes);
     tree->first_root = tree->last_root = NONE;
-    json_object *places = json_object_new_object();
+    AUTO_JSON json_object *places = json_object_new_object();
     for (size_t i = 0; tree->nodes && places && i < tree->count; i++) {
         json_object *operation = json_object_array_get_idx(operations, i);
         struct node *node = &tree->nodes[i];
@@ -95,9 +92,7 @@ static bool tree_build(struct tree *tree, json_object *operations)
         if (node->key)
             json_object_object_add(places, node->key, json_object_new_int64((int64_t)i));
     }
-    bool built = tree->nodes && places;
-    json_object_put(places);
-    return built;
+    return tree->nodes && places;
 }
 
 struct branches {
@@ -119,8 +114,7 @@ static void print_files(json_object *change)
     int64_t more = -(int64_t)json_object_array_length(first);
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
         more += json_object_get_int64(json_object_object_get(files, kinds[i]));
-    for (size_t i = 0; i < json_object_array_length(first); i++) {
-        json_object *file = json_object_array_get_idx(first, i);
+    json_each(first, file) {
         printf("   %-7s ", json_get_string(file, "change"));
         text_put(stdout, json_get_string(file, "path"));
         putchar('\n');
@@ -132,16 +126,16 @@ static void print_files(json_object *change)
 /* Prints the old and the new value of each changed input, unless another line of the plan has them. */
 static void print_changes(json_object *changes, const char *indent, const char *more)
 {
-    for (size_t i = 0; changes && i < json_object_array_length(changes); i++) {
-        if (is_true(json_object_array_get_idx(changes, i), "repeated"))
+    json_each(changes, change) {
+        if (is_true(change, "repeated"))
             continue;
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, text_columns(indent) + text_columns(more) + 2);
         fprintf(out, "%s%s", indent, more);
-        text_put(out, json_get_string(json_object_array_get_idx(changes, i), "text"));
+        text_put(out, json_get_string(change, "text"));
         fputc('\n', out);
         wrap_end(&wrap);
-        print_files(json_object_array_get_idx(changes, i));
+        print_files(change);
     }
 }
 
@@ -175,9 +169,7 @@ static void print_names(FILE *out, json_object *names, const char *before, const
 /* "change service web: image, env.LEVEL; its tasks are replaced" */
 static void print_services(json_object *plan)
 {
-    json_object *services = json_get_array(plan, "services");
-    for (size_t i = 0; services && i < json_object_array_length(services); i++) {
-        json_object *service = json_object_array_get_idx(services, i);
+    json_each(json_get_array(plan, "services"), service) {
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
         fprintf(out, "%s service ", json_get_string(service, "change"));
@@ -206,8 +198,7 @@ static void print_restarts(FILE *out, json_object *plan)
 /* Prints which data are lost. It says so in words too, because not everybody sees red. */
 static void print_losses(FILE *out, json_object *losses, const char *what)
 {
-    for (size_t i = 0; losses && i < json_object_array_length(losses); i++) {
-        json_object *loss = json_object_array_get_idx(losses, i);
+    json_each(losses, loss) {
         fprintf(out, "%s%s%s: ", screen_colour(stdout, COLOUR_RED), what, screen_colour(stdout, COLOUR_NONE));
         text_put(out, json_get_string(loss, "node"));
         print_names(out, json_get_array(loss, "paths"), " (", ")");
@@ -293,10 +284,10 @@ static int print_calls(struct program *program, json_object *plan)
     if (program_has(program, OPTION_JSON))
         return print_json_object(program, estimate);
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_count(calls); i++) {
-        const char *count = json_object_get_string(json_get(json_at(calls, i), "count"));
-        table_add(table, json_get_string(json_at(calls, i), "step"));
-        table_add(table, json_get_string(json_at(calls, i), "action"));
+    json_each(calls, call) {
+        const char *count = json_object_get_string(json_get(call, "count"));
+        table_add(table, json_get_string(call, "step"));
+        table_add(table, json_get_string(call, "action"));
         table_add(table, count ? count : "-");
     }
     if (table_print(table, -1))

@@ -1,6 +1,5 @@
 /* plugins.c - the commands plugins and version */
 #include <stdio.h>
-#include <string.h>
 
 #include "cli/command.h"
 #include "cli/report.h"
@@ -12,8 +11,8 @@
 /* Prints why plugins were refused. These texts are too long for a column of the table. */
 static void print_refusals(json_object *plugins)
 {
-    for (size_t i = 0; i < json_object_array_length(plugins); i++) {
-        json_object *plugin = json_at(plugins, i), *error = json_get(plugin, "error");
+    json_each(plugins, plugin) {
+        json_object *error = json_get(plugin, "error");
         const char *path = json_get_string(plugin, "path");
         if (!error)
             continue;
@@ -36,9 +35,9 @@ static int print_plugins(struct program *program, json_object *plugins)
         return EXIT_OK;
     }
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_count(plugins); i++)
+    json_each(plugins, plugin)
         for (const char *const *key = keys; *key; key++)
-            table_add(table, json_get_string(json_at(plugins, i), *key));
+            table_add(table, json_get_string(plugin, *key));
     table_may_fold(table);
     int code = print_table(program, table, 4);
     print_refusals(plugins);

@@ -44,12 +44,11 @@ static char *describe(json_object *release)
 
 static void add_row(struct table *table, json_object *release, const char *label)
 {
-    char *what = describe(release);
+    AUTO_FREE char *what = describe(release);
     table_add(table, label);
     table_add(table, json_get_string(release, "at"));
     table_add(table, json_get_string(release, "actor"));
     table_add(table, what);
-    free(what);
 }
 
 static int print_releases(struct program *program, json_object *answer)
@@ -57,8 +56,7 @@ static int print_releases(struct program *program, json_object *answer)
     static const char *const headings[] = { "RELEASE", "AT", "ACTOR", "WHAT", NULL };
     json_object *releases = json_get_array(answer, "releases"), *untried = json_object_object_get(answer, "untried");
     struct table *table = table_new(headings);
-    for (size_t i = 0; releases && i < json_object_array_length(releases); i++) {
-        json_object *release = json_object_array_get_idx(releases, i);
+    json_each(releases, release) {
         char label[40];
         snprintf(label, sizeof label, "%lld%s", (long long)number_of(release, "number"),
                  json_object_object_get(release, "current") ? " (current)" : "");

@@ -1,7 +1,4 @@
 /* services.c - the command services: the services that run on a deployment's nodes */
-#include <inttypes.h>
-#include <stdio.h>
-
 #include "cli/command.h"
 #include "cli/report.h"
 #include "cli/terminal/table.h"
@@ -29,8 +26,7 @@ static struct table *tabulate(json_object *services, size_t addresses_shown, siz
     static const char *const headings[] = { "NAME",      "REPLICAS", "RUNNING", "STATUS",
                                             "ADDRESSES", "NODES",    "MESSAGE", NULL };
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_object_array_get_idx(services, i);
+    json_each(services, service) {
         AUTO_JSON json_object *busy = json_name_set(json_get_array(service, "tasks"), "node");
         AUTO_JSON json_object *nodes = json_keys(busy);
         table_add(table, json_get_string(service, "name"));

@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -19,7 +18,7 @@
 static void print_cost(FILE *stream, json_object *offer)
 {
     json_object *cost = json_get(offer, "cost");
-    double per_hour = json_object_get_double(json_get(cost, "per_hour"));
+    double per_hour = json_get_double(cost, "per_hour");
     long minutes = (long)(json_object_get_int64(json_get(offer, "limit_s")) + 59) / 60;
     if (!cost)
         fputs("What that costs is not known here: look at the provider's prices first.\n", stream);
@@ -27,7 +26,7 @@ static void print_cost(FILE *stream, json_object *offer)
         fprintf(stream, "It costs %.2f %s an hour at most.\n", per_hour, json_get_string(cost, "currency"));
     else
         fputs("It costs nothing.\n", stream);
-    double total = json_object_get_double(json_get(cost, "total"));
+    double total = json_get_double(cost, "total");
     if (total > 0)
         fprintf(stream, "With a full hour for each stage, that is %.2f %s.\n", total,
                 json_get_string(cost, "currency"));
@@ -91,8 +90,8 @@ static void print_offer(json_object *offer)
     if (stages) {
         if (has_work(offer))
             fputs("Each stage of the trial makes a deployment, and removes it before the next one begins.\n", stream);
-        for (size_t i = 0; i < json_count(stages); i++)
-            print_planned_stage(stream, json_at(stages, i));
+        json_each(stages, stage)
+            print_planned_stage(stream, stage);
     } else {
         fputs("A trial makes the deployment ", stream);
         text_put(stream, json_get_string(offer, "name"));
@@ -128,12 +127,11 @@ static int confirm(struct program *program, json_object *offer)
 
 static void print_steps(json_object *found)
 {
-    json_object *steps = json_get_array(found, "steps");
-    for (size_t i = 0; i < json_count(steps); i++) {
+    json_each(json_get_array(found, "steps"), step) {
         char took[40];
-        snprintf(took, sizeof took, " (%.1f s)", (double)json_get_int(json_at(steps, i), "ms", 0) / 1000);
-        print_check(json_at(steps, i), took);
-        print_advice(stdout, json_get(json_at(steps, i), "error"));
+        snprintf(took, sizeof took, " (%.1f s)", (double)json_get_int(step, "ms", 0) / 1000);
+        print_check(step, took);
+        print_advice(stdout, json_get(step, "error"));
     }
 }
 

@@ -4,6 +4,11 @@
 
 #include <memories/kit/json.h>
 
+/* As json_get_string, with `otherwise` in place of NULL. */
+const char *json_get_string_or(json_object *object, const char *key, const char *otherwise);
+/* A member as json-c converts it to a number, also from a string; 0 if there is none. */
+double json_get_double(json_object *object, const char *key);
+
 /* json_equal for two objects, where NULL counts as an empty one. */
 bool json_same_members(json_object *a, json_object *b);
 /* Whether an element equals the value, as by json_equal. */
@@ -22,6 +27,10 @@ json_object *json_find_int(json_object *array, const char *key, int64_t number);
 int json_set_all(json_object *target, json_object *source);
 /* As json_add_all, for the elements that the array does not have yet. */
 int json_add_missing(json_object *array, json_object *elements);
+/* Releases *kept, which may be NULL, and stores `value` there. Takes `value` over. */
+void json_replace(json_object **kept, json_object *value);
+/* Sorts an array of strings by their bytes. */
+void json_sort_strings(json_object *array);
 
 /* Like json_object_object_foreach, but `object` may be NULL, and neither variable has to be used. */
 #define json_each_member(object, key, value)                   \
@@ -31,6 +40,24 @@ int json_add_missing(json_object *array, json_object *elements);
          at_##key &&                                           \
          (key = lh_entry_k(at_##key), value = lh_entry_v(at_##key), at_##key = lh_entry_next(at_##key), true);)
 struct lh_entry *json_first_entry(json_object *object);
+
+/* Loops over an array, with each element as from json_at or json_string_at in a variable of the loop. `array` is
+ * evaluated once, and may be NULL or grow meanwhile. `condition` is tested before each element. */
+#define json_each(array, element) json_each_while(array, element, true)
+#define json_each_string(array, text) json_each_string_while(array, text, true)
+#define json_each_while(array, element, condition) JSON_LOOP(array, json_object *, element, json_at, condition)
+#define json_each_string_while(array, text, condition) JSON_LOOP(array, const char *, text, json_string_at, condition)
+
+struct json_loop {
+    json_object *elements;
+    size_t next;
+};
+
+/* A `for` declares variables of one type only. The outer one runs at most once, so `break` works as usual. */
+#define JSON_LOOP(array, type, name, read, condition)                                                \
+    for (struct json_loop at_##name = { (array), 0 }; at_##name.elements; at_##name.elements = NULL) \
+        for (type name; (condition) && at_##name.next < json_count(at_##name.elements) &&            \
+                        (name = read(at_##name.elements, at_##name.next++), true);)
 
 /* ---- New references. NULL without memory. ---- */
 

@@ -91,10 +91,8 @@ void task_set_outputs(struct task *task, json_object *outputs)
 {
     if (!outputs)
         return;
-    json_object_put(task->outputs);
-    task->outputs = json_ref(outputs);
-    free(task->outputs_text);
-    task->outputs_text = NULL;
+    json_replace(&task->outputs, json_ref(outputs));
+    free(STEAL(task->outputs_text));
 }
 
 /* ---- Events ---- */
@@ -483,8 +481,7 @@ void executor_settle(struct executor *executor, struct task *task, struct operat
     }
     /* A deletion may find an object that was in doubt. From then on its outputs identify it. */
     if (task->operation->kind == OPERATION_DELETE && answer->outputs) {
-        free(task->inputs_text);
-        task->inputs_text = NULL;
+        free(STEAL(task->inputs_text));
         task->sought = NULL;
     }
     task_set_outputs(task, answer->outputs);
@@ -566,8 +563,8 @@ int executor_init(struct executor *executor, struct engine *engine, size_t count
     pthread_mutex_init(&executor->lock, NULL);
     condition_init(&executor->completion);
     int failed = !executor->tasks || !executor->outputs || !executor->inputs;
-    for (size_t i = 0; !failed && i < json_count(recorded); i++) {
-        json_object *resource = json_at(recorded, i), *outputs = json_get_object(resource, "outputs");
+    json_each_while(recorded, resource, !failed) {
+        json_object *outputs = json_get_object(resource, "outputs");
         const char *key = json_get_string(resource, "key");
         failed = json_set(executor->inputs, key, json_ref(json_get(resource, "inputs"))) ||
                  (outputs && json_set(executor->outputs, key, json_ref(outputs)));

@@ -159,17 +159,14 @@ static void compare_inputs(struct planner *planner, struct item *item)
     json_object *wanted = json_get_object(item->wanted, "inputs");
     json_object *recorded = json_get_object(item->recorded, "inputs");
     if (wanted) {
-        json_object_object_foreach(wanted, name, value) {
-            (void)value;
+        json_each_member(wanted, name, value)
             if (input_changed(planner, item, name))
                 note_change(planner, item, name);
-        }
     }
     if (recorded) {
-        json_object_object_foreach(recorded, name, value) {
+        json_each_member(recorded, name, value)
             if (value && !json_object_object_get_ex(wanted, name, NULL))
                 note_change(planner, item, name);
-        }
     }
 }
 
@@ -502,9 +499,9 @@ static int check_order(const struct plan *plan, memories_error **error)
             buffer_printf(&text, "%s%s %s", text.length ? ", " : "", operation_name(plan->operations[i].kind),
                           plan->operations[i].key);
     AUTO_FREE char *listed = buffer_take(&text);
-    error_set(error, MEMORIES_UNSUPPORTED, "these changes wait for each other: %s", listed ? listed : "");
-    error_hint(error, "make them in two steps: first without the new dependency, then with it");
-    return MEMORIES_UNSUPPORTED;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "make them in two steps: first without the new dependency, then with it",
+                           "these changes wait for each other: %s", listed ? listed : "");
 }
 
 /* ---- All of it ---- */
@@ -541,10 +538,10 @@ static int collect_items(struct planner *planner)
     if (!planner->items || !planner->index || !planner->plan->kept || !planner->plan->operations)
         return error_no_memory(planner->error);
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(desired); i++)
-        failed = add_item(planner, json_object_array_get_idx(desired, i), true);
-    for (size_t i = 0; !failed && i < json_count(recorded); i++)
-        failed = add_item(planner, json_object_array_get_idx(recorded, i), false);
+    json_each_while(desired, resource, !failed)
+        failed = add_item(planner, resource, true);
+    json_each_while(recorded, resource, !failed)
+        failed = add_item(planner, resource, false);
     return failed;
 }
 

@@ -9,12 +9,9 @@
 #include <sys/socket.h>
 
 #include "common/base/entries.h"
-#include "core/base/cleanup.h"
 
 static curl_socket_t open_socket(void *user_data, curlsocktype purpose, struct curl_sockaddr *address)
 {
-    (void)user_data;
-    (void)purpose;
     return socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 

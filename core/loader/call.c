@@ -11,7 +11,6 @@
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "core/http/observer.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
@@ -136,9 +135,8 @@ void call_defect(struct memories_call *call, const char *format, ...)
     va_start(arguments, format);
     memories_error *error = defect_error(call, format, arguments);
     va_end(arguments);
-    pthread_mutex_lock(&call->lock);
+    LOCK_SCOPE(&call->lock);
     error_move(&call->defect, error);
-    pthread_mutex_unlock(&call->lock);
 }
 
 static bool is_stopping(const struct call_environment *environment)
@@ -277,12 +275,6 @@ int call_instance_report(const struct plugin *plugin, const struct call_environm
     return run_with_request(plugin, environment, &invocation, request, result, error);
 }
 
-static bool may_pass(const memories_error *error)
-{
-    int code = memories_error_code(error);
-    return code == MEMORIES_THROTTLED || code == MEMORIES_TRANSIENT || code == MEMORIES_TIMEOUT;
-}
-
 /* Says that a service asks for fewer requests: the pause may take minutes, and people should know why. */
 static void tell_slowed(const struct plugin *plugin, const struct call_environment *environment,
                         const memories_error *problem)
@@ -303,7 +295,7 @@ int call_instance_question(const struct plugin *plugin, const struct call_enviro
         int failed =
             call_instance_document(plugin, environment, slot_name, slot, instance, request, result, &problem);
         int code = memories_error_code(problem);
-        if (!failed || attempt >= backoff_tries(code) || !may_pass(problem) || is_stopping(environment))
+        if (!failed || attempt >= backoff_tries(code) || !backoff_may_help(code) || is_stopping(environment))
             return failed ? error_move(error, STEAL(problem)) : 0;
         uint32_t pause_ms = backoff_ms(attempt, code, problem->retry_after_ms, arc4random());
         if (environment->deadline_ms && clock_monotonic_ms() + pause_ms > environment->deadline_ms)

@@ -10,7 +10,6 @@
  *   - closing a module crashes threads that still use one of its keys: so modules stay as long as the process.
  */
 #include <dlfcn.h>
-#include <errno.h>
 #include <ltdl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -463,12 +462,10 @@ const struct plugin *loader_open_builtin(const struct builtin_plugin *builtin, e
 static int check_not_loaded(const char *name, memories_error **error)
 {
     for (const struct module *module = modules; module; module = module->next)
-        if (module->decorated && (!name || is_called(&module->plugin, name))) {
-            error_set(error, MEMORIES_CONFLICT, "%s %s is in use already", plugin_kind_name(module->plugin.kind),
-                      module->plugin.name);
-            error_hint(error, "ask for it before the first call that needs the plugin");
-            return MEMORIES_CONFLICT;
-        }
+        if (module->decorated && (!name || is_called(&module->plugin, name)))
+            return error_with_hint(error, MEMORIES_CONFLICT, "ask for it before the first call that needs the plugin",
+                                   "%s %s is in use already", plugin_kind_name(module->plugin.kind),
+                                   module->plugin.name);
     return 0;
 }
 
@@ -490,10 +487,9 @@ static int append_decoration(const char *name, decorator_maker *make, void *data
 
 int loader_decorate(const char *name, decorator_maker *make, void *data, memories_error **error)
 {
-    pthread_mutex_lock(&loader_lock);
+    LOCK_SCOPE(&loader_lock);
     int failed = check_not_loaded(name, error);
     if (!failed)
         failed = append_decoration(name, make, data, error);
-    pthread_mutex_unlock(&loader_lock);
     return failed;
 }

@@ -23,8 +23,8 @@ static void hide_texts(json_object *value)
     if (json_object_is_type(value, json_type_string)) {
         json_object_set_string(value, HIDDEN);
     } else if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; i < json_count(value); i++)
-            hide_texts(json_object_array_get_idx(value, i));
+        json_each(value, element)
+            hide_texts(element);
     } else if (json_object_is_type(value, json_type_object)) {
         json_each_member(value, name, member) {
             if (!json_object_is_type(member, json_type_string) || !is_harmless_member(name))
@@ -49,8 +49,8 @@ static void clean_config(const struct store *store, json_object *config)
 static void clean_causes(json_object *value)
 {
     if (json_object_is_type(value, json_type_array)) {
-        for (size_t i = 0; i < json_count(value); i++)
-            clean_causes(json_object_array_get_idx(value, i));
+        json_each(value, element)
+            clean_causes(element);
     } else if (json_object_is_type(value, json_type_object)) {
         const char *message = json_get_string(value, "message");
         if (message && strstr(message, FAILED_COMMAND))
@@ -67,7 +67,6 @@ static void clean_detail(sqlite3_context *context, int count, sqlite3_value **va
     const char *event = (const char *)sqlite3_value_text(values[0]),
                *text = (const char *)sqlite3_value_text(values[1]);
     AUTO_JSON json_object *detail = text ? json_parse(text, "an entry of the audit trail", NULL) : NULL;
-    (void)count;
     if (!detail || !event)
         return;
     if (!strcmp(event, "deploy") || !strcmp(event, "update"))
@@ -85,7 +84,6 @@ static void clean_detail(sqlite3_context *context, int count, sqlite3_value **va
 static void clean_error(sqlite3_context *context, int count, sqlite3_value **values)
 {
     const char *text = (const char *)sqlite3_value_text(values[0]);
-    (void)count;
     if (text && strstr(text, FAILED_COMMAND))
         sqlite3_result_text(context, FAILED_COMMAND, -1, SQLITE_STATIC);
     else
@@ -106,7 +104,6 @@ static void plain_secrets(sqlite3_context *context, int count, sqlite3_value **v
     AUTO_JSON json_object *secrets = json_object_new_object();
     AUTO_FREE char *found =
         secrets && !json_each_text(config, NULL, add_plain_secret, secrets) ? json_text(secrets) : NULL;
-    (void)count;
     if (found)
         sqlite3_result_text(context, found, -1, SQLITE_TRANSIENT);
     else

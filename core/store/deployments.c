@@ -90,9 +90,8 @@ static int refuse_two_meanings(struct store *store, json_object *record, memorie
         return database_error(store, "look for deployments of this name", error);
     if (!sqlite3_column_int(statement, 0))
         return error_set(error, MEMORIES_CONFLICT, "the id %s is the name of another deployment", id);
-    error_set(error, MEMORIES_CONFLICT, "the name %s is the id of another deployment", name);
-    error_hint(error, "choose another --name");
-    return MEMORIES_CONFLICT;
+    return error_with_hint(error, MEMORIES_CONFLICT, "choose another --name",
+                           "the name %s is the id of another deployment", name);
 }
 
 int deployment_insert(struct store *store, json_object *record, memories_error **error)
@@ -250,11 +249,10 @@ json_object *store_deployment_list(struct store *store, bool brief, memories_err
     AUTO_FREE char *sql = select_sql(brief, "ORDER BY created_at_ms, id");
     if (!sql)
         return error_null(error);
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     sqlite3_stmt *statement = database_prepare(store, sql, error);
     json_object *list = statement ? rows(store, statement, brief, error) : NULL;
     sqlite3_finalize(statement);
-    pthread_mutex_unlock(&store->lock);
     return list;
 }
 
@@ -284,7 +282,7 @@ static int update_column(struct store *store, const char *id, const struct colum
 static int update(struct store *store, const char *id, int64_t fence, json_object *changes, memories_error **error)
 {
     int failed = lease_check(store, id, fence, error);
-    json_object_object_foreach(changes, name, value) {
+    json_each_member(changes, name, value) {
         const struct column *column = find_column(name);
         if (!failed)
             failed = column ? update_column(store, id, column, value, error)

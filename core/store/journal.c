@@ -66,7 +66,7 @@ static json_object *collect(struct store *store, sqlite3_stmt *statement, json_o
 static json_object *list_limited(struct store *store, const char *sql, const char *deployment, int64_t limit,
                                  json_object *(*read_row)(sqlite3_stmt *), memories_error **error)
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
     json_object *list = NULL;
     if (statement) {
@@ -76,7 +76,6 @@ static json_object *list_limited(struct store *store, const char *sql, const cha
         list = collect(store, statement, read_row, error);
     }
     sqlite3_reset(statement);
-    pthread_mutex_unlock(&store->lock);
     return list;
 }
 
@@ -196,8 +195,7 @@ json_object *store_audit_after(struct store *store, const char *deployment, int6
                                       "SELECT at_ms, event, actor, detail, sequence FROM audit"
                                       " WHERE deployment = ?1 AND sequence > ?2 ORDER BY sequence",
                                       deployment, *after, numbered_audit_row, error);
-    for (size_t i = 0; i < json_count(trail); i++) {
-        json_object *entry = json_object_array_get_idx(trail, i);
+    json_each(trail, entry) {
         *after = json_get_int(entry, "sequence", *after);
         json_object_object_del(entry, "sequence");
     }
@@ -211,11 +209,9 @@ json_object *store_generation_map(struct store *store, const char *deployment, m
                                             " WHERE deployment = ?1 AND operation = 'create' GROUP BY key",
                                             deployment, plain_row, error);
     AUTO_JSON json_object *map = rows ? json_object_new_object() : NULL;
-    for (size_t i = 0; i < json_count(rows); i++) {
-        json_object *row = json_object_array_get_idx(rows, i);
+    json_each(rows, row)
         if (json_set_int(map, json_get_string(row, "key"), json_get_int(row, "generation", 0)))
             return error_null(error);
-    }
     return STEAL(map);
 }
 
@@ -458,10 +454,10 @@ static int end_doubts(struct store *store, const char *deployment, int64_t fence
         error);
     if (!statement)
         return MEMORIES_FAILED;
-    for (size_t i = 0; !failed && i < json_count(doubts); i++) {
+    json_each_while(doubts, doubt, !failed) {
         sqlite3_bind_int64(statement, 1, store_now_ms(store));
         bind_text(statement, 2, deployment);
-        bind_text(statement, 3, json_get_string(json_object_array_get_idx(doubts, i), "token"));
+        bind_text(statement, 3, json_get_string(doubt, "token"));
         failed = statement_run(store, statement, "write the journal", error);
     }
     return failed;

@@ -21,8 +21,7 @@ struct name_set {
 static int add_known_names(struct node *node, void *user_data)
 {
     struct name_set *set = user_data;
-    json_object *properties = json_get_object(node->source, "properties");
-    json_each_member(properties, name, schema) {
+    json_each_member(json_get_object(node->source, "properties"), name, schema) {
         if (json_object_is_type(schema, json_type_boolean) && !json_object_get_boolean(schema))
             continue;
         if (!ARRAY_RESERVE(set->names, set->capacity, set->count + 1))
@@ -163,8 +162,7 @@ static void check_member(struct checker *checker, const struct node *node, json_
 
 static void check_required(struct checker *checker, const struct node *node, json_object *object)
 {
-    for (size_t i = 0; i < json_count(node->required); i++) {
-        const char *name = json_string_at(node->required, i);
+    json_each_string(node->required, name) {
         if (json_object_object_get_ex(object, name, NULL) || !checker_wants_message(checker))
             continue;
         struct buffer message = { 0 };
@@ -177,11 +175,9 @@ static void check_required(struct checker *checker, const struct node *node, jso
 static void check_dependent(struct checker *checker, const struct node *node, json_object *object)
 {
     json_each_member(node->dependent_required, key, needed) {
-        for (size_t i = 0; json_object_object_get_ex(object, key, NULL) && i < json_count(needed); i++) {
-            const char *name = json_string_at(needed, i);
+        json_each_string_while(needed, name, json_object_object_get_ex(object, key, NULL))
             if (!json_object_object_get_ex(object, name, NULL))
                 checker_report(checker, object, "the key `%s` is missing, which `%s` needs", name, key);
-        }
     }
 }
 
@@ -222,8 +218,8 @@ static uint64_t hash_value(json_object *value)
         number += 0.0; /* so that -0 becomes 0, which is equal */
         return fnv1a_64(hash, &number, sizeof number);
     case json_type_array:
-        for (size_t i = 0; i < json_object_array_length(value); i++) {
-            uint64_t item = hash_value(json_object_array_get_idx(value, i));
+        json_each(value, element) {
+            uint64_t item = hash_value(element);
             hash = fnv1a_64(hash, &item, sizeof item);
         }
         return hash;
@@ -286,8 +282,8 @@ static void check_unique(struct checker *checker, json_object *array)
 static void check_contains(struct checker *checker, const struct node *node, json_object *array)
 {
     long least = node->min_contains >= 0 ? node->min_contains : 1, found = 0;
-    for (size_t i = 0; i < json_object_array_length(array); i++)
-        found += schema_fits(checker, node->contains, json_object_array_get_idx(array, i));
+    json_each(array, element)
+        found += schema_fits(checker, node->contains, element);
     const char *what = node->contains->title ? node->contains->title : "item of the kind that is asked for";
     if (found < least)
         checker_report(checker, array, "must have at least %ld %s, found %ld", least, what, found);

@@ -50,8 +50,8 @@ static void hide(json_object *value)
         json_object_set_double(value, 0);
         break;
     case json_type_array:
-        for (size_t i = 0; i < json_count(value); i++)
-            hide(json_object_array_get_idx(value, i));
+        json_each(value, element)
+            hide(element);
         break;
     case json_type_object: {
         json_each_member(value, name, member) {
@@ -68,7 +68,7 @@ json_object *schema_redact(const struct schema *schema, json_object *value)
 {
     AUTO_JSON json_object *copy = json_copy(value);
     AUTO_JSON json_object *secrets = copy ? find(schema, copy) : NULL;
-    for (size_t i = 0; i < json_count(secrets); i++)
-        hide(json_object_array_get_idx(secrets, i));
+    json_each(secrets, secret)
+        hide(secret);
     return secrets ? STEAL(copy) : NULL;
 }

@@ -14,14 +14,9 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/bundle/bundle.h"
 
 #define CHUNK_BYTES (1u << 18)
-
-static void cleanup_digest(EVP_MD_CTX **digest)
-{
-    EVP_MD_CTX_free(*digest);
-}
-#define AUTO_DIGEST __attribute__((cleanup(cleanup_digest)))
 
 /* Like pread, but fills the buffer unless the file ends. -1: see errno. */
 static ssize_t read_at(int fd, char *bytes, size_t count, uint64_t at)
@@ -49,12 +44,10 @@ static int read_first_line(struct backup_file *file, memories_error **error)
         return error_set_errno(error, errno, "can't read %s", file->name);
     if (strncmp(line, BACKUP_MAGIC, strlen(BACKUP_MAGIC)) != 0)
         return backup_refuse(file->name, "is not a backup", error);
-    if (sscanf(line + strlen(BACKUP_MAGIC), "%9d", &format) == 1 && format > BACKUP_FORMAT_LATEST) {
-        error_set(error, MEMORIES_UNSUPPORTED, "%s has format %d; this memories knows formats up to %d", file->name,
-                  format, BACKUP_FORMAT_LATEST);
-        error_hint(error, "a newer memories wrote it: use that one");
-        return MEMORIES_UNSUPPORTED;
-    }
+    if (sscanf(line + strlen(BACKUP_MAGIC), "%9d", &format) == 1 && format > BACKUP_FORMAT_LATEST)
+        return error_with_hint(error, MEMORIES_UNSUPPORTED, "a newer memories wrote it: use that one",
+                               "%s has format %d; this memories knows formats up to %d", file->name, format,
+                               BACKUP_FORMAT_LATEST);
     if ((format != BACKUP_FORMAT_PLAIN && format != BACKUP_FORMAT_PLAIN_BUNDLES) ||
         sscanf(line, BACKUP_MAGIC "%c %20" SCNu64 " %64[0-9a-f]", &file->format, &file->data_bytes, file->digest) !=
             3 ||
@@ -157,12 +150,12 @@ static int copy(const struct backup_file *file, EVP_MD_CTX *digest, int to, cons
 int backup_file_extract(const struct backup_file *file, const char *target, memories_error **error)
 {
     char found[BACKUP_DIGEST_TEXT_BYTES] = "";
-    AUTO_DIGEST EVP_MD_CTX *digest = backup_digest_new();
+    AUTO_HASH EVP_MD_CTX *digest = bundle_hash_new();
     AUTO_FD int to = target ? open(target, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600) : -1;
     if (target && to < 0)
         return error_set_errno(error, errno, "can't write %s", target);
     int failed = digest ? copy(file, digest, to, target, error) : error_no_memory(error);
-    if (!failed && backup_digest_end(digest, found))
+    if (!failed && bundle_hash_end(digest, found))
         failed = error_no_memory(error);
     if (!failed && strcmp(found, file->digest) != 0)
         failed = backup_refuse(file->name, "is damaged: it does not match its digest", error);
@@ -173,8 +166,7 @@ int backup_file_extract(const struct backup_file *file, const char *target, memo
 
 void backup_file_close(struct backup_file *file)
 {
-    if (file->fd >= 0)
-        close(file->fd);
+    cleanup_fd(&file->fd);
     free(file->name);
     json_object_put(file->header);
     *file = (struct backup_file){ .fd = -1 };

@@ -12,7 +12,6 @@
 #include <openssl/evp.h>
 #include <stdio.h>
 
-#include "common/base/hex.h"
 #include "common/base/json.h"
 #include "common/product/own_files.h"
 #include "core/base/error.h"
@@ -42,10 +41,9 @@ static inline char backup_format(json_object *header, bool is_sealed)
 /* How many bytes lie between this header and the data. UINT64_MAX, which no file has, if the header is wrong. */
 static inline uint64_t backup_bundle_bytes(json_object *header)
 {
-    json_object *bundles = json_get(header, "bundles");
     int64_t sum = 0;
-    for (size_t i = 0; i < json_count(bundles); i++) {
-        int64_t bytes = json_get_int(json_object_array_get_idx(bundles, i), "bytes", -1);
+    json_each(json_get(header, "bundles"), bundle) {
+        int64_t bytes = json_get_int(bundle, "bytes", -1);
         if (bytes < 0 || __builtin_add_overflow(sum, bytes, &sum))
             return UINT64_MAX;
     }
@@ -58,24 +56,6 @@ static inline int backup_refuse(const char *name, const char *what, memories_err
     error_set(error, MEMORIES_INVALID, "%s %s", name, what);
     error_hint(error, "use a file that `memories backup` has written, as it was");
     return MEMORIES_INVALID;
-}
-
-static inline EVP_MD_CTX *backup_digest_new(void)
-{
-    EVP_MD_CTX *digest = EVP_MD_CTX_new();
-    if (digest && EVP_DigestInit_ex(digest, EVP_sha256(), NULL) == 1)
-        return digest;
-    EVP_MD_CTX_free(digest);
-    return NULL;
-}
-
-static inline int backup_digest_end(EVP_MD_CTX *digest, char text[BACKUP_DIGEST_TEXT_BYTES])
-{
-    unsigned char bytes[EVP_MAX_MD_SIZE];
-    if (EVP_DigestFinal_ex(digest, bytes, NULL) != 1)
-        return MEMORIES_NO_MEMORY;
-    hex_write(bytes, BACKUP_DIGEST_TEXT_BYTES / 2, text);
-    return 0;
 }
 
 #endif

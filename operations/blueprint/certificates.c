@@ -27,8 +27,8 @@ static int each_certificate(json_object *json, file_fn *found, void *user_data)
 {
     int failed = 0;
     if (json_object_is_type(json, json_type_array)) {
-        for (size_t i = 0; !failed && i < json_count(json); i++)
-            failed = each_certificate(json_object_array_get_idx(json, i), found, user_data);
+        json_each_while(json, element, !failed)
+            failed = each_certificate(element, found, user_data);
     } else if (json_object_is_type(json, json_type_object)) {
         const char *reference = json_get_string(json, "secret");
         if (reference)
@@ -116,8 +116,7 @@ int certificates_date(const struct plugin *provider, struct secrets *secrets, js
     struct dating dating = { secrets, known, secrets_revocations_number(secrets), false };
     json_object *types = json_get_object(provider->description, "resource_types");
     int failed = known ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && provider->ops.provider.update && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, !failed && provider->ops.provider.update) {
         json_object *inputs = json_get_object(resource, "inputs");
         json_object *type = json_get_object(types, json_get_string(resource, "type"));
         if (!inputs || !json_get_string(resource, "node"))
@@ -147,7 +146,6 @@ int64_t certificates_list_number(json_object *resource)
 
 static int raise_number(json_object *file, const char *reference, void *user_data)
 {
-    (void)user_data;
     bool is_list = !strcmp(reference, SECRET_REVOCATIONS);
     return is_list ? json_set_int(file, LIST_NUMBER, json_get_int(file, LIST_NUMBER, 0) + 1) : 0;
 }
@@ -159,7 +157,6 @@ int certificates_expect_revocation(json_object *resources, memories_error **erro
 
 static int mark_new_login(json_object *login, const char *reference, void *user_data)
 {
-    (void)user_data;
     return strcmp(reference, SECRET_LOGIN) ? 0 : json_set_string(login, FINGERPRINT, "of a new key");
 }
 
@@ -181,7 +178,6 @@ int certificates_tell_authority(const struct secrets *secrets, json_object *requ
 
 static int refuse_any(json_object *file, const char *reference, void *user_data)
 {
-    (void)file, (void)reference, (void)user_data;
     return MEMORIES_UNSUPPORTED;
 }
 
@@ -190,12 +186,11 @@ bool certificates_are_changeable(const struct plugin *provider, json_object *res
     json_object *types = json_get_object(provider->description, "resource_types");
     if (!provider->ops.provider.update)
         return false;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i), *inputs = json_get_object(resource, "inputs");
+    json_each(resources, resource) {
+        json_object *inputs = json_get_object(resource, "inputs");
         json_object *type = json_get_object(types, json_get_string(resource, "type"));
-        json_object *fixed = json_get_array(type, "replace_on");
-        for (size_t k = 0; k < json_count(fixed); k++)
-            if (each_certificate(json_get(inputs, json_string_at(fixed, k)), refuse_any, NULL))
+        json_each_string(json_get_array(type, "replace_on"), name)
+            if (each_certificate(json_get(inputs, name), refuse_any, NULL))
                 return false;
     }
     return true;
@@ -203,8 +198,8 @@ bool certificates_are_changeable(const struct plugin *provider, json_object *res
 
 bool certificates_are_used(json_object *resources)
 {
-    for (size_t i = 0; i < json_count(resources); i++)
-        if (each_certificate(json_get(json_object_array_get_idx(resources, i), "inputs"), refuse_any, NULL))
+    json_each(resources, resource)
+        if (each_certificate(json_get(resource, "inputs"), refuse_any, NULL))
             return true;
     return false;
 }
@@ -240,8 +235,8 @@ int64_t certificates_end_ms(const struct secrets *secrets, json_object *resource
     AUTO_JSON json_object *seen = json_object_new_object();
     struct search search = { secrets, seen, INT64_MAX };
     struct dates client;
-    for (size_t i = 0; i < json_count(resources); i++)
-        each_certificate(json_get(json_object_array_get_idx(resources, i), "inputs"), find_end, &search);
+    json_each(resources, resource)
+        each_certificate(json_get(resource, "inputs"), find_end, &search);
     bool has_any = search.end_ms != INT64_MAX;
     if (has_any && secrets_dates(secrets, "secret:client/certificate", &client) && client.until_ms < search.end_ms)
         search.end_ms = client.until_ms;

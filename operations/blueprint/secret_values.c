@@ -75,11 +75,11 @@ json_object *secret_values_settle(json_object *texts, json_object *given, json_o
     AUTO_JSON json_object *values = recorded ? json_copy(recorded) : json_object_new_object();
     AUTO_JSON json_object *used = json_object_new_object();
     int failed = values && used ? 0 : error_no_memory(error);
-    for (size_t i = 0; !failed && i < json_count(texts); i++) {
-        const char *name = secret_name(json_string_at(texts, i));
+    json_each_string_while(texts, text, !failed) {
+        const char *name = secret_name(text);
         if (name && json_set_bool(used, name, true))
             failed = error_no_memory(error);
-        for (struct secret_insert insert = { .end = json_string_at(texts, i) }; secret_next_insert(&insert);)
+        for (struct secret_insert insert = { .end = text }; secret_next_insert(&insert);)
             if (*insert.name && json_set_bool(used, insert.name, true))
                 failed = error_no_memory(error);
     }
@@ -194,8 +194,8 @@ static bool is_used(const struct place *place, json_object *value, const char *n
                 return true;
         }
     }
-    for (size_t i = 0; i < json_count(value); i++)
-        if (is_used(place, json_object_array_get_idx(value, i), name, as_file))
+    json_each(value, element)
+        if (is_used(place, element, name, as_file))
             return true;
     return false;
 }
@@ -206,9 +206,8 @@ int secret_values_check(json_object *spec, json_object *values, memories_error *
     json_each_member(values, name, value) {
         if (!secret_is_name(name) || value_at(&file, name) || !is_used(&top, spec, name, true))
             continue;
-        error_set(error, MEMORIES_INVALID, "the secret %s is UTF-16, which can't be the content of a file", name);
-        error_hint(error, "convert it with: iconv -f UTF-16 -t UTF-8");
-        return MEMORIES_INVALID;
+        return error_with_hint(error, MEMORIES_INVALID, "convert it with: iconv -f UTF-16 -t UTF-8",
+                               "the secret %s is UTF-16, which can't be the content of a file", name);
     }
     return 0;
 }

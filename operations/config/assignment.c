@@ -126,8 +126,7 @@ static int read_value(const char *text, json_object **value, bool *is_open, memo
     *is_open = failed || !is_text;
     if (!failed && !is_text)
         return 0;
-    json_object_put(*value);
-    *value = json_object_new_string(text);
+    json_replace(value, json_object_new_string(text));
     return *value ? 0 : error_no_memory(error);
 }
 
@@ -205,8 +204,8 @@ memories_config *config_on_top(const memories_config *config, json_object *recor
     json_object_put(copy->config);
     copy->config = recorded ? json_copy(recorded) : json_object_new_object();
     int failed = copy->config ? 0 : error_no_memory(error);
-    for (size_t i = 0; !failed && i < json_count(assignments); i++)
-        failed = memories_config_set(copy, json_string_at(assignments, i), error);
+    json_each_string_while(assignments, assignment, !failed)
+        failed = memories_config_set(copy, assignment, error);
     return failed ? NULL : STEAL(copy);
 }
 
@@ -243,7 +242,7 @@ static int settle_one(json_object *tree, const struct schema *schema, json_objec
 int config_settle_typed(const memories_config *config, const struct schema *schema, memories_error **error)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(config->typed); i++)
-        failed = settle_one(config->config, schema, json_object_array_get_idx(config->typed, i), error);
+    json_each_while(config->typed, assignment, !failed)
+        failed = settle_one(config->config, schema, assignment, error);
     return failed;
 }

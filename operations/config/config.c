@@ -178,10 +178,9 @@ static int take_config(memories_config *config, json_object *root, memories_erro
 
 static int take_whole_file(memories_config *config, json_object *root, memories_error **error)
 {
-    json_object_object_foreach(root, key, value) {
+    json_each_member(root, key, value)
         if (!text_is_among(key, file_keys, ARRAY_COUNT(file_keys)))
             return fail_unknown_key(config, key, value, error);
-    }
     int failed = take_string(config, root, "topology", memories_config_set_topology, error);
     if (!failed)
         failed = take_string(config, root, "provider", memories_config_set_provider, error);
@@ -255,7 +254,6 @@ static memories_config *parse(const char *text, size_t bytes, const char *name, 
 memories_config *memories_config_parse(memories_context *context, const char *text, size_t bytes, const char *name,
                                        memories_error **error)
 {
-    (void)context;
     if (argument_given(text, "text", error) || argument_given(name, "name", error))
         return NULL;
     memories_config *config = parse(text, bytes, name, error);

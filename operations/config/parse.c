@@ -5,7 +5,6 @@
  * refused, because other programs may read them differently. The files of other programs are read more leniently.
  */
 #include <ctype.h>
-#include <stdint.h>
 #include <string.h>
 #include <yaml.h>
 
@@ -192,8 +191,7 @@ static int read_plain(struct reader *reader, const yaml_event_t *event, const ch
 {
     enum scalar_fault fault = scalar_read(text, value);
     if (reader->is_foreign && (*value || fault != SCALAR_OK)) {
-        json_object_put(*value);
-        *value = json_object_new_string(text);
+        json_replace(value, json_object_new_string(text));
         fault = *value ? SCALAR_OK : SCALAR_NO_MEMORY;
     }
     switch (fault) {
@@ -385,8 +383,8 @@ static int spend_tree(struct reader *reader, yaml_mark_t mark, json_object *tree
     if (!failed && json_object_is_type(tree, json_type_string))
         failed = spend_text(reader, mark, (size_t)json_object_get_string_len(tree));
     if (json_object_is_type(tree, json_type_array))
-        for (size_t i = 0; !failed && i < json_object_array_length(tree); i++)
-            failed = spend_tree(reader, mark, json_object_array_get_idx(tree, i), depth + 1);
+        json_each_while(tree, element, !failed)
+            failed = spend_tree(reader, mark, element, depth + 1);
     if (json_object_is_type(tree, json_type_object)) {
         json_each_member(tree, key, value) {
             if (!failed)

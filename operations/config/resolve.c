@@ -30,8 +30,8 @@ static int resolve_sources(json_object *object, const char *name)
     json_object *asked = json_get_array(object, name), *sources = json_object_new_array();
     AUTO_JSON json_object *seen = json_object_new_object();
     int failed = !seen;
-    for (size_t i = 0; !failed && i < json_count(asked); i++) {
-        AUTO_JSON json_object *block = resolve_block(json_object_array_get_idx(asked, i));
+    json_each_while(asked, source, !failed) {
+        AUTO_JSON json_object *block = resolve_block(source);
         const char *text = json_object_get_string(block);
         if (!text)
             failed = MEMORIES_NO_MEMORY;
@@ -55,8 +55,8 @@ json_object *config_resolve(json_object *config)
     int failed = (copy ? 0 : MEMORIES_NO_MEMORY) | resolve_cidr(network) | resolve_cidr(json_get(subnets, "public")) |
                  resolve_cidr(json_get(subnets, "private")) |
                  (json_get(network, "operators") ? resolve_sources(network, "operators") : 0);
-    for (size_t i = 0; i < json_count(rules); i++)
-        failed |= resolve_rule(json_object_array_get_idx(rules, i));
+    json_each(rules, rule)
+        failed |= resolve_rule(rule);
     if (!failed)
         return copy;
     json_object_put(copy);

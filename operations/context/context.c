@@ -2,11 +2,9 @@
 #include "operations/context/context.h"
 
 #include <pthread.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include <memories/state.h>
-#include <unistd.h>
 
 #include "common/base/text.h"
 #include "common/base/utf8.h"
@@ -148,11 +146,8 @@ int context_open_provider(memories_context *context, const memories_config *conf
                           struct provider_questions *questions, memories_error **error)
 {
     *questions = (struct provider_questions){ 0 };
-    if (!config->provider) {
-        error_set(error, MEMORIES_INVALID, "the provider is not known");
-        error_hint(error, "name it: --provider aws, say");
-        return MEMORIES_INVALID;
-    }
+    if (!config->provider)
+        return error_with_hint(error, MEMORIES_INVALID, "name it: --provider aws, say", "the provider is not known");
     int failed = context_check(context, error);
     if (!failed)
         failed = make_state_dir(context, error);
@@ -236,6 +231,6 @@ void context_say(memories_context *context, uint32_t kind, const char *deploymen
 
 void context_on_log(const char *plugin, int32_t level, const char *text, void *user_data)
 {
-    (void)plugin;
-    context_say(user_data, level <= MEMORIES_LOG_WARNING ? MEMORIES_EVENT_WARNING : MEMORIES_EVENT_LOG, NULL, NULL, text);
+    context_say(user_data, level <= MEMORIES_LOG_WARNING ? MEMORIES_EVENT_WARNING : MEMORIES_EVENT_LOG, NULL, NULL,
+                text);
 }

@@ -46,9 +46,7 @@ static int read_nodes(struct service_logs *services, memories_error **error)
     AUTO_JSON json_object *chosen = json_object_new_array();
     if (!request || !chosen)
         return request ? error_no_memory(error) : MEMORIES_FAILED;
-    json_object *nodes = json_get_array(request, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *one = json_object_array_get_idx(nodes, i);
+    json_each(json_get_array(request, "nodes"), one) {
         const char *wanted = services->wanted->node;
         if ((!wanted || !strcmp(json_get_string(one, "name"), wanted)) && json_add(chosen, json_ref(one)))
             return error_no_memory(error);
@@ -113,8 +111,7 @@ int service_logs_ask(struct service_logs *services, const atomic_bool *is_stoppe
         json_object_put(next);
         return failed;
     }
-    json_object_put(services->cursor);
-    services->cursor = next;
+    json_replace(&services->cursor, next);
     return 0;
 }
 

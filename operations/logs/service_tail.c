@@ -10,7 +10,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/logs/log_names.h"
 #include "operations/logs/service_logs.h"
 #include "operations/session/log_request.h"
 
@@ -27,7 +26,6 @@ struct words {
 
 static int take(const char *node, const char *bytes, size_t count, void *user_data)
 {
-    (void)node;
     struct words *words = user_data;
     struct buffer *text = &words->text;
     AUTO_FREE char *header = log_header_name(bytes, count);
@@ -113,8 +111,8 @@ void service_tail_explain(struct session *session, memories_error **error)
 
 static bool are_healthy(json_object *members)
 {
-    for (size_t i = 0; i < json_count(members); i++)
-        if (!json_get_bool(json_object_array_get_idx(members, i), "healthy", true))
+    json_each(members, member)
+        if (!json_get_bool(member, "healthy", true))
             return false;
     return true;
 }

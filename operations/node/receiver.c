@@ -108,8 +108,7 @@ struct upload {
 
 static void upload_close(struct upload *upload)
 {
-    if (upload->file >= 0)
-        close(upload->file);
+    cleanup_fd(&upload->file);
     memories_error_free(upload->problem);
 }
 #define AUTO_UPLOAD __attribute__((cleanup(upload_close)))
@@ -119,8 +118,7 @@ static int upload_open(struct upload *upload, char *path)
 {
     AUTO_FREE char *owned = path;
     struct stat info;
-    if (upload->file >= 0)
-        close(upload->file);
+    cleanup_fd(&upload->file);
     upload->file = path ? open(path, O_RDONLY | O_CLOEXEC) : -1;
     if (upload->file >= 0 && !fstat(upload->file, &info)) {
         upload->left = info.st_size;
@@ -255,12 +253,10 @@ int receiver_offer(const struct receiver *receiver, json_object *settings, json_
     json_object *asked = json_get_array(*answer, "bundles"), *files = json_get_array(settings, "files");
     if (!failed)
         failed = send_if_asked(receiver, asked, json_get_string(settings, "directory"), sent, error);
-    for (size_t i = 0; !failed && i < json_count(files); i++)
-        failed =
-            send_if_asked(receiver, asked, json_get_string(json_object_array_get_idx(files, i), "source"), sent, error);
-    json_object *trees = json_get_array(settings, "trees");
-    for (size_t i = 0; !failed && i < json_count(trees); i++)
-        failed = send_if_asked(receiver, asked, json_string_at(trees, i), sent, error);
+    json_each_while(files, file, !failed)
+        failed = send_if_asked(receiver, asked, json_get_string(file, "source"), sent, error);
+    json_each_string_while(json_get_array(settings, "trees"), tree, !failed)
+        failed = send_if_asked(receiver, asked, tree, sent, error);
     return failed;
 }
 

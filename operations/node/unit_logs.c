@@ -135,8 +135,7 @@ static int read_node(struct reading *reading, const char *node, memories_error *
     if (!sizes || !arguments)
         return error_no_memory(error);
     struct unit_logs_parser parser = { .environment = &reading->session->environment, .node = node, .sizes = sizes };
-    const char *shown = json_get_string(reading->shown, node);
-    snprintf(parser.shown, sizeof parser.shown, "%s", shown ? shown : "");
+    snprintf(parser.shown, sizeof parser.shown, "%s", json_get_string_or(reading->shown, node, ""));
     const struct node_command command = { .node = node,
                                           .resources = reading->resources,
                                           .words = arguments,
@@ -210,10 +209,8 @@ static int follow(struct reading *reading, memories_error **error)
         if (atomic_load(&session->context->cancel))
             break;
         json_object *present = reading->missed ? session_refresh(session, NULL) : NULL;
-        if (present) {
-            json_object_put(reading->resources);
-            reading->resources = present;
-        }
+        if (present)
+            json_replace(&reading->resources, present);
         AUTO_ERROR memories_error *problem = NULL;
         if (read_round(reading, &problem) == MEMORIES_NO_MEMORY)
             failed = error_move(error, STEAL(problem));
@@ -223,10 +220,10 @@ static int follow(struct reading *reading, memories_error **error)
 
 static int refuse_many(const struct reading *reading, memories_error **error)
 {
-    error_set(error, MEMORIES_UNSUPPORTED, "the logs of %s are only on its %zu nodes, and at most %d are read at once",
-              reading->session->id, count_nodes(reading), NODES_MAX);
-    error_hint(error, "name one with --node, or let the cloud collect the logs: see config.logging");
-    return MEMORIES_UNSUPPORTED;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "name one with --node, or let the cloud collect the logs: see config.logging",
+                           "the logs of %s are only on its %zu nodes, and at most %d are read at once",
+                           reading->session->id, count_nodes(reading), NODES_MAX);
 }
 
 int unit_logs_read(struct session *session, const struct log_request *wanted, memories_error **error)

@@ -37,17 +37,14 @@ static int check_file(const memories_context *context, json_object *model, const
     const struct manifest *manifest = packing_manifest(context, digest, &loaded);
     const char *expected = json_get_string(model, "sha256");
     AUTO_FREE char *path = packing_file(context, digest);
-    if (path && !is_gguf(path)) {
-        error_set(error, MEMORIES_INVALID, "the model's file is not in the format GGUF");
-        error_hint(error, "download the .gguf file itself, not a web page or the pointer of Git LFS");
-        return MEMORIES_INVALID;
-    }
+    if (path && !is_gguf(path))
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "download the .gguf file itself, not a web page or the pointer of Git LFS",
+                               "the model's file is not in the format GGUF");
     if (!manifest || !expected || !strcmp(expected, manifest->entries[0].sha256))
         return 0;
-    error_set(error, MEMORIES_INVALID, "the model's file has the SHA-256 %s, not %s", manifest->entries[0].sha256,
-              expected);
-    error_hint(error, "download it again, or correct sha256");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, "download it again, or correct sha256",
+                           "the model's file has the SHA-256 %s, not %s", manifest->entries[0].sha256, expected);
 }
 
 static int check_program(const memories_context *context, json_object *model, const char *digest,
@@ -107,9 +104,7 @@ static bool names_pooling(const char *path)
 
 int model_files_tell(const memories_context *context, json_object *request)
 {
-    json_object *models = models_of(json_get(request, "config"));
-    for (size_t i = 0; i < json_count(models); i++) {
-        json_object *model = json_object_array_get_idx(models, i);
+    json_each(models_of(json_get(request, "config")), model) {
         const char *file = json_get_string(model, "file"), *use = json_get_string(model, "use");
         if (!bundle_digest(file) || !use || strcmp(use, "embeddings"))
             continue;

@@ -22,9 +22,9 @@ int forget_begin_change(memories_context *context, uint32_t flags, memories_erro
     int failed = context_begin_change(context, flags & ~MEMORIES_FORGET, error);
     if (failed || !(flags & MEMORIES_FORGET) || !context->purpose.remark)
         return failed;
-    error_set(error, MEMORIES_INVALID, "a program does not give up resources of its own accord");
-    error_hint(error, "leave MEMORIES_FORGET to calls without a purpose, which a person has asked for");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID,
+                           "leave MEMORIES_FORGET to calls without a purpose, which a person has asked for",
+                           "a program does not give up resources of its own accord");
 }
 
 struct session *forget_find_session(memories_context *context, const char *id, uint32_t flags, memories_error **error)
@@ -74,12 +74,10 @@ static json_object *find_tried(const struct forgetting *work, memories_error **e
     struct session *session = work->session;
     AUTO_JSON json_object *lines = store_journal_from(session->store, session->id, work->sequence + 1, error);
     AUTO_JSON json_object *tried = json_object_new_object();
-    for (size_t i = 0; tried && i < json_count(lines); i++) {
-        json_object *line = json_at(lines, i);
+    json_each_while(lines, line, tried)
         if (json_says(line, "operation", "delete") &&
             json_set_new(tried, json_get_string(line, "key"), reason_of(line)))
             return error_null(error);
-    }
     return !lines ? NULL : tried ? STEAL(tried) : error_null(error);
 }
 
@@ -89,9 +87,9 @@ static int record_remains(struct session *session, json_object *entries, memorie
     json_object *earlier = pending_get(session->record, PENDING_FORGOTTEN);
     AUTO_JSON json_object *all = json_object_new_array(), *keys = json_index(entries, "key");
     int failed = !all || !keys;
-    for (size_t i = 0; !failed && i < json_count(earlier); i++)
-        if (!json_get(keys, json_get_string(json_at(earlier, i), "key")))
-            failed = json_add(all, json_ref(json_at(earlier, i)));
+    json_each_while(earlier, resource, !failed)
+        if (!json_get(keys, json_get_string(resource, "key")))
+            failed = json_add(all, json_ref(resource));
     if (failed || json_add_all(all, entries))
         return error_no_memory(error);
     return session_set_pending(session, PENDING_FORGOTTEN, STEAL(all), error);
@@ -200,9 +198,9 @@ static json_object *remains_of(const struct session *session, json_object *resou
 static int add_remains(struct session *session, json_object *entries, json_object *left, json_object *tried,
                        const char *otherwise)
 {
-    for (size_t i = 0; i < json_count(left); i++) {
-        const char *own = json_get_string(tried, json_get_string(json_at(left, i), "key"));
-        json_object *entry = own || otherwise ? remains_of(session, json_at(left, i), own ? own : otherwise) : NULL;
+    json_each(left, resource) {
+        const char *own = json_get_string(tried, json_get_string(resource, "key"));
+        json_object *entry = own || otherwise ? remains_of(session, resource, own ? own : otherwise) : NULL;
         if ((own || otherwise) && (!entry || json_add(entries, entry)))
             return MEMORIES_NO_MEMORY;
     }

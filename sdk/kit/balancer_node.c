@@ -1,7 +1,6 @@
 /* balancer_node.c - the gateway as a service of a node, see balancer.h */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "common/base/text.h"
 #include "common/product/packages.h"
 #include "common/product/sites.h"
 #include "sdk/kit/balancer.h"
@@ -52,8 +51,8 @@ void balancer_introduce_peers(struct spec *spec)
     for (size_t i = 0; i < json_count(members) && i < PEERS_MAX; i++)
         SPEC_ADD_WORDS(spec, peers, plugin_format(spec->call, "%%{%s}:%d", json_string_at(members, i), port));
     bool has_any = false;
-    for (size_t i = 0; i < json_count(spec->nodes); i++)
-        has_any |= set_peers(spec, json_at(spec->nodes, i), peers);
+    json_each(spec->nodes, node)
+        has_any |= set_peers(spec, node, peers);
     if (has_any)
         spec_open(spec, &(struct spec_opening){ "memories-gateway-peers", "tcp", "network", &port, 1 });
 }

@@ -23,12 +23,10 @@ static int put_machine(json_object *team, const char *name, json_object *blocks,
 static int put_former(json_object *team, json_object *operators, json_object *own, int64_t now_s)
 {
     AUTO_JSON json_object *blocks = json_object_new_array();
-    for (size_t i = 0; i < json_count(operators); i++) {
-        const char *block = json_string_at(operators, i);
+    json_each_string(operators, block)
         if (!strchr(block, ':') && text_equals(strchr(block, '/'), "/32") && !json_has_string(own, block) &&
             json_add_string(blocks, block))
             return -1;
-    }
     return json_count(blocks) ? put_machine(team, FORMER, blocks, now_s + FORMER_S) : 0;
 }
 
@@ -50,12 +48,6 @@ static void thin_out(json_object *team, int64_t now_s)
     }
 }
 
-static int compare_blocks(const void *one, const void *other)
-{
-    return strcmp(json_object_get_string(*(json_object *const *)one),
-                  json_object_get_string(*(json_object *const *)other));
-}
-
 /* Sorted, so that the firewall is the same whoever has asked. */
 static int add_blocks(json_object *all, json_object *team)
 {
@@ -63,7 +55,7 @@ static int add_blocks(json_object *all, json_object *team)
         if (json_add_missing(all, json_get_array(machine, "blocks")))
             return -1;
     }
-    json_object_array_sort(all, compare_blocks);
+    json_sort_strings(all);
     return 0;
 }
 

@@ -20,7 +20,6 @@
 #include "core/base/json.h"
 #include "core/loader/loader.h"
 #include "core/loader/open.h"
-#include "core/loader/refuse.h"
 #include "core/loader/search.h"
 #include "sdk/tool/child.h"
 #include "sdk/tool/elf.h"
@@ -100,8 +99,7 @@ static void examine_in_child(struct examination examination)
     }
     json_object *problems = end.exit_code ? NULL : json_parse(end.report, "the child's report", NULL);
     if (problems) {
-        json_object_put(diagnosis->problems);
-        diagnosis->problems = problems;
+        json_replace(&diagnosis->problems, problems);
     } else {
         AUTO_FREE char *ending = child_end_text(&end, LOAD_TIMEOUT_MS);
         AUTO_FREE char *text =
@@ -426,8 +424,7 @@ static const char *state_text(const char *state)
 
 static void print_problems(json_object *problems)
 {
-    for (size_t i = 0; i < json_count(problems); i++) {
-        json_object *problem = json_object_array_get_idx(problems, i);
+    json_each(problems, problem) {
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stdout, WRAP_MESSAGE);
         fprintf(out, "  %s%s%s: ", screen_colour(stdout, COLOUR_RED), json_get_string(problem, "failure"),
@@ -446,10 +443,8 @@ static void print_diagnosis(const struct diagnosis *diagnosis)
     if (wanted->kind)
         printf("%s%s \"%s\"%s\n", screen_colour(stdout, COLOUR_BOLD), plugin_kind_name(wanted->kind), wanted->name,
                screen_colour(stdout, COLOUR_NONE));
-    for (size_t i = 0; i < json_count(diagnosis->directories); i++) {
-        json_object *directory = json_object_array_get_idx(diagnosis->directories, i);
+    json_each(diagnosis->directories, directory)
         printf("  %s %s\n", json_get_string(directory, "path"), state_text(json_get_string(directory, "state")));
-    }
     if (diagnosis->file)
         printf("%s: %s\n", diagnosis->file, diagnosis->loads ? "loads" : "does not load");
     print_problems(diagnosis->problems);

@@ -19,8 +19,7 @@
 static int refuse_lost(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *resources = session_refresh(session, error);
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         const char *node = json_get_string(resource, "node"), *state = json_get_string(resource, "state");
         if (!node || !state || !strcmp(state, "ready") || !strcmp(state, "stopped"))
             continue;
@@ -40,10 +39,9 @@ static int refuse_foreign(struct session *session, const struct backup_file *fil
     const char *title = json_get_string(record_own_program(session->record), "title");
     if (!title || !json_get(json_get(file->header, "config"), "workload"))
         return 0;
-    error_set(error, MEMORIES_INVALID, "%s is a backup of an application, and %s runs %s", file->name, session->id,
-              title);
-    error_hint(error, "deploy the backup beside it: memories deploy --from FILE --name NEW");
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID,
+                           "deploy the backup beside it: memories deploy --from FILE --name NEW",
+                           "%s is a backup of an application, and %s runs %s", file->name, session->id, title);
 }
 
 static int put_on_record(struct session *session, json_object *state, memories_error **error)

@@ -46,8 +46,8 @@ static int add_journal(struct store *store, const char *id, int64_t last, json_o
     AUTO_JSON json_object *journal = store_journal_list(store, id, last, error);
     if (!journal)
         return MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(journal); i++) {
-        json_object *event = journal_event(json_object_array_get_idx(journal, i));
+    json_each(journal, line) {
+        json_object *event = journal_event(line);
         if (!event || json_add(trail, event))
             return error_no_memory(error);
     }
@@ -147,8 +147,7 @@ static int forget(struct listening *listening, json_object *journal)
     int64_t from = listening->journal_from;
     bool found = false;
     int failed = told ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(journal); i++) {
-        json_object *line = json_object_array_get_idx(journal, i);
+    json_each_while(journal, line, !failed) {
         int64_t sequence = json_get_int(line, "sequence", 0);
         found = found || is_open(line);
         if (!found)
@@ -162,8 +161,7 @@ static int forget(struct listening *listening, json_object *journal)
     if (failed)
         return failed;
     listening->journal_from = from;
-    json_object_put(listening->told);
-    listening->told = STEAL(told);
+    json_replace(&listening->told, STEAL(told));
     return 0;
 }
 
@@ -173,9 +171,9 @@ static int add_news(struct listening *listening, json_object *trail, memories_er
         store_journal_from(listening->store, listening->id, listening->journal_from, error);
     if (!journal)
         return MEMORIES_FAILED;
-    for (size_t i = 0; i < json_count(journal); i++) {
+    json_each(journal, line) {
         bool failed = false;
-        json_object *event = news_of(listening, json_object_array_get_idx(journal, i), &failed);
+        json_object *event = news_of(listening, line, &failed);
         if (failed) {
             json_object_put(event);
             return error_no_memory(error);
@@ -231,9 +229,8 @@ static int refuse_moved(const struct listening *listening, memories_error **erro
     AUTO_JSON json_object *records = store_deployment_list(listening->store, true, error);
     if (!records || json_find(records, "id", listening->id))
         return records ? 0 : MEMORIES_FAILED;
-    error_set(error, MEMORIES_NOT_FOUND, "%s has moved into or out of the shared state", listening->id);
-    error_hint(error, "follow it again on a machine that has it now");
-    return MEMORIES_NOT_FOUND;
+    return error_with_hint(error, MEMORIES_NOT_FOUND, "follow it again on a machine that has it now",
+                           "%s has moved into or out of the shared state", listening->id);
 }
 
 int memories_events(memories_context *context, const char *id, uint32_t last, int follow, memories_audit_fn *on_entry,

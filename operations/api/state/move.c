@@ -9,7 +9,6 @@
  *     pull: download keys and bundles; copy the record, with the mark; end the log; remove the mark
  */
 #include <openssl/rand.h>
-#include <string.h>
 
 #include "common/base/hex.h"
 #include "core/base/cleanup.h"
@@ -53,8 +52,7 @@ static int make_mark(struct move *move, struct store *from, memories_error **err
     if (RAND_bytes(random, sizeof random) != 1)
         return error_set(error, MEMORIES_FAILED, "can't move %s: there are no random numbers", move->id);
     hex_write(random, sizeof random, token);
-    json_object_put(move->mark);
-    move->mark = json_object_new_object();
+    json_replace(&move->mark, json_object_new_object());
     if (json_set_string(move->mark, "verb", move->verb) ||
         json_set_string(move->mark, "address", place_address(move->state->place)) ||
         json_set_string(move->mark, "token", token))
@@ -77,8 +75,7 @@ static int hold_own(struct move *move, memories_error **error)
     int failed = hold_begin(&move->own, move->context, move->context->store, move->id, error);
     if (failed)
         return failed;
-    json_object_put(move->mark);
-    move->mark = json_ref(pending_get(move->own.record, PENDING_MOVE));
+    json_replace(&move->mark, json_ref(pending_get(move->own.record, PENDING_MOVE)));
     bool is_same = text_equals(json_get_string(move->mark, "verb"), move->verb) &&
                    text_equals(json_get_string(move->mark, "address"), place_address(move->state->place));
     return is_same ? 0 : pending_refuse_moving(move->own.record, error);
@@ -101,9 +98,9 @@ static int look(struct move *move, enum trace *trace, memories_error **error)
     if (failed || !move->replica || !move->mark)
         return failed;
     AUTO_JSON json_object *audit = store_audit_list(move->replica->store, move->id, STORE_ALL, error);
-    for (size_t i = 0; i < json_count(audit); i++) {
-        const char *event = json_get_string(json_at(audit, i), "event");
-        if (json_equal(json_get(json_at(audit, i), "detail"), move->mark))
+    json_each(audit, entry) {
+        const char *event = json_get_string(entry, "event");
+        if (json_equal(json_get(entry, "detail"), move->mark))
             *trace = TRACE_LAST;
         else if (*trace == TRACE_LAST && (text_equals(event, "pull") || text_equals(event, "deleted")))
             *trace = TRACE_OVERTAKEN;
@@ -199,11 +196,10 @@ static int push(struct move *move, json_object *record, bool is_shared, memories
     enum trace trace;
     if (is_shared)
         return 0;
-    if (text_equals(record_provider(record), UNSHARED_PROVIDER)) {
-        error_set(error, MEMORIES_UNSUPPORTED, "%s can't be shared: its nodes run on this machine", move->id);
-        error_hint(error, "team.md of the documentation tells how to share an account");
-        return MEMORIES_UNSUPPORTED;
-    }
+    if (text_equals(record_provider(record), UNSHARED_PROVIDER))
+        return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                               "team.md of the documentation tells how to share an account",
+                               "%s can't be shared: its nodes run on this machine", move->id);
     if (hold_own(move, error) || refuse_unfinished(move->own.record, error) || look(move, &trace, error))
         return MEMORIES_FAILED;
     if (trace == TRACE_NONE && begin_log(move, error)) {

@@ -47,18 +47,15 @@ static bool is_named_like_a_secret(const char *name)
 
 static bool holds_a_secret(const char *text)
 {
-    pthread_mutex_lock(&lock);
-    bool holds = strstr(text, "PRIVATE KEY-----") || mask_finds(known_secrets, text);
-    pthread_mutex_unlock(&lock);
-    return holds;
+    LOCK_SCOPE(&lock);
+    return strstr(text, "PRIVATE KEY-----") || mask_finds(known_secrets, text);
 }
 
 /* Shorter texts are left out, because they would be found in many other texts. */
 static void remember_secret(const char *text, size_t bytes_min)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     mask_add(known_secrets = known_secrets ? known_secrets : json_object_new_array(), text, bytes_min);
-    pthread_mutex_unlock(&lock);
 }
 
 /* A reference ("secret:node/node1/key") is not a secret. */
@@ -173,10 +170,9 @@ static void write_line(const struct trace *trace, json_object *line)
 {
     AUTO_FREE char *text = json_text(line);
     AUTO_FREE char *whole = text ? text_format("%s\n", text) : NULL;
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     if (whole)
         write_all(trace->fd, whole, strlen(whole)); /* if the trace can't be written, the work goes on without it */
-    pthread_mutex_unlock(&lock);
 }
 
 /* The members that every line begins with. */
@@ -430,8 +426,8 @@ static int32_t trace_call(struct decorator *decorator, const struct invocation *
     struct invocation inner = *invocation;
     if (invocation->shape == INVOCATION_INIT)
         inner.host = traced_host(trace, invocation->host);
-    for (size_t i = 0; i < json_count(call->environment->hidden); i++)
-        remember_secret(json_string_at(call->environment->hidden, i), 1);
+    json_each_string(call->environment->hidden, secret)
+        remember_secret(secret, 1);
     write_enter(trace, invocation, call);
     int64_t began_us = clock_monotonic_us();
     int32_t code = decorator_pass(decorator, &inner, call);

@@ -85,11 +85,9 @@ int trial_target_open(struct trial_target *target, memories_context *context, co
     memories_config *config = target->config = config_copy_to_deploy(given, error);
     if (!config || check_given(config, error))
         return MEMORIES_INVALID;
-    if (!config->provider) {
-        error_set(error, MEMORIES_INVALID, "the provider is not known");
-        error_hint(error, "name the one that is to be tried");
-        return MEMORIES_INVALID;
-    }
+    if (!config->provider)
+        return error_with_hint(error, MEMORIES_INVALID, "name the one that is to be tried",
+                               "the provider is not known");
     target->provider = context_provider(context, config->provider, config->config, error);
     if (!target->provider)
         return MEMORIES_FAILED;
@@ -182,8 +180,8 @@ static int count_resources(json_object *resources, const struct plugin *provider
 {
     json_object *operations = json_get_array(plan, "operations");
     json_object *types = json_get_object(provider->description, "resource_types");
-    for (size_t i = 0; i < json_count(operations); i++) {
-        const char *type = json_get_string(json_object_array_get_idx(operations, i), "type");
+    json_each(operations, operation) {
+        const char *type = json_get_string(operation, "type");
         if (type && count_type(resources, types, type))
             return MEMORIES_NO_MEMORY;
     }
@@ -332,11 +330,10 @@ static int add_totals(json_object *offer, const struct trial_target *target, int
     int64_t minutes = 0, count = 0;
     double dearest = 0, total = 0;
     bool has_minutes = true, has_cost = target->cost;
-    for (size_t i = 0; i < json_count(stages); i++) {
-        json_object *stage = json_at(stages, i);
+    json_each(stages, stage) {
         if (!json_says(stage, "status", "planned"))
             continue;
-        double per_hour = json_object_get_double(json_get(json_get(stage, "cost"), "per_hour"));
+        double per_hour = json_get_double(json_get(stage, "cost"), "per_hour");
         has_cost = has_cost && json_get(stage, "cost");
         has_minutes = has_minutes && json_get(stage, "minutes");
         minutes += json_get_int(stage, "minutes", 0);

@@ -12,7 +12,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/digits.h"
 #include "common/base/text.h"
-#include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/log_expiry.h"
 
 /* The beginning of a line, in which a time is looked for. */
@@ -33,9 +32,7 @@ void line_times_open(struct line_times *times, const char *log, int fd)
 
 void line_times_close(struct line_times *times)
 {
-    if (times->fd >= 0)
-        close(times->fd);
-    times->fd = -1;
+    cleanup_fd(&times->fd);
 }
 
 /* ---- Times within lines ---- */

@@ -1,11 +1,8 @@
 /* nodes.c - the resource local.node: a supervised directory, with a network namespace where there is a fabric */
 #include "plugins/providers/local/nodes.h"
 
-#include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -78,12 +75,11 @@ json_object *node_outputs(const struct local *local, json_object *definition)
 {
     json_object *inputs = json_get_object(definition, "inputs");
     const char *private_address = json_get_string(definition, "address");
-    const char *access_address = json_get_string(inputs, "access_address");
-    const char *address = access_address ? access_address : private_address;
+    const char *address = json_get_string_or(inputs, "access_address", private_address);
     const char *name = json_get_string(definition, "name");
     AUTO_FREE char *directory = name ? local_node_directory(local, name) : NULL;
     AUTO_FREE char *data = directory ? text_format("%s/data", directory) : NULL;
-    json_object *outputs = json_object_new_object();
+    AUTO_JSON json_object *outputs = json_object_new_object();
     int failed = data || !name ? json_set_string(outputs, "data_directory", data) : MEMORIES_NO_MEMORY;
     failed |= json_set_string(outputs, "instance_id", json_get_string(definition, "instance_id"));
     failed |= json_set_string(outputs, "address", address);
@@ -92,10 +88,7 @@ json_object *node_outputs(const struct local *local, json_object *definition)
     failed |= json_set_string(outputs, "zone", json_get_string(inputs, "zone"));
     failed |= json_set_string(outputs, "machine_type", json_get_string(inputs, "machine_type"));
     failed |= json_set_string(outputs, "isolation", json_get_string(definition, "isolation"));
-    if (!failed)
-        return outputs;
-    json_object_put(outputs);
-    return NULL;
+    return failed ? NULL : STEAL(outputs);
 }
 
 int32_t plugged_nodes_read(const struct local *local, struct plugged_nodes *nodes, struct problem *problem)

@@ -104,10 +104,8 @@ static void compare_remembered(struct rehearsal *rehearsal, json_object *before,
 
 static void forget_outputs(struct rehearsal *rehearsal)
 {
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        json_object_put(rehearsal->objects[i].outputs);
-        rehearsal->objects[i].outputs = NULL;
-    }
+    for (size_t i = 0; i < rehearsal->count; i++)
+        json_object_put(STEAL(rehearsal->objects[i].outputs));
 }
 
 static void count_objects(struct rehearsal *rehearsal, const char *when)
@@ -223,8 +221,7 @@ static bool any_power(const struct rehearsal *rehearsal)
 
 static const char *identity(const struct object *object)
 {
-    const char *id = json_get_string(object->outputs, "instance_id");
-    return id ? id : "";
+    return json_get_string_or(object->outputs, "instance_id", "");
 }
 
 static void switch_and_look(struct rehearsal *rehearsal)

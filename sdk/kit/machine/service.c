@@ -22,8 +22,8 @@ static json_object *expand_all(struct memories_call *call, const struct layout *
 {
     AUTO_JSON json_object *list = json_object_new_array();
     int failed = list ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(command); i++)
-        failed = json_add_string(list, layout_expand(call, layout, json_string_at(command, i)));
+    json_each_string_while(command, word, !failed)
+        failed = json_add_string(list, layout_expand(call, layout, word));
     return failed ? NULL : STEAL(list);
 }
 
@@ -34,14 +34,12 @@ static json_object *variables_of(struct memories_call *call, const struct layout
     json_object *environment = json_get_object(service, "environment");
     AUTO_JSON json_object *object = json_object_new_object();
     int failed = object ? 0 : MEMORIES_NO_MEMORY;
-    if (environment) {
-        json_object_object_foreach(environment, name, value) {
-            const char *expanded = layout_expand(call, layout, json_object_get_string(value));
-            if (!expanded)
-                return NULL;
-            if (in_file == (layout_hides_variables(layout) && quote_file_takes(name, expanded)))
-                failed |= json_set_string(object, name, expanded);
-        }
+    json_each_member(environment, name, value) {
+        const char *expanded = layout_expand(call, layout, json_object_get_string(value));
+        if (!expanded)
+            return NULL;
+        if (in_file == (layout_hides_variables(layout) && quote_file_takes(name, expanded)))
+            failed |= json_set_string(object, name, expanded);
     }
     return failed ? NULL : STEAL(object);
 }
@@ -91,10 +89,8 @@ static void append_dependencies(struct buffer *text, const struct layout *layout
 {
     json_object *needed = json_get_array(service, "system_services");
     buffer_add(text, "Wants=network-online.target\nAfter=network-online.target\n");
-    for (size_t i = 0; i < json_count(needed); i++) {
-        const char *name = json_string_at(needed, i);
+    json_each_string(needed, name)
         buffer_printf(text, "Wants=%s.service\nAfter=%s.service\n", name, name);
-    }
     if (json_get_string(service, "stops_before")) /* systemd stops units in the opposite order */
         layout_printf(text, layout, "After=@stem@-%s.service\n", json_get_string(service, "stops_before"));
     buffer_add(text, "StartLimitIntervalSec=0\n");
@@ -148,9 +144,8 @@ const char *setup_service_variables(struct memories_call *call, const struct lay
     if (!variables)
         return NULL;
     struct buffer text = plugin_buffer(call);
-    json_object_object_foreach(variables, name, value) {
+    json_each_member(variables, name, value)
         quote_file_variable(&text, name, json_object_get_string(value));
-    }
     return buffer_text(&text);
 }
 
@@ -161,10 +156,9 @@ const char *setup_service_exemptions(struct memories_call *call, const struct la
 {
     struct buffer text = plugin_buffer(call);
     layout_add(&text, layout, "$nrconf{override_rc}{qr(^@stem@-)} = 0;\n");
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *needed = json_get_array(json_at(services, i), "system_services");
-        for (size_t k = 0; k < json_count(needed); k++)
-            buffer_printf(&text, "$nrconf{override_rc}{qr(^%s\\.service)} = 0;\n", json_string_at(needed, k));
+    json_each(services, service) {
+        json_each_string(json_get_array(service, "system_services"), unit)
+            buffer_printf(&text, "$nrconf{override_rc}{qr(^%s\\.service)} = 0;\n", unit);
     }
     return buffer_text(&text);
 }

@@ -55,8 +55,8 @@ static int add_own_key(struct memories_call *call, json_object *words, json_obje
     int timeout_s = (int)json_get_int(own_key, "connect_timeout_s", 0);
     if (!failed && timeout_s)
         failed = add_option(words, plugin_format(call, "ConnectTimeout=%d", timeout_s));
-    for (size_t i = 0; !failed && i < json_count(files); i++)
-        failed = add_path_option(call, words, "IdentityFile", json_string_at(files, i));
+    json_each_string_while(files, file, !failed)
+        failed = add_path_option(call, words, "IdentityFile", file);
     return failed;
 }
 
@@ -126,9 +126,9 @@ static const char *line_of(struct memories_call *call, const struct ssh_login *l
     if (!start)
         return NULL;
     buffer_add(&line, start);
-    for (size_t i = 0; i < json_count(command); i++) {
+    json_each_string(command, word) {
         buffer_add(&line, " ");
-        add_word(&line, json_string_at(command, i));
+        add_word(&line, word);
     }
     const char *text = buffer_text(&line);
     return text && login->is_preexisting && strpbrk(text, "!\n") ? for_any_shell(call, text) : text;

@@ -85,7 +85,7 @@ static int read_measures(json_object *measures, struct recipe *recipe, struct pr
         return 0;
     if (!json_object_is_type(measures, json_type_object))
         return problem_invalid(problem, "measures", "give a formula and bands under each measure's name");
-    json_object_object_foreach(measures, name, entry) {
+    json_each_member(measures, name, entry) {
         if (recipe_find_measure(recipe, name))
             continue;
         if (recipe->measure_count == MEASURES_MAX)
@@ -103,8 +103,7 @@ static int read_measures(json_object *measures, struct recipe *recipe, struct pr
 static uint64_t set_of(json_object *list, int64_t most)
 {
     uint64_t set = 0;
-    for (size_t i = 0; i < json_count(list); i++) {
-        json_object *value = json_object_array_get_idx(list, i);
+    json_each(list, value) {
         int64_t number = json_object_is_type(value, json_type_int) ? json_object_get_int64(value) : -1;
         if (number < 0 || number > most)
             return 0;

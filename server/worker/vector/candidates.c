@@ -2,7 +2,6 @@
 #include "server/worker/vector/candidates.h"
 
 #include <cpl_string.h>
-#include <string.h>
 
 #include "common/base/array.h"
 #include "common/base/buffer.h"
@@ -91,22 +90,9 @@ static int ask_with_filter(struct candidates *list, struct layer *layer, const O
     return status;
 }
 
-static int compare_ids(const void *one, const void *other)
-{
-    int64_t a = *(const int64_t *)one, b = *(const int64_t *)other;
-    return (a > b) - (a < b);
-}
-
 static void sort_unique(struct candidates *list)
 {
-    if (!list->count)
-        return;
-    qsort(list->ids, list->count, sizeof *list->ids, compare_ids);
-    size_t unique = 1;
-    for (size_t i = 1; i < list->count; i++)
-        if (list->ids[i] != list->ids[unique - 1])
-            list->ids[unique++] = list->ids[i];
-    list->count = unique;
+    list->count = array_sort_unique(list->ids, list->count, sizeof *list->ids, compare_int64);
 }
 
 /* ---- Keeping lists ---- */
@@ -128,17 +114,16 @@ static bool is_same_box(const struct box *a, const struct box *b)
 static struct candidates *recall(struct kept_candidates *kept, const struct box *box)
 {
     struct candidates *list = NULL;
-    pthread_mutex_lock(&kept->mutex);
+    LOCK_SCOPE(&kept->mutex);
     for (size_t i = 0; !list && i < kept->count; i++)
         if (is_same_box(&kept->lists[i]->box, box))
             put_first(kept, i, list = kept->lists[i]);
-    pthread_mutex_unlock(&kept->mutex);
     return list;
 }
 
 static void keep(struct kept_candidates *kept, struct candidates *list)
 {
-    pthread_mutex_lock(&kept->mutex);
+    LOCK_SCOPE(&kept->mutex);
     size_t staying = 0;
     for (size_t ids = 0; staying < kept->count && staying < KEPT_LISTS_MAX - 1; staying++)
         if ((ids += kept->lists[staying]->count) > KEPT_IDS_MAX)
@@ -146,7 +131,6 @@ static void keep(struct kept_candidates *kept, struct candidates *list)
     while (kept->count > staying)
         candidates_release(&kept->lists[--kept->count]);
     put_first(kept, kept->count++, list);
-    pthread_mutex_unlock(&kept->mutex);
 }
 
 void candidates_clear_kept(struct kept_candidates *kept)

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "common/base/json.h"
 #include "sdk/kit/header.h"
 
 #define TIMEOUT_MS 60000
@@ -79,11 +78,9 @@ static int32_t compose(struct rest_message *message, struct memories_call *call,
 
 json_object *rest_parse(const struct memories_http_response *response)
 {
-    json_object *document = response->body_bytes ? json_tokener_parse(response->body) : json_object_new_object();
-    if (json_object_is_type(document, json_type_object))
-        return document;
-    json_object_put(document);
-    return NULL;
+    AUTO_JSON json_object *document =
+        response->body_bytes ? json_tokener_parse(response->body) : json_object_new_object();
+    return json_object_is_type(document, json_type_object) ? STEAL(document) : NULL;
 }
 
 static void read_refusal(struct memories_call *call, const struct rest_api *api, const void *setting,
@@ -183,10 +180,8 @@ int32_t rest_repeat_refused(struct memories_call *call, const struct rest_api *a
 
 void rest_replies_clear(struct rest_reply *replies, size_t count)
 {
-    for (size_t i = 0; replies && i < count; i++) {
-        json_object_put(replies[i].document);
-        replies[i].document = NULL;
-    }
+    for (size_t i = 0; replies && i < count; i++)
+        json_object_put(STEAL(replies[i].document));
 }
 
 bool rest_reply_may_have_effect(const struct rest_reply *reply)

@@ -27,8 +27,7 @@ int32_t series_begin(struct series *series, struct memories_call *call, json_obj
 
 void series_clear(struct series *series)
 {
-    json_object_put(series->sums);
-    series->sums = NULL;
+    json_object_put(STEAL(series->sums));
 }
 
 bool series_is_wanted(const struct series *series, const char *metric)
@@ -60,7 +59,7 @@ void series_add(struct series *series, const char *metric, const char *node, int
         series->failed |= MEMORIES_NO_MEMORY;
         return;
     }
-    value += json_object_get_double(json_get(points, key));
+    value += json_get_double(points, key);
     series->failed |= json_set_new(points, key, json_object_new_double(value));
 }
 
@@ -74,7 +73,7 @@ static int compare_points(const void *one, const void *other)
 static json_object *points_of(struct series *series, json_object *by_time)
 {
     json_object *points = json_object_new_array();
-    json_object_object_foreach(by_time, key, value) {
+    json_each_member(by_time, key, value) {
         int64_t at_ms = strtoll(key, NULL, 10);
         if (at_ms >= series->end_ms)
             continue;
@@ -90,13 +89,12 @@ int32_t series_finish(struct series *series)
 {
     AUTO_JSON json_object *result = json_object_new_object();
     json_object *metrics = json_set_new_object(result, "metrics");
-    for (size_t i = 0; i < json_count(series->metrics); i++) {
-        const char *name = json_string_at(series->metrics, i);
+    json_each_string(series->metrics, name) {
         json_object *list = json_set_new_array(metrics, name), *nodes = json_get_object(series->sums, name);
         series->failed |= !list;
         if (!nodes)
             continue;
-        json_object_object_foreach(nodes, node, by_time) {
+        json_each_member(nodes, node, by_time) {
             json_object *entry = json_add_new_object(list);
             series->failed |= json_set_string(entry, "node", node);
             series->failed |= json_set_new(entry, "points", points_of(series, by_time));

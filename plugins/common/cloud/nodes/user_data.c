@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/digest.h"
-#include "sdk/kit/text.h"
 
 /* More than any text that a cloud takes when it is compressed. */
 #define TEXT_MAX (1024 * 1024)
@@ -61,7 +60,7 @@ struct cloud_config user_data_config(json_object *inputs, const char *const *nod
         .may_forget = true,
         .keeps_alive = true,
         .is_taken = form == USER_DATA_WITHOUT_SECRETS,
-        .swap_bytes = (int64_t)(json_object_get_double(json_get(inputs, "swap_gb")) * BYTES_PER_GB),
+        .swap_bytes = (int64_t)(json_get_double(inputs, "swap_gb") * BYTES_PER_GB),
     };
 }
 
@@ -173,8 +172,8 @@ static json_object *find_longest(json_object *nodes)
 {
     AUTO_JSON json_object *lengths = json_object_new_object(), *roles = json_object_new_object();
     int failed = !lengths || !roles;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_at(nodes, i), *bootstrap = json_get_object(node, "bootstrap");
+    json_each_while(nodes, node, !failed) {
+        json_object *bootstrap = json_get_object(node, "bootstrap");
         const char *role = json_get_string(node, "role");
         const char *text = bootstrap ? json_object_to_json_string_ext(bootstrap, JSON_C_TO_STRING_PLAIN) : NULL;
         int64_t length = text ? (int64_t)strlen(text) : 0;
@@ -208,11 +207,10 @@ int32_t user_data_check_longest(const struct resources *resources, json_object *
     int32_t code = MEMORIES_OK;
     if (!roles)
         return plugin_no_memory(resources->call);
-    json_object_object_foreach(roles, role, node) {
+    json_each_member(roles, role, node) {
         const char *name = json_get_string(node, "name");
         json_object *inputs = resources_find(resources, "node/", name);
         AUTO_JSON json_object *checked = is_first ? with_later_files(inputs) : json_ref(inputs);
-        (void)role;
         if (!code)
             code = inputs && !checked ? plugin_no_memory(resources->call) : check(resources->call, checked, name);
     }

@@ -1,7 +1,6 @@
 /* objects.c - a batch of operations on objects of a cloud's API, and how they are answered, see objects.h */
 #include "plugins/common/cloud/objects/objects.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -298,8 +297,7 @@ void object_answer_observed(const struct objects *objects, struct object *object
     else
         object_answer(objects, object, observed->state, STEAL(observed->outputs),
                       observed->poll_ms ? observed->poll_ms : DOUBTS_LOOK_MS);
-    json_object_put(observed->outputs);
-    observed->outputs = NULL;
+    json_object_put(STEAL(observed->outputs));
 }
 
 /* ---- Doubt ---- */

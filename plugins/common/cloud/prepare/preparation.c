@@ -1,7 +1,6 @@
 /* preparation.c - the preflight of a cloud's provider, see preparation.h */
 #include "plugins/common/cloud/prepare/preparation.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -11,7 +10,6 @@
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/disks.h"
 #include "plugins/common/cloud/prepare/operators.h"
-#include "sdk/kit/text.h"
 
 int preparation_begin(struct preparation *preparation, const struct preparation_terms *terms, struct cloud *cloud,
                       struct memories_call *call, json_object *request, json_object *result)
@@ -52,8 +50,7 @@ static int32_t complete_nodes(struct memories_call *call, json_object *spec)
 {
     json_object *nodes = json_get_array(spec, "nodes");
     json_object *first = json_get(json_at(json_get_array(json_get_object(spec, "network"), "subnets"), 0), "name");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_at(nodes, i);
+    json_each(nodes, node) {
         if (json_get_string(node, "subnet"))
             continue;
         if (!first)
@@ -122,8 +119,8 @@ static const char *asked_region(struct preparation *preparation)
     json_object *placement = json_get_object(json_get_object(preparation->spec, "network"), "placement");
     json_object *nodes = json_get_array(preparation->spec, "nodes");
     const char *region = json_get_string(placement, "region");
-    for (size_t i = 0; !region && i < json_count(nodes); i++) {
-        json_object *machine = json_get_object(json_at(nodes, i), "machine");
+    json_each_while(nodes, node, !region) {
+        json_object *machine = json_get_object(node, "machine");
         const char *zone = json_get_string(machine, "zone");
         region = json_get_string(machine, "region");
         if (!region && zone && preparation->terms->region_of_zone)
@@ -188,8 +185,8 @@ static void find_addressed(struct preparation *preparation, json_object *value, 
         json_each_member(value, name, inner)
             find_addressed(preparation, inner, node);
     }
-    for (size_t i = 0; i < json_count(value); i++)
-        find_addressed(preparation, json_at(value, i), node);
+    json_each(value, element)
+        find_addressed(preparation, element, node);
 }
 
 /* Sizes in the words of another cloud are recorded, as every provider does with what is not its own. */

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/api/rest.h"
@@ -75,22 +76,20 @@ static int32_t have_credentials(struct aws_client *client, struct memories_call 
 int32_t aws_client_signer(struct aws_client *client, struct memories_call *call, const char *region,
                           struct aws_signer *signer)
 {
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     int32_t code = have_credentials(client, call, region);
     struct access_token token = { 0 };
     if (!code)
         code = token_copy(&client->credentials, call, &token);
     signer->identity = (struct aws_identity){ token.text, token.secret, token.session };
     signer->setting = (struct aws_setting){ &client->settings, region, client->clock_offset_ms, &signer->identity };
-    pthread_mutex_unlock(&client->lock);
     return code;
 }
 
 const struct settings *aws_client_settings(struct aws_client *client, struct memories_call *call)
 {
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     int32_t code = load_settings(client, call);
-    pthread_mutex_unlock(&client->lock);
     return code ? NULL : &client->settings;
 }
 
@@ -131,7 +130,7 @@ static int32_t renew_credentials(struct aws_client *client, struct memories_call
 {
     if (!failure_is_credentials(reply->code))
         return MEMORIES_OK;
-    pthread_mutex_lock(&client->lock);
+    LOCK_SCOPE(&client->lock);
     bool same = text_equals(client->credentials.text, signer->identity.access_key_id);
     int32_t code = MEMORIES_OK;
     *renewed = !same || client->credentials.expires_ms;
@@ -139,7 +138,6 @@ static int32_t renew_credentials(struct aws_client *client, struct memories_call
         token_forget(&client->credentials);
         code = find_credentials(client, call, signer->setting.region);
     }
-    pthread_mutex_unlock(&client->lock);
     return code;
 }
 
@@ -243,8 +241,7 @@ int32_t aws_collect(struct aws_client *client, struct memories_call *call, const
     for (size_t i = 0; i < count; i++) {
         if ((!code && !lists[i].error.code) || lists[i].keeps_pages)
             continue;
-        json_object_put(lists[i].items);
-        lists[i].items = NULL;
+        json_object_put(STEAL(lists[i].items));
     }
     return code;
 }

@@ -1,21 +1,20 @@
 /* estimate.c - how many calls a new deployment or a change takes, when all goes well */
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/aws/kinds/kinds.h"
-#include "sdk/kit/plugin.h"
 
 /* What the plan has looked at, the change looks at again; who is asking is known by then. */
 static int add_look(struct aws *aws, json_object *calls)
 {
     int failed = 0;
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     json_each_member(aws->looked, action, count) {
         if (strcmp(action, "GetCallerIdentity") != 0)
             failed |= calls_add(calls, "read", action, (size_t)json_object_get_int64(count));
     }
-    pthread_mutex_unlock(&aws->cloud.lock);
     return failed;
 }
 
@@ -36,8 +35,8 @@ static int add_kind(struct memories_call *call, const struct kind *kind, json_ob
     if (kind->count_calls)
         return kind->count_calls(call, operations, calls);
     int failed = 0;
-    for (size_t i = 0; i < json_count(operations); i++)
-        failed |= kind_count_calls(kind, json_at(operations, i), calls);
+    json_each(operations, operation)
+        failed |= kind_count_calls(kind, operation, calls);
     return failed;
 }
 
@@ -46,9 +45,9 @@ static int add_kind(struct memories_call *call, const struct kind *kind, json_ob
 /* Whether the plan allocates the static address of this node, or with NULL that of any node. */
 static bool allocates_address(json_object *operations, const char *node)
 {
-    for (size_t i = 0; i < json_count(operations); i++) {
-        const char *owner = text_after(json_get_string(json_at(operations, i), "key"), ADDRESS_PREFIX);
-        if (owner && operation_is(json_at(operations, i), "create") && (!node || !strcmp(owner, node)))
+    json_each(operations, operation) {
+        const char *owner = text_after(json_get_string(operation, "key"), ADDRESS_PREFIX);
+        if (owner && operation_is(operation, "create") && (!node || !strcmp(owner, node)))
             return true;
     }
     return false;
@@ -67,8 +66,7 @@ static int add_look_after_allocation(struct aws *aws, bool is_change, json_objec
 static int add_associations(json_object *operations, json_object *calls)
 {
     size_t gained = 0, lost = 0;
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *operation = json_at(operations, i);
+    json_each(operations, operation) {
         bool has = json_get(json_get_object(operation, "inputs"), "access_address");
         bool had = json_get(json_get_object(operation, "before"), "access_address");
         if (operation_is(operation, "create")) {

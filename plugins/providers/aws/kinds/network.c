@@ -136,10 +136,10 @@ const struct kind kind_route_table = {
 /* The table that comes with the VPC, and goes with it: it is found, not made. NULL: it is not among these. */
 static json_object *main_table_among(json_object *tables, const struct object *object)
 {
-    for (size_t i = 0; i < json_count(tables); i++)
-        if (json_says(json_at(tables, i), "vpcId", object_text(object, "vpc")) &&
-            json_find(json_get(json_at(tables, i), "associationSet"), "main", "true"))
-            return json_at(tables, i);
+    json_each(tables, table)
+        if (json_says(table, "vpcId", object_text(object, "vpc")) &&
+            json_find(json_get(table, "associationSet"), "main", "true"))
+            return table;
     return NULL;
 }
 
@@ -238,8 +238,6 @@ const struct kind kind_route_table_association = {
 
 static int address_fill(const struct objects *objects, const struct object *object, json_object *parameters)
 {
-    (void)objects;
-    (void)object;
     return json_set_string(parameters, "Domain", "vpc");
 }
 
@@ -271,8 +269,7 @@ static void nat_look(const struct snapshot *snapshot, const struct object *objec
     if (state && !strcmp(state, "deleted"))
         observed->reason_code = state;
     if (state && !strcmp(state, "failed")) { /* it is not billed, and AWS deletes it by itself */
-        const char *code = json_get_string(nat, "failureCode");
-        observed->reason_code = code ? code : state;
+        observed->reason_code = json_get_string_or(nat, "failureCode", state);
         observed->reason = json_get_string(nat, "failureMessage");
     }
     if (!state || observed->reason_code)

@@ -41,10 +41,8 @@ static bool has_user_data(struct objects *objects, const struct object *object, 
     const char *runs = shown(object, observed, "runs");
     if (!text_equals(runs, RUNS_UNKNOWN))
         return text_equals(runs, fingerprint);
-    pthread_mutex_lock(&aws->cloud.lock);
-    bool is_told = text_equals(json_get_string(aws->told, id_of(object)), fingerprint);
-    pthread_mutex_unlock(&aws->cloud.lock);
-    return is_told;
+    LOCK_SCOPE(&aws->cloud.lock);
+    return text_equals(json_get_string(aws->told, id_of(object)), fingerprint);
 }
 
 bool instance_is_as_wanted(struct objects *objects, const struct object *object, const struct observed *observed,
@@ -144,8 +142,7 @@ int32_t instance_change(struct objects *objects, const struct object *object, co
 int instance_count_changes(json_object *operations, json_object *calls)
 {
     size_t resized = 0, told = 0, restarted = 0;
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *operation = json_at(operations, i);
+    json_each(operations, operation) {
         if (!operation_is(operation, "update"))
             continue;
         json_object *inputs = json_get_object(operation, "inputs"), *before = json_get_object(operation, "before");

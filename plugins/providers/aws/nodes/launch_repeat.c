@@ -51,10 +51,9 @@ int launches_open(struct aws *aws, const char *state_dir)
         return 0;
     AUTO_JSON json_object *launches = json_tokener_parse(text);
     int failed = 0;
-    for (size_t i = 0; json_object_is_type(launches, json_type_array) && i < json_count(launches); i++) {
-        json_object *launch = json_at(launches, i), *nodes = json_get_array(launch, "nodes");
-        for (size_t k = 0; is_launch(launch) && k < json_count(nodes); k++)
-            failed |= json_set(aws->launches, json_string_at(nodes, k), json_ref(launch));
+    json_each_while(launches, launch, json_object_is_type(launches, json_type_array)) {
+        json_each_string_while(json_get_array(launch, "nodes"), node, is_launch(launch))
+            failed |= json_set(aws->launches, node, json_ref(launch));
     }
     return failed;
 }
@@ -69,9 +68,8 @@ static int write_launches(struct aws *aws)
 {
     AUTO_JSON json_object *list = json_object_new_array(), *listed = json_object_new_object();
     int failed = !list || !listed;
-    json_object_object_foreach(aws->launches, node, launch) {
+    json_each_member(aws->launches, node, launch) {
         const char *token = json_get_string(launch, "token");
-        (void)node;
         if (!failed && !json_get(listed, token))
             failed = json_set_bool(listed, token, true) | json_add(list, json_ref(launch));
     }
@@ -119,7 +117,7 @@ void launches_remember(struct memories_call *call, struct aws *aws, const struct
 
 void launches_forget(struct aws *aws, const char *node)
 {
-    pthread_mutex_lock(&aws->cloud.lock);
+    LOCK_SCOPE(&aws->cloud.lock);
     bool any = json_get(aws->launches, node);
     json_object_object_del(aws->launches, node);
     if (any && !json_object_object_length(aws->launches) && aws->launches_file) {
@@ -129,7 +127,6 @@ void launches_forget(struct aws *aws, const char *node)
         rmdir(aws->launches_file); /* unless other deployments have launches there */
         *slash = '/';
     }
-    pthread_mutex_unlock(&aws->cloud.lock);
 }
 
 void launches_settle(struct objects *objects, bool removed)
@@ -153,10 +150,8 @@ static json_object *launch_of(const struct aws *aws, const struct object *object
 bool launch_is_known(struct aws *aws, const struct object *object)
 {
     size_t index;
-    pthread_mutex_lock(&aws->cloud.lock);
-    bool known = launch_of(aws, object, &index);
-    pthread_mutex_unlock(&aws->cloud.lock);
-    return known;
+    LOCK_SCOPE(&aws->cloud.lock);
+    return launch_of(aws, object, &index);
 }
 
 /* False: memory has run out. */

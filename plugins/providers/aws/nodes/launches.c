@@ -10,7 +10,6 @@
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/launch.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 /* Everything that the request has, but the name; NULL for one that has an address of its own. */
 static char *likeness_of(const struct object *object)
@@ -47,12 +46,12 @@ static void choose_place(struct aws *aws, struct launch *launch)
     const char *type = json_get_string(inputs, "instance_type");
     launch->zone = json_get_string(inputs, "zone");
     launch->subnet = json_get_string(inputs, "subnet");
-    for (size_t i = 0; place_is_refused(&aws->cloud, launch->zone, type) && i < json_count(places); i++) {
-        const char *zone = json_get_string(json_at(places, i), "zone");
+    json_each_while(places, place, place_is_refused(&aws->cloud, launch->zone, type)) {
+        const char *zone = json_get_string(place, "zone");
         if (!zone || place_is_refused(&aws->cloud, zone, type))
             continue;
         launch->zone = zone;
-        launch->subnet = json_get_string(json_at(places, i), "subnet");
+        launch->subnet = json_get_string(place, "subnet");
         return;
     }
 }

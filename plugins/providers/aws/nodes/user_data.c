@@ -6,7 +6,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/aws/api/service.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 #define BYTES_MAX 16384
 #define AGENT_CONFIGURATION "/opt/aws/amazon-cloudwatch-agent/etc/amazon-cloudwatch-agent.json"
@@ -62,8 +61,8 @@ static int add_agent_logs(struct memories_call *call, json_object *document, jso
     json_object *collected = json_set_new_object(json_set_new_object(document, "logs"), "logs_collected");
     json_object *list = json_set_new_array(json_set_new_object(collected, "files"), "collect_list");
     int failed = add_log_file(list, CLOUD_LOG_DIRECTORY "/bootstrap.log", log_group, NAME_HERE "/bootstrap");
-    for (size_t i = 0; i < json_count(services); i++) {
-        const char *name = json_get_string(json_at(services, i), "name");
+    json_each(services, service) {
+        const char *name = json_get_string(service, "name");
         const char *path = plugin_format(call, CLOUD_LOG_DIRECTORY "/%s.log", name);
         failed |=
             path ? add_log_file(list, path, log_group, plugin_format(call, NAME_HERE "/%s", name)) : MEMORIES_NO_MEMORY;
@@ -94,8 +93,7 @@ static const char *agent_configuration(struct memories_call *call, json_object *
 static const char *agent_installation(struct memories_call *call, json_object *inputs)
 {
     const char *region = json_get_string(json_get_object(inputs, "home"), "region");
-    const char *architecture = json_get_string(inputs, "architecture");
-    bool is_arm = architecture && !strcmp(architecture, "arm64");
+    bool is_arm = json_says(inputs, "architecture", "arm64");
     return plugin_format(
         call,
         "sed -i \"s/" NAME_HERE "/$(hostname)/g\" " AGENT_CONFIGURATION "\n"

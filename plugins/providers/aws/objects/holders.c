@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/aws/objects/snapshot.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 /* How many of a list are named. */
 #define HOLDERS_TOLD 5
@@ -36,8 +35,7 @@ static void tell_user(struct buffer *text, json_object *item)
 static void tell_holders(struct buffer *text, const struct holder *holder, json_object *items)
 {
     size_t told = 0;
-    for (size_t i = 0; i < json_count(items) && told < HOLDERS_TOLD; i++) {
-        json_object *item = json_at(items, i);
+    json_each_while(items, item, told < HOLDERS_TOLD) {
         const char *id = json_get_string(item, holder->id);
         if (!id || goes_along(item))
             continue;

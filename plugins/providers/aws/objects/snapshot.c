@@ -93,8 +93,8 @@ static int flatten_instances(struct aws_list *list)
     AUTO_JSON json_object *reservations = list->items;
     int failed = 0;
     list->items = json_object_new_array();
-    for (size_t i = 0; i < json_count(reservations); i++)
-        failed |= json_add_all(list->items, json_get_array(json_at(reservations, i), "instancesSet"));
+    json_each(reservations, reservation)
+        failed |= json_add_all(list->items, json_get_array(reservation, "instancesSet"));
     return failed;
 }
 
@@ -131,15 +131,12 @@ struct aws_list snapshot_question(enum snapshot_list list, json_object *paramete
 /* Remembers how many calls a refresh took, for estimates. If memory runs out, the number stays unknown. */
 static void note_calls(struct aws *aws, const struct aws_list *asked, size_t count, bool are_first)
 {
-    pthread_mutex_lock(&aws->cloud.lock);
-    if (are_first) {
-        json_object_put(aws->looked);
-        aws->looked = json_object_new_object();
-    }
+    LOCK_SCOPE(&aws->cloud.lock);
+    if (are_first)
+        json_replace(&aws->looked, json_object_new_object());
     for (size_t i = 0; i < count; i++)
         json_set_int(aws->looked, asked[i].action,
                      json_get_int(aws->looked, asked[i].action, 0) + (int64_t)asked[i].pages);
-    pthread_mutex_unlock(&aws->cloud.lock);
 }
 
 int32_t snapshot_take(struct snapshot *snapshot, struct aws *aws, struct memories_call *call, const char *region,
@@ -176,11 +173,9 @@ static int add_answer(struct aws_list *list, const struct aws_list *answer, json
         list->error = answer->error;
         list->code = answer->code;
     }
-    for (size_t i = 0; i < json_count(answer->items); i++) {
-        json_object *item = json_at(answer->items, i);
+    json_each(answer->items, item)
         if (json_object_is_type(item, json_type_object))
             failed |= json_set(item, "listed_by", json_ref(name)) | json_add(list->items, json_ref(item));
-    }
     return failed;
 }
 
@@ -210,8 +205,7 @@ int32_t snapshot_add_each(struct snapshot *snapshot, struct aws *aws, const char
 void snapshot_clear(struct snapshot *snapshot)
 {
     aws_lists_clear(snapshot->lists, LIST_COUNT);
-    json_object_put(snapshot->unseen);
-    snapshot->unseen = NULL;
+    json_object_put(STEAL(snapshot->unseen));
 }
 
 json_object *snapshot_find(const struct snapshot *snapshot, enum snapshot_list list, const char *member,

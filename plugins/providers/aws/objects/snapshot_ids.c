@@ -50,7 +50,7 @@ static json_object *group_missing(const struct snapshot *snapshot, enum snapshot
     int failed = !groups || !known || !open;
     if (failed)
         return NULL;
-    json_object_object_foreach(wanted, id, zone) {
+    json_each_member(wanted, id, zone) {
         const char *name = json_object_get_string(zone);
         json_object *group = json_get_array(open, name);
         if (json_get(known, id))
@@ -174,8 +174,8 @@ int32_t snapshot_add_by_id(struct snapshot *snapshot, struct aws *aws, const cha
     for (int round = 0; !code && json_count(search.groups) && round < ROUNDS_MAX; round++)
         code = ask(&search, aws, region);
     /* What changes all the time is told by the next look. */
-    for (size_t i = 0; !code && i < json_count(search.groups); i++)
-        if (note_unseen(snapshot, json_at(search.groups, i)))
+    json_each_while(search.groups, group, !code)
+        if (note_unseen(snapshot, group))
             code = plugin_no_memory(snapshot->call);
     json_object_put(search.groups);
     if (list == LIST_INSTANCES)

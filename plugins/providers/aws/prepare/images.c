@@ -5,7 +5,6 @@
  * another image, or until that one can't be had any more. Then new nodes get another, and those that are there keep
  * theirs: it stands with the node in the choices.
  */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -37,8 +36,7 @@ static json_object *earlier_images(const struct preparation *preparation)
 
 static const char *id_of(json_object *choice)
 {
-    const char *id = json_get_string(choice, "id");
-    return id ? id : "";
+    return json_get_string_or(choice, "id", "");
 }
 
 /* ---- What is there ---- */
@@ -82,8 +80,7 @@ static bool must_ask(const struct preparation *preparation)
         return true;
     for (size_t i = 0; i < preparation->count; i++)
         any_new |= is_to_be_made(preparation, &preparation->demands[i]);
-    json_object_object_foreach(images, architecture, choice) {
-        (void)architecture;
+    json_each_member(images, architecture, choice) {
         known |= asked && !strcmp(id_of(choice), asked);
         withdrawn |= is_withdrawn(preparation, choice);
     }
@@ -142,9 +139,9 @@ static int32_t read_image(struct preparation *preparation, json_object *images)
                            "the image %s has no root device", json_get_string(image, "imageId"));
     json_object *choice = json_set_new_object(images, architecture);
     int64_t size = 1;
-    for (size_t i = 0; i < json_count(mappings); i++) {
-        const char *device = json_get_string(json_at(mappings, i), "deviceName");
-        json_object *ebs = json_get_object(json_at(mappings, i), "ebs");
+    json_each(mappings, mapping) {
+        const char *device = json_get_string(mapping, "deviceName");
+        json_object *ebs = json_get_object(mapping, "ebs");
         if (device && ebs && strcmp(device, root) != 0)
             add_volume(preparation, choice, device, ebs);
         else if (number_of(ebs, "volumeSize") > size)
@@ -157,14 +154,13 @@ static int32_t read_image(struct preparation *preparation, json_object *images)
 
 static void read_parameters(struct preparation *preparation, json_object *images)
 {
-    json_object *found = questions_items(questions_of(preparation), ASK_PARAMETERS);
-    for (size_t i = 0; i < json_count(found); i++) {
-        const char *name = json_get_string(json_at(found, i), "Name");
+    json_each(questions_items(questions_of(preparation), ASK_PARAMETERS), parameter) {
+        const char *name = json_get_string(parameter, "Name");
         for (size_t k = 0; name && k < ARRAY_COUNT(architectures); k++) {
             if (!strstr(name, architectures[k].debian))
                 continue;
             json_object *choice = json_set_new_object(images, architectures[k].architecture);
-            preparation->failed |= json_set_string(choice, "id", json_get_string(json_at(found, i), "Value")) |
+            preparation->failed |= json_set_string(choice, "id", json_get_string(parameter, "Value")) |
                                    json_set_string(choice, "root_device", UBUNTU_ROOT_DEVICE) |
                                    json_set_int(choice, "size", UBUNTU_ROOT_GB);
         }
@@ -176,10 +172,7 @@ static void read_parameters(struct preparation *preparation, json_object *images
 /* A recovered deployment keeps the images of its instances, even if newer ones were published since. */
 static void keep_present_images(struct preparation *preparation, json_object *images)
 {
-    json_object *present = json_get_object(preparation->earlier, "images_present");
-    if (!present)
-        return;
-    json_object_object_foreach(present, architecture, id) {
+    json_each_member(json_get_object(preparation->earlier, "images_present"), architecture, id) {
         json_object *choice = json_get_object(images, architecture);
         if (choice && json_object_is_type(id, json_type_string))
             preparation->failed |= json_set(choice, "id", json_ref(id));
@@ -190,7 +183,7 @@ static void keep_present_images(struct preparation *preparation, json_object *im
  * available any more. */
 static void renew(struct preparation *preparation, json_object *images, json_object *found)
 {
-    json_object_object_foreach(found, architecture, choice) {
+    json_each_member(found, architecture, choice) {
         json_object *recorded = json_get_object(images, architecture);
         if (recorded && !asked_image(preparation) && !is_withdrawn(preparation, recorded))
             continue;
@@ -224,11 +217,8 @@ int32_t images_choose(struct preparation *preparation)
     read_parameters(preparation, found);
     if (!recorded)
         keep_present_images(preparation, found);
-    if (recorded) {
-        json_object_object_foreach(recorded, architecture, choice) {
-            preparation->failed |= json_set(images, architecture, json_ref(choice));
-        }
-    }
+    json_each_member(recorded, architecture, choice)
+        preparation->failed |= json_set(images, architecture, json_ref(choice));
     renew(preparation, images, found);
     return code;
 }

@@ -98,10 +98,9 @@ static int add_login(const struct object *object, json_object *properties)
     int failed = kind_copy(profile, "computerName", object, "host_name") |
                  json_set_string(profile, "adminUsername", LOGIN_NAME) |
                  json_set_bool(linux_options, "disablePasswordAuthentication", true);
-    for (size_t i = 0; i < json_count(given); i++) {
+    json_each_string(given, public_key) {
         json_object *key = json_add_new_object(keys);
-        failed |=
-            json_set_string(key, "path", LOGIN_KEYS_FILE) | json_set_string(key, "keyData", json_string_at(given, i));
+        failed |= json_set_string(key, "path", LOGIN_KEYS_FILE) | json_set_string(key, "keyData", public_key);
     }
     return failed;
 }
@@ -189,9 +188,8 @@ static const struct together machines_together = {
 int machine_count_calls(struct memories_call *call, json_object *operations, json_object *calls)
 {
     size_t attached = 0;
-    (void)call;
-    for (size_t i = 0; i < json_count(operations); i++) {
-        json_object *inputs = json_get_object(json_at(operations, i), "inputs");
+    json_each(operations, operation) {
+        json_object *inputs = json_get_object(operation, "inputs");
         attached += json_get(inputs, "public_address") && brings_interface(inputs);
     }
     return together_count_calls(&machines_together, operations, "virtualMachines.createOrUpdate", calls) |

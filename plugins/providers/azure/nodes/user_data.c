@@ -6,7 +6,6 @@
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/azure/inspect/telemetry.h"
 #include "sdk/kit/machine/fence.h"
-#include "sdk/kit/text.h"
 
 /* Azure takes 65,536 bytes of base64 (learn.microsoft.com/azure/virtual-machines/user-data). */
 #define BYTES_MAX 49152
@@ -42,8 +41,8 @@ static const char monitor_accounts[] = "azuremonitoragent azuremetricsext azureo
 static const char *key_lines(struct memories_call *call, json_object *keys)
 {
     struct buffer lines = plugin_buffer(call);
-    for (size_t i = 0; i < json_count(keys); i++)
-        buffer_printf(&lines, "%s\n", json_string_at(keys, i));
+    json_each_string(keys, key)
+        buffer_printf(&lines, "%s\n", key);
     return buffer_text(&lines);
 }
 

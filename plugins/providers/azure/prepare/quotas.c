@@ -16,20 +16,15 @@ static const char *const address_quotas[] = { "PublicIPAddresses", "StandardSkuP
 
 static json_object *find_usage(json_object *usages, const char *name)
 {
-    for (size_t i = 0; i < json_count(usages); i++)
-        if (is_same_id(json_get_string(json_get_object(json_at(usages, i), "name"), "value"), name))
-            return json_at(usages, i);
+    json_each(usages, usage)
+        if (is_same_id(json_get_string(json_get_object(usage, "name"), "value"), name))
+            return usage;
     return NULL;
-}
-
-static double amount(json_object *object, const char *name)
-{
-    return json_object_get_double(json_get(object, name));
 }
 
 static bool is_exceeded(json_object *usage, double count)
 {
-    return usage && count > 0 && amount(usage, "currentValue") + count > amount(usage, "limit");
+    return usage && count > 0 && json_get_double(usage, "currentValue") + count > json_get_double(usage, "limit");
 }
 
 bool quota_has_room(const struct preparation *preparation, json_object *size, size_t count)
@@ -42,7 +37,7 @@ bool quota_has_room(const struct preparation *preparation, json_object *size, si
 
 static int add(json_object *needed, const char *name, double count)
 {
-    return name ? json_set_new(needed, name, json_object_new_double(amount(needed, name) + count)) : 0;
+    return name ? json_set_new(needed, name, json_object_new_double(json_get_double(needed, name) + count)) : 0;
 }
 
 /* There are quotas of processors for the region, and for each family of sizes. */
@@ -64,9 +59,9 @@ static json_object *machine_of(struct preparation *preparation, const struct dem
     json_object *machines = azure_preparing(preparation)->machines;
     const char *name = azure_machine_name(preparation->call, preparation->cloud->deployment, demand->name);
     preparation->failed |= !name;
-    for (size_t i = 0; i < json_count(machines); i++)
-        if (is_same_id(json_get_string(json_at(machines, i), "name"), name))
-            return json_get_object(json_at(machines, i), "properties");
+    json_each(machines, machine)
+        if (is_same_id(json_get_string(machine, "name"), name))
+            return json_get_object(machine, "properties");
     return NULL;
 }
 
@@ -202,7 +197,7 @@ static struct shortage find_shortage(struct preparation *preparation)
         preparation->failed |= add(needed, address_quotas[i], (double)count_new_addresses(preparation));
     if (preparation->failed)
         return (struct shortage){ 0 };
-    json_object_object_foreach(needed, name, value) {
+    json_each_member(needed, name, value) {
         json_object *usage = find_usage(own->usages, name);
         struct shortage shortage = { usage ? usage : find_usage(own->network_usages, name),
                                      json_object_get_double(value) };
@@ -237,17 +232,18 @@ int32_t quotas_check(struct preparation *preparation)
     struct shortage shortage = find_shortage(preparation);
     if (!shortage.usage)
         return MEMORIES_OK;
-    const char *otherwise = plugin_format(preparation->call, "%sask for more: " QUOTAS_PAGE,
-                                          amount(shortage.usage, "currentValue") > 0 ? "remove something, or " : "");
+    const char *otherwise =
+        plugin_format(preparation->call, "%sask for more: " QUOTAS_PAGE,
+                      json_get_double(shortage.usage, "currentValue") > 0 ? "remove something, or " : "");
     const char *hint;
     code = quota_hint(preparation, fits, find_size, otherwise, &hint);
     if (code)
         return code;
     return plugin_fail(preparation->call, MEMORIES_QUOTA, "quota", hint,
                        "the subscription may have %.0f %s in %s, %.0f are in use, and the nodes need %.0f more",
-                       amount(shortage.usage, "limit"),
+                       json_get_double(shortage.usage, "limit"),
                        json_get_string(json_get_object(shortage.usage, "name"), "value"), preparation->region,
-                       amount(shortage.usage, "currentValue"), shortage.needed);
+                       json_get_double(shortage.usage, "currentValue"), shortage.needed);
 }
 
 /* ---- For doctor ---- */
@@ -256,19 +252,20 @@ static void narrow(struct quota_room *room, json_object *usages, const char *nam
 {
     json_object *usage = find_usage(usages, name);
     if (usage)
-        quota_room_narrow(room, name, amount(usage, "limit"), amount(usage, "currentValue"), per_node);
+        quota_room_narrow(room, name, json_get_double(usage, "limit"), json_get_double(usage, "currentValue"),
+                          per_node);
 }
 
 /* Of the default size that has the most. */
 static struct quota_room default_room(json_object *sizes, json_object *usages, json_object *network_usages)
 {
     struct quota_room most = { 0 };
-    for (size_t i = 0; i < json_count(sizes); i++) {
+    json_each(sizes, size) {
         struct quota_room room = { 0 };
-        if (!size_is_default(json_at(sizes, i)))
+        if (!size_is_default(size))
             continue;
         narrow(&room, usages, "cores", DEFAULT_NODE_VCPUS);
-        narrow(&room, usages, json_get_string(json_at(sizes, i), "family"), DEFAULT_NODE_VCPUS);
+        narrow(&room, usages, json_get_string(size, "family"), DEFAULT_NODE_VCPUS);
         narrow(&room, usages, "virtualMachines", 1);
         for (size_t k = 0; k < ARRAY_COUNT(address_quotas); k++)
             narrow(&room, network_usages, address_quotas[k], 1);

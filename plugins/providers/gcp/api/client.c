@@ -34,7 +34,7 @@ int32_t gcp_client_token(struct gcp_client *client, struct memories_call *call, 
 {
     *identity = (struct access_token){ 0 };
     int32_t code = rest_client_load_settings(&client->common, call);
-    pthread_mutex_lock(&client->common.lock);
+    LOCK_SCOPE(&client->common.lock);
     if (!code && !token_lasts(&client->token, call, RENEW_MS, refused)) {
         struct access_token found;
         code = gcp_credentials_find(call, &client->settings, &found);
@@ -43,7 +43,6 @@ int32_t gcp_client_token(struct gcp_client *client, struct memories_call *call, 
     }
     if (!code)
         code = token_copy(&client->token, call, identity);
-    pthread_mutex_unlock(&client->common.lock);
     return code;
 }
 
@@ -64,12 +63,11 @@ static const char *find_project_id(struct gcp_client *client, struct memories_ca
     const char *id = gcp_send(client, call, &request, 1, &reply) ? NULL : json_get_string(reply.document, "projectId");
     id = plugin_copy(call, id);
     rest_replies_clear(&reply, 1);
-    pthread_mutex_lock(&client->common.lock);
+    LOCK_SCOPE(&client->common.lock);
     if (id && client->token.project && !strcmp(client->token.project, number)) {
         text_wipe(&client->token.project);
         text_keep(&client->token.project, id);
     }
-    pthread_mutex_unlock(&client->common.lock);
     return id;
 }
 
@@ -150,13 +148,13 @@ static int note_unreachable(struct rest_list *list, const char *place)
 static int take_places(struct rest_list *list, json_object *places)
 {
     int failed = 0;
-    json_object_object_foreach(places, place, content) {
+    json_each_member(places, place, content) {
         const char *warning = json_get_string(json_get_object(content, "warning"), "code");
         if (warning && strcmp(warning, "NO_RESULTS_ON_PAGE") != 0)
             failed |= note_unreachable(list, place);
         if (!json_object_is_type(content, json_type_object))
             continue;
-        json_object_object_foreach(content, name, objects)
+        json_each_member(content, name, objects)
             failed |= *name ? json_add_all(list->items, objects) : 0;
     }
     return failed;
@@ -190,8 +188,8 @@ static int read_page(struct memories_call *call, struct rest_list *list, json_ob
     const char *token = json_get_string(page, "nextPageToken");
     int failed =
         json_object_is_type(items, json_type_object) ? take_places(list, items) : json_add_all(list->items, items);
-    for (size_t i = 0; i < json_count(unreachable); i++)
-        failed |= note_unreachable(list, json_string_at(unreachable, i));
+    json_each_string(unreachable, place)
+        failed |= note_unreachable(list, place);
     if (token && *token)
         return failed | ask_for_page(call, list, token, request);
     request->path = NULL;

@@ -1,6 +1,4 @@
 /* logs.c - where the nodes' logs are kept: a bucket of Cloud Logging, and a sink that leads there */
-#include <string.h>
-
 #include "common/base/json.h"
 #include "plugins/providers/gcp/inspect/telemetry.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
@@ -11,7 +9,6 @@
 
 static int bucket_fill_change(const struct objects *objects, const struct object *object, json_object *body)
 {
-    (void)objects;
     return kind_copy(body, "retentionDays", object, "retention_days");
 }
 
@@ -23,8 +20,7 @@ static int bucket_fill(const struct objects *objects, const struct object *objec
 /* Google keeps a deleted one for a week. */
 static void bucket_judge(json_object *seen, struct observed *observed)
 {
-    const char *state = json_get_string(seen, "lifecycleState");
-    if (state && !strcmp(state, "DELETE_REQUESTED"))
+    if (json_says(seen, "lifecycleState", "DELETE_REQUESTED"))
         observed->state = MEMORIES_STATE_ABSENT;
 }
 

@@ -43,8 +43,7 @@ void lower_set_subnet(struct lowering *lowering, json_object *inputs, const char
 
 const char *gcp_network_name(struct memories_call *call, json_object *spec, const char *deployment)
 {
-    const char *name = json_get_string(json_get_object(spec, "network"), "name");
-    return resource_name(call, name ? name : deployment, GCP_NAME_MAX);
+    return resource_name(call, json_get_string_or(json_get_object(spec, "network"), "name", deployment), GCP_NAME_MAX);
 }
 
 void lower_network(struct lowering *lowering)
@@ -53,8 +52,7 @@ void lower_network(struct lowering *lowering)
     const char *name = gcp_network_name(lowering->call, lowering->spec, lowering->deployment);
     if (!existing_network(lowering))
         resources_set_text(resources, resources_add(resources, "network", "gcp.network"), "name", name);
-    for (size_t i = 0; i < json_count(lowering->subnets); i++) {
-        json_object *chosen = json_at(lowering->subnets, i);
+    json_each(lowering->subnets, chosen) {
         if (json_get(chosen, "id"))
             continue;
         json_object *subnet = resources_add(resources, json_get_string(chosen, "key"), "gcp.subnetwork");
@@ -93,8 +91,7 @@ static json_object *sources_of(const struct lowering *lowering, json_object *rul
     AUTO_JSON json_object *sources = json_object_new_array();
     json_object *asked = json_get_array(rule, "source_ranges");
     int failed = !sources;
-    for (size_t i = 0; i < json_count(asked); i++) {
-        const char *source = json_string_at(asked, i);
+    json_each_string(asked, source) {
         if (!strcmp(source, "network"))
             failed |= ipv6 ? 0 : lowering_add_network_ranges(lowering, sources);
         else if (!strchr(source, ':') == !ipv6)

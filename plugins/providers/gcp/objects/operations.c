@@ -3,7 +3,6 @@
 #include "common/base/json.h"
 #include "plugins/providers/gcp/api/failure.h"
 #include "plugins/providers/gcp/objects/looks.h"
-#include "sdk/kit/plugin.h"
 
 /* The pause before the deletion of an object that was still in use is tried again. */
 #define IN_USE_POLL_MS 3000
@@ -34,7 +33,6 @@ void object_answer_operation(const struct objects *objects, struct object *objec
 /* One request may have created several objects. */
 static const char *operation_of(const struct objects *objects, const struct object *object)
 {
-    (void)objects;
     return json_get_string(object->outputs, "operation");
 }
 

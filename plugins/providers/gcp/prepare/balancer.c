@@ -5,7 +5,6 @@
 #include "plugins/common/cloud/prepare/balancers.h"
 #include "plugins/common/cloud/prepare/subnets.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
-#include "sdk/kit/text.h"
 
 /* Two failed checks take up to 13 s (kinds/balancer.c). The rest is for the news to reach all of Google's routers. */
 #define DRAIN_S 30
@@ -25,8 +24,8 @@ static void add_group(struct preparation *preparation, json_object *groups, cons
 static void choose_groups(struct preparation *preparation, json_object *groups)
 {
     json_object *earlier = json_get_array(balancers_earlier(preparation), "groups"), *member;
-    for (size_t i = 0; i < json_count(earlier); i++) {
-        const char *place = json_string_at(earlier, i), *slash = place ? strchr(place, '/') : NULL;
+    json_each_string(earlier, place) {
+        const char *slash = place ? strchr(place, '/') : NULL;
         if (slash && subnets_find(json_get_array(preparation->choices, "subnets"), slash + 1))
             preparation->failed |= json_add_string(groups, place);
     }

@@ -4,7 +4,6 @@
  * A type that is named is checked against the hardware; without one the default is taken, or the cheapest that will do.
  * GPUs are part of some types, and others are attached to machines of the series N1 (gpus.h).
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
@@ -17,7 +16,6 @@
 #include "plugins/providers/gcp/prepare/machine_series.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 /* No type has more memory than this for each of its processors, but for a few that have a thousand of them. */
 #define GB_PER_PROCESSOR_MAX 30
@@ -27,19 +25,13 @@
 
 static const char *name_of(json_object *type)
 {
-    const char *name = json_get_string(type, "name");
-    return name ? name : "";
+    return json_get_string_or(type, "name", "");
 }
 
 static const char *zone_of(json_object *type)
 {
     const char *zone = link_name(json_get_string(type, "zone"));
     return zone ? zone : "";
-}
-
-static double number(json_object *object, const char *key)
-{
-    return json_object_get_double(json_get(object, key));
 }
 
 static const char *architecture_by_name(const char *type)
@@ -64,18 +56,18 @@ static const char *shortcoming(struct memories_call *call, json_object *type, js
 {
     json_object *built_in = json_get_array(type, "accelerators");
     struct machine_gpu gpus[GPU_KINDS_MAX];
-    struct machine machine = { .processors = number(type, "guestCpus"),
-                               .memory_mib = number(type, "memoryMb"),
+    struct machine machine = { .processors = json_get_double(type, "guestCpus"),
+                               .memory_mib = json_get_double(type, "memoryMb"),
                                .architecture = architecture_of(type),
                                .gpus = gpus };
     int64_t count = 0;
     const struct gpu *attached = gpu_to_attach(name_of(type), json_get_object(hardware, "gpu"), &count);
     if (attached)
         gpus[machine.gpu_count++] = (struct machine_gpu){ attached->name, (double)count, attached->memory_mib };
-    for (size_t i = 0; i < json_count(built_in) && machine.gpu_count < GPU_KINDS_MAX; i++) {
-        const char *name = json_get_string(json_at(built_in, i), "guestAcceleratorType");
+    json_each_while(built_in, accelerator, machine.gpu_count < GPU_KINDS_MAX) {
+        const char *name = json_get_string(accelerator, "guestAcceleratorType");
         const struct gpu *gpu = gpu_find(name);
-        gpus[machine.gpu_count++] = (struct machine_gpu){ name, number(json_at(built_in, i), "guestAcceleratorCount"),
+        gpus[machine.gpu_count++] = (struct machine_gpu){ name, json_get_double(accelerator, "guestAcceleratorCount"),
                                                           gpu ? gpu->memory_mib : 0 };
     }
     return machine_lacks(call, &machine, hardware);
@@ -134,9 +126,9 @@ static bool wants_gpu(const struct preparation *preparation)
 static int keep_own(const struct preparation *preparation, json_object *kept, json_object *items)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(items); i++)
-        if (prepare_has_zone(preparation, zone_of(json_at(items, i))))
-            failed = json_add(kept, json_ref(json_at(items, i)));
+    json_each_while(items, item, !failed)
+        if (prepare_has_zone(preparation, zone_of(item)))
+            failed = json_add(kept, json_ref(item));
     return failed;
 }
 
@@ -218,9 +210,9 @@ static int32_t ask(struct preparation *preparation, bool with_named, const char 
     if (!questions)
         return plugin_no_memory(preparation->call);
     size_t count = with_named ? machines_ask_ahead(preparation, questions) : 0;
-    for (size_t i = 0; processors && i < json_count(zones); i++) {
-        const char *path = plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes", own->project,
-                                         link_name(json_string_at(zones, i)));
+    json_each_string_while(zones, zone, processors) {
+        const char *path =
+            plugin_format(preparation->call, "projects/%s/zones/%s/machineTypes", own->project, link_name(zone));
         questions[count++] = (struct question){ .action = "machineTypes.list",
                                                 .path = url_query(preparation->call, path, "filter", processors,
                                                                   "maxResults", "500", NULL),
@@ -234,8 +226,8 @@ static int32_t ask(struct preparation *preparation, bool with_named, const char 
 
 static bool has_in(json_object *list, const char *name, const char *zone)
 {
-    for (size_t i = 0; i < json_count(list); i++)
-        if (!strcmp(name_of(json_at(list, i)), name) && !strcmp(zone_of(json_at(list, i)), zone))
+    json_each(list, element)
+        if (!strcmp(name_of(element), name) && !strcmp(zone_of(element), zone))
             return true;
     return false;
 }
@@ -283,9 +275,9 @@ static int order(json_object *one, json_object *other)
     const double properties[][2] = {
         { !text_equals(name_of(one), DEFAULT_TYPE), !text_equals(name_of(other), DEFAULT_TYPE) },
         { series_rank(name_of(one)) == SERIES_SPECIAL, series_rank(name_of(other)) == SERIES_SPECIAL },
-        { number(one, "guestCpus"), number(other, "guestCpus") },
+        { json_get_double(one, "guestCpus"), json_get_double(other, "guestCpus") },
         { (double)series_rank(name_of(one)), (double)series_rank(name_of(other)) },
-        { number(one, "memoryMb"), number(other, "memoryMb") },
+        { json_get_double(one, "memoryMb"), json_get_double(other, "memoryMb") },
         { (double)json_count(json_get_array(one, "accelerators")),
           (double)json_count(json_get_array(other, "accelerators")) },
         { json_get_bool(one, "isSharedCpu", false), json_get_bool(other, "isSharedCpu", false) },
@@ -306,10 +298,9 @@ static bool takes_disks(struct preparation *preparation, const char *type, const
 static int32_t choose_by_hardware(struct preparation *preparation, struct demand *demand)
 {
     json_object *types = gcp_preparing(preparation)->types, *best = NULL;
-    for (size_t i = 0; i < json_count(types); i++) {
-        json_object *type = json_at(types, i);
+    json_each(types, type) {
         bool is_x86_64 = !strcmp(architecture_of(type), "x86_64");
-        if (machine_is_usual(is_x86_64, number(type, "memoryMb"), demand->hardware) &&
+        if (machine_is_usual(is_x86_64, json_get_double(type, "memoryMb"), demand->hardware) &&
             (!best || order(type, best) < 0) && !shortcoming(preparation->call, type, demand->hardware) &&
             takes_disks(preparation, name_of(type), demand) &&
             *zones_with(preparation, name_of(type), demand->hardware, demand->zone))
@@ -326,7 +317,7 @@ static int32_t choose_by_hardware(struct preparation *preparation, struct demand
             preparation, preparation_where(preparation, demand),
             "%s is taken: a low-cost machine type with what the hardware asks for (it has %.0f vCPUs, %.0f "
             "MiB of memory)",
-            demand->chosen_type, number(best, "guestCpus"), number(best, "memoryMb"));
+            demand->chosen_type, json_get_double(best, "guestCpus"), json_get_double(best, "memoryMb"));
     return MEMORIES_OK;
 }
 
@@ -406,7 +397,7 @@ static bool suits_all(struct preparation *preparation, json_object *type)
         if (i && is_alike(demand, demand - 1))
             continue;
         if (strcmp(architecture_of(type), demand->architecture) != 0 ||
-            !machine_is_usual(true, number(type, "memoryMb"), demand->hardware) ||
+            !machine_is_usual(true, json_get_double(type, "memoryMb"), demand->hardware) ||
             shortcoming(preparation->call, type, demand->hardware) ||
             !takes_disks(preparation, name_of(type), demand) ||
             !*zones_with(preparation, name_of(type), demand->hardware, demand->zone))
@@ -421,12 +412,11 @@ int32_t machines_find_smaller(struct preparation *preparation, quota_test *fits,
     *type = NULL;
     if (!quota_may_change_type(preparation))
         return MEMORIES_OK;
-    double most = number(machine_find_type(preparation, preparation->demands[0].chosen_type), "guestCpus");
+    double most = json_get_double(machine_find_type(preparation, preparation->demands[0].chosen_type), "guestCpus");
     int32_t code =
         ask(preparation, false, plugin_format(preparation->call, "(guestCpus >= 1) (guestCpus <= %.0f)", most));
     json_object *types = gcp_preparing(preparation)->types, *best = NULL;
-    for (size_t i = 0; !code && i < json_count(types); i++) {
-        json_object *one = json_at(types, i);
+    json_each_while(types, one, !code) {
         bool is_repeated = machine_find_type(preparation, name_of(one)) != one; /* for a further zone */
         if (!is_repeated && series_rank(name_of(one)) != SERIES_SPECIAL && (!best || order(one, best) < 0) &&
             suits_all(preparation, one) && quota_fits_type(preparation, fits, name_of(one)))

@@ -159,11 +159,9 @@ static int32_t ask_network(struct preparation *preparation, const char *path)
     if (!code)
         take_mtu(preparation, "config.vpc_network", &questions[0]);
     own->foreign = preparation_keep(preparation, json_object_new_array());
-    for (size_t i = 0; !code && i < json_count(questions[1].answer); i++) {
-        json_object *subnet = json_at(questions[1].answer, i);
+    json_each_while(questions[1].answer, subnet, !code)
         if (text_equals(link_path(json_get_string(subnet, "network")), path))
             preparation->failed |= json_add(own->foreign, json_ref(subnet));
-    }
     return code;
 }
 
@@ -172,8 +170,8 @@ static bool has_part_of(json_object *subnet, struct block block)
     json_object *more = json_get_array(subnet, "secondaryIpRanges");
     struct block taken;
     bool has = block_parse(json_get_string(subnet, "ipCidrRange"), &taken) && block_overlaps(taken, block);
-    for (size_t i = 0; !has && i < json_count(more); i++)
-        has = block_parse(json_get_string(json_at(more, i), "ipCidrRange"), &taken) && block_overlaps(taken, block);
+    json_each_while(more, range, !has)
+        has = block_parse(json_get_string(range, "ipCidrRange"), &taken) && block_overlaps(taken, block);
     return has;
 }
 
@@ -181,9 +179,9 @@ static bool has_part_of(json_object *subnet, struct block block)
 static const char *find_taker(const struct preparation *preparation, struct block block)
 {
     json_object *foreign = gcp_preparing(preparation)->foreign;
-    for (size_t i = 0; i < json_count(foreign); i++)
-        if (has_part_of(json_at(foreign, i), block))
-            return json_get_string(json_at(foreign, i), "name");
+    json_each(foreign, subnet)
+        if (has_part_of(subnet, block))
+            return json_get_string(subnet, "name");
     return NULL;
 }
 
@@ -196,8 +194,8 @@ static void ask_for_free_block(struct preparation *preparation)
     bool asked = preparation->earlier || json_get_string(network, "cidr");
     struct block whole, block;
     char text[BLOCK_TEXT_BYTES];
-    for (size_t i = 0; i < json_count(subnets); i++)
-        asked |= json_get_string(json_at(subnets, i), "cidr") != NULL;
+    json_each(subnets, subnet)
+        asked |= json_get_string(subnet, "cidr") != NULL;
     block_parse("10.0.0.0/9", &whole);
     for (uint32_t i = 0; !asked && block_part(whole, 16, i, &block); i++) {
         if (find_taker(preparation, block))
@@ -215,11 +213,10 @@ static bool is_earlier(const struct preparation *preparation, const char *key)
 
 static int32_t check_subnets_free(struct preparation *preparation)
 {
-    json_object *subnets = json_get_array(preparation->choices, "subnets");
-    for (size_t i = 0; i < json_count(subnets); i++) {
-        const char *cidr = json_get_string(json_at(subnets, i), "cidr"), *taker;
+    json_each(json_get_array(preparation->choices, "subnets"), subnet) {
+        const char *cidr = json_get_string(subnet, "cidr"), *taker;
         struct block block;
-        if (is_earlier(preparation, json_get_string(json_at(subnets, i), "key")) || !block_parse(cidr, &block))
+        if (is_earlier(preparation, json_get_string(subnet, "key")) || !block_parse(cidr, &block))
             continue;
         taker = find_taker(preparation, block);
         if (taker)
@@ -251,12 +248,12 @@ static int take_neighbours(const struct preparation *preparation, json_object *t
 {
     json_object *neighbours = gcp_preparing(preparation)->neighbours;
     int failed = !taken;
-    for (size_t i = 0; !failed && i < json_count(neighbours); i++) {
-        json_object *interfaces = json_get_array(json_at(neighbours, i), "networkInterfaces");
-        const char *address = json_get_string(json_at(neighbours, i), "address");
+    json_each_while(neighbours, neighbour, !failed) {
+        json_object *interfaces = json_get_array(neighbour, "networkInterfaces");
+        const char *address = json_get_string(neighbour, "address");
         failed = address ? json_set_bool(taken, address, true) : 0;
-        for (size_t k = 0; !failed && k < json_count(interfaces); k++) {
-            address = json_get_string(json_at(interfaces, k), "networkIP");
+        json_each_while(interfaces, interface, !failed) {
+            address = json_get_string(interface, "networkIP");
             failed = address ? json_set_bool(taken, address, true) : 0;
         }
     }

@@ -165,8 +165,7 @@ struct balancer {
 
 static void balancer_close(struct balancer *balancer)
 {
-    if (balancer->lock >= 0)
-        close(balancer->lock);
+    cleanup_fd(&balancer->lock);
     json_object_put(balancer->record);
     free(balancer->directory);
 }
@@ -273,8 +272,8 @@ static int32_t clear_the_way(const struct local *local, json_object *record, jso
     if (!has_namespaces(record))
         return check_ports(json_get_string(inputs, "address"), ports, own, problem);
     AUTO_JSON json_object *numbers = json_object_new_array();
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_add(numbers, json_ref(json_get(json_at(ports, i), "port"))))
+    json_each(ports, port)
+        if (json_add(numbers, json_ref(json_get(port, "port"))))
             return problem_no_memory(problem);
     struct fabric_guest guest = guest_of(record);
     guest.ports = numbers;
@@ -401,7 +400,7 @@ int32_t balancer_settle(const struct local *local, struct problem *problem)
 static int change_members(json_object *members, json_object *changes)
 {
     int failed = 0;
-    json_object_object_foreach(changes, node, address) {
+    json_each_member(changes, node, address) {
         if (address)
             failed |= json_set(members, node, json_ref(address));
         else
@@ -414,11 +413,9 @@ static bool only_removes(json_object *inputs, json_object *members)
 {
     if (inputs || !members)
         return false;
-    json_object_object_foreach(members, node, address) {
-        (void)node;
+    json_each_member(members, node, address)
         if (address)
             return false;
-    }
     return true;
 }
 

@@ -2,7 +2,6 @@
 #include "plugins/providers/local/node/monitoring.h"
 
 #include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/sysinfo.h>
 #include <unistd.h>
@@ -26,8 +25,7 @@ void monitoring_open(struct monitoring *monitoring, const struct node_definition
 
 void monitoring_close(struct monitoring *monitoring)
 {
-    free(monitoring->alerts);
-    monitoring->alerts = NULL;
+    free(STEAL(monitoring->alerts));
     monitoring->alert_count = 0;
 }
 
@@ -36,7 +34,7 @@ void monitoring_close(struct monitoring *monitoring)
 static bool read_alert(json_object *from, struct alert *alert)
 {
     const char *type = json_get_string(from, "type");
-    *alert = (struct alert){ .threshold = json_object_get_double(json_get(from, "threshold")),
+    *alert = (struct alert){ .threshold = json_get_double(from, "threshold"),
                              .duration_ms = json_get_int(from, "duration_s", 0) * 1000 };
     for (size_t i = 0; type && i < ARRAY_COUNT(type_names); i++) {
         alert->type = (enum alert_type)i;
@@ -82,8 +80,8 @@ void monitoring_refresh(struct monitoring *monitoring, int directory, struct log
         return;
     }
     size_t count = 0;
-    for (size_t i = 0; i < json_count(list); i++)
-        if (read_alert(json_at(list, i), &alerts[count]))
+    json_each(list, element)
+        if (read_alert(element, &alerts[count]))
             keep_state(monitoring, &alerts[count++]);
     monitoring_close(monitoring);
     monitoring->alerts = alerts;

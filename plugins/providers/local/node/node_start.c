@@ -1,7 +1,6 @@
 /* node_start.c - starts the supervisors of local nodes, see node_client.h */
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -77,8 +76,7 @@ static bool begin_start(struct starting *starting, struct node_job *job, const c
 
 static const char *text_of(json_object *report, const char *key)
 {
-    const char *text = json_get_string(report, key);
-    return text ? text : "";
+    return json_get_string_or(report, key, "");
 }
 
 /* The launcher's last line is its report. If it is not, the output may be from the dynamic linker or a sanitizer. */

@@ -344,11 +344,6 @@ static void begin_stop(struct supervisor *supervisor)
     stop_services(supervisor);
 }
 
-static const char *text_or_null(const char *text)
-{
-    return text && *text ? text : NULL;
-}
-
 static int add_service_status(json_object *services, const struct service *service)
 {
     json_object *status = json_add_new_object(services);
@@ -497,10 +492,8 @@ static void release(struct supervisor *supervisor)
     output_close(&supervisor->commands.output);
     child_setup_clear(&supervisor->children);
     log_file_close(&supervisor->log);
-    if (supervisor->signals >= 0)
-        close(supervisor->signals);
-    if (supervisor->log_directory >= 0)
-        close(supervisor->log_directory);
+    cleanup_fd(&supervisor->signals);
+    cleanup_fd(&supervisor->log_directory);
     free(supervisor->polled);
     free(supervisor);
 }
