@@ -46,7 +46,7 @@ def create_extensions(server: Server, database: str, names: list[str]) -> None:
     home_of_cron = server.settings.get("parameters", {}).get("cron.database_name", "postgres")
     names = [name for name in names if (database == home_of_cron if name == "pg_cron" else database != "postgres")]
     statements = "".join(f"CREATE EXTENSION IF NOT EXISTS {identifier(name)} CASCADE;" for name in names)
-    server.query(f"SET search_path = public; {statements} RESET search_path; {GIVE_EXTENSIONS}", database)
+    server.query(f"SET search_path = public; {statements} SET search_path = ''; {GIVE_EXTENSIONS}", database)
 
 
 def extend_all(server: Server, names: list[str]) -> dict[str, str]:
@@ -66,12 +66,10 @@ def mark_of(password: str) -> str:
     return MARK + hashlib.sha256(password.encode()).hexdigest()[:16] * bool(password)
 
 
-def set_password(server: Server, role: str, password: str, ends_sessions: bool = False) -> None:
+def set_password(server: Server, role: str, password: str) -> None:
     """With "" it has none."""
     server.query(f"BEGIN; ALTER ROLE {identifier(role)} PASSWORD {literal(password) if password else 'NULL'};"
-                 f"COMMENT ON ROLE {identifier(role)} IS '{mark_of(password)}'; COMMIT;"
-                 f"SELECT pg_terminate_backend(pid, 1000) FROM pg_stat_activity WHERE {ends_sessions} "
-                 f"AND usename = {literal(role)} AND client_addr IS NOT NULL")
+                 f"COMMENT ON ROLE {identifier(role)} IS '{mark_of(password)}'; COMMIT")
 
 
 def forget_passwords(server: Server) -> None:
@@ -113,18 +111,36 @@ def create_login(server: Server, name: str, is_known: bool) -> None:
         create_database(server, role, role)
 
 
+def marks_of_roles(server: Server) -> Settings:
+    return dict(json.loads(server.query(
+        f"SELECT json_object_agg(rolname, CASE WHEN rolpassword IS NULL THEN '{MARK}' "
+        f"ELSE shobj_description(oid, 'pg_authid') END) FROM pg_authid WHERE {MARKED}")))
+
+
+def end_sessions(server: Server, role: str) -> None:
+    """Also those of roles that have been dropped."""
+    server.query("SELECT pg_terminate_backend(pid, 1000) FROM pg_stat_activity WHERE client_addr IS NOT NULL "
+                 f"AND usesysid IS NOT NULL AND coalesce(usename = {literal(role)}, true)")
+
+
+def close_databases(server: Server) -> None:
+    """Those that users have created are open to all, like any new one."""
+    server.query("SELECT format('REVOKE ALL ON DATABASE %I FROM PUBLIC', datname) FROM pg_database, pg_auth_members "
+                 f"WHERE datacl IS NULL AND datdba = member AND roleid = to_regrole('{USERS}') \\gexec")
+
+
 def set_logins(server: Server, passwords: Settings) -> dict[str, str]:
     """Lets these roles in, and no other that it has let in before. Returns the problems by role."""
-    marks = json.loads(server.query(f"SELECT json_object_agg(rolname, CASE WHEN rolpassword IS NULL THEN '{MARK}' "
-                                    f"ELSE shobj_description(oid, 'pg_authid') END) FROM pg_authid WHERE {MARKED}"))
-    problems = {}
+    marks, problems = marks_of_roles(server), {}
     for name in {**passwords, **marks}:
         password, (role, _, generation) = passwords.get(name, ""), name.partition(".")
         try:
             if marks.get(name) != mark_of(password) and generation != "import":
                 if password and name not in OWN_ROLES:
                     create_login(server, name, name in marks)
-                set_password(server, name, password, ends_sessions=bool(marks.get(name)))
+                set_password(server, name, password)
+                if marks.get(name):
+                    end_sessions(server, name)
             if generation.isdigit() and not password:
                 drop_stand_in(server, name, role)
         except Failure as failure:

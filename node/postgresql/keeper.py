@@ -9,13 +9,13 @@ from pathlib import Path
 from typing import Optional
 from urllib.parse import urlsplit
 
-from .creation import is_outdated, upgrade_data
-from .databases import extend_all, set_logins
+from .creation import is_outdated, require_trust, upgrade_data
+from .databases import close_databases, end_sessions, extend_all, marks_of_roles, set_logins
 from .member import AUTHORITY, MEMBER, ORDERS, PATRONI, SETTINGS, UPGRADE, Etcd, first_passwords
 from .patroni import configure, configure_server
 from .server import FAILURES, Settings, move_durably, put_file, say, size_of
 from .tuning import DiskGuard, all_parameters, disk_bytes, megabytes
-from .wal import drop_slots, last_record, log_start, segment_at
+from .wal import renew_slots, last_record, log_start, segment_at
 
 LINEAGE = "memories.lineage"  # among upgraded data: {their system identifier: the one that they had at first}
 SELDOM_S = 15
@@ -30,8 +30,9 @@ class Keeper(threading.Thread):
         self.done: Settings = {"revision": 0}  # of the orders that this primary has carried out, and their problems
         self.is_logical = all_parameters(SETTINGS).get("wal_level") == "logical"
         self.slots: Optional[list[str]] = [] if self.is_logical else None
-        self.stuck_at = ""
-        self.wish = ""  # "upgrade" or "clone": what Patroni has to end for
+        self.marks: Settings = {}  # of the roles' passwords, as a standby has last seen them
+        self.stuck_at, self.version = "", MEMBER.version()
+        self.wish = ""  # "upgrade", "clone" or "restart": what Patroni has to end for
         self.is_over = threading.Event()
 
     def orders(self) -> Settings:
@@ -68,7 +69,8 @@ class Keeper(threading.Thread):
         wanted = str(SETTINGS.get("version"))
         if self.etcd.get(UPGRADE) == wanted and is_outdated(MEMBER) and MEMBER.answers():
             try:
-                upgrade_data(MEMBER, only_checks=True).remove()
+                require_trust(MEMBER)
+                upgrade_data(MEMBER, "--check").remove()
                 MEMBER.query("CHECKPOINT")
                 self.wish = "upgrade"
             except FAILURES as failure:
@@ -94,6 +96,13 @@ class Keeper(threading.Thread):
             return False
         self.stuck_at = last_record(MEMBER)
         return before == self.stuck_at and segment_at(before.split()[1]) < self.segments_of_primary()[0][8:]
+
+    def follow_passwords(self) -> None:
+        """A session here could write after a promotion."""
+        before, self.marks = self.marks, marks_of_roles(MEMBER)
+        for role, mark in before.items():
+            if mark and mark != self.marks.get(role):
+                end_sessions(MEMBER, role)
 
     def fetch_log_of_slots(self) -> None:
         """A clone has the log only from its own beginning on, and a slot's reader may be further behind."""
@@ -133,11 +142,17 @@ class Keeper(threading.Thread):
             self.check_upgrade()
         else:
             self.done = {"revision": 0}
+        if is_standby and MEMBER.version() != self.version:  # Patroni has cloned the data of an older one
+            self.wish = "restart"
         if is_seldom and is_standby and self.is_stranded():
             if shutil.disk_usage(".").free > size_of(MEMBER.data, "--exclude=pg_wal") * 1.5:
                 self.wish = "clone"
         if is_seldom:
-            drop_slots(MEMBER)
+            renew_slots(MEMBER)
+            if is_standby:
+                self.follow_passwords()
+            else:
+                close_databases(MEMBER)
         if former.data.exists() and self.is_replicating():
             former.remove()
         if self.is_logical:

@@ -11,7 +11,8 @@ import os
 import re
 import signal
 import sys
-from typing import Any, Iterator, NamedTuple, Optional
+import tempfile
+from typing import Any, Iterable, Iterator, NamedTuple, Optional
 
 CHUNK_BYTES = 1 << 18
 HEADING = re.compile(rb"-- (?:\w+ for )?Name: .*; Schema: (.*); Owner: (.*?)(?:; Tablespace: .*)?\n")
@@ -22,6 +23,8 @@ ROUTINE_SETTING = re.compile(rb'^    SET "?(?!search_path )([\w.]+)"? TO ')
 UNTRUSTED_LANGUAGE = re.compile(rb"    LANGUAGE (c|internal|pl(perl|python3|tcl)u)\s")
 NAME = rb'''(?:"[^"]*"|[^\s",;()])+'''
 PARENTS = re.compile(rb"ALTER (?:TABLE ONLY|INDEX) (%s) ATTACH PARTITION |INHERITS \((%s(?:, %s)*)\)" % ((NAME,) * 3))
+TABLE = re.compile(rb"(?:CREATE (?:UNLOGGED )?TABLE|COPY) (%s) " % NAME)
+GENERATED_BY_FUNCTION = re.compile(rb' GENERATED ALWAYS AS \(.*\.[\w"]+\(', re.DOTALL)
 DUMP_END = b"-- PostgreSQL database dump complete\n"
 EMPTY_PATH = b"SELECT pg_catalog.set_config('search_path', '', false);\n"
 # pg_dump doubles the quotes within a text, and never escapes them by a backslash.
@@ -74,6 +77,18 @@ UPDATE pg_authid SET rolcanlogin = :'rolcanlogin', rolconnlimit = :rolconnlimit,
     WHERE rolname = :'rolname';
 ALTER DATABASE :"datname" CONNECTION LIMIT :datconnlimit;
 """
+# To prepare a call loads the function's library. That is the only way for an ordinary role.
+LOAD_LIBRARIES = b"""
+DO $$ DECLARE query text; BEGIN
+    FOR query IN SELECT DISTINCT ON (probin) format('SELECT %s(%s) LIMIT 0', oid::regproc,
+            (SELECT string_agg(format('(SELECT NULL::%s)', type::regtype), ', ') FROM unnest(proargtypes) type))
+        FROM pg_proc WHERE probin IS NOT NULL AND pronargs > 0 AND provariadic = 0 AND proacl IS NULL AND NOT EXISTS (
+            SELECT FROM pg_type WHERE typtype = 'p' AND (oid = prorettype OR oid = ANY(proargtypes)))
+    LOOP
+        BEGIN EXECUTE query; EXCEPTION WHEN OTHERS THEN END;
+    END LOOP;
+END $$;
+"""
 # A row has passed its checks when it was written. One that looks at the time or at other tables may fail now.
 SUSPEND_CHECKS = b"""
 CREATE SCHEMA memories_restore CREATE TABLE checks (id oid CHECK (true), expression pg_node_tree);
@@ -124,7 +139,7 @@ class Session:
     def switch(self, login: Optional[Login]) -> bytes:
         if login == self.login or self.is_trusted:
             return b""
-        settings = b"".join(self.settings.values())
+        settings = EMPTY_PATH + b"".join(self.settings.values())
         script = b"\\connect - postgres\n" + settings + LOG_OUT if self.login else b""
         if login:
             for name, value in login._asdict().items():
@@ -168,7 +183,7 @@ class Session:
         if text.startswith(b"\\"):
             script, self.wanted = self.switch(None), None
             self.key = text.partition(b" ")[2] if text.startswith(rb"\restrict ") else b""
-            return script + text
+            return script + text + EMPTY_PATH
         if setting := SETTING.fullmatch(text):
             self.settings[setting[1]] = text
             return text
@@ -181,9 +196,11 @@ class Session:
 
 def forgiving(statement: bytes, types: list[bytes]) -> bytes:
     """A view's query may fail with today's rows, and rows that were written with triggers off may lack their parent."""
+    if statement.startswith((b"CREATE FUNCTION ", b"CREATE PROCEDURE ")) and b'\n    SET "' in statement:
+        return LOAD_LIBRARIES + statement
     if statement.startswith(b"REFRESH MATERIALIZED VIEW "):
         handler = b"OTHERS THEN RAISE WARNING 'a materialized view is left to be refreshed: %', SQLERRM;"
-    elif types == [b"FK CONSTRAINT"]:
+    elif types == [b"FK CONSTRAINT"] and statement.startswith(b"ALTER TABLE "):
         handler = b"foreign_key_violation THEN RAISE WARNING 'a foreign key is NOT VALID: %', SQLERRM; "
         handler += statement[:-2] + b" NOT VALID;"
     else:
@@ -206,15 +223,6 @@ def read_line(dump: Any) -> bytes:
     return b"".join(lines)
 
 
-def read_statements(dump: Any) -> Iterator[list[bytes]]:
-    """Each as its lines; also comments and psql's commands. After a COPY, read its rows."""
-    while line := read_line(dump):
-        lines = [line]
-        while not line.startswith((b"--", b"\\", b"\n")) and lines[-1] and not lines[-1].endswith(b";\n"):
-            lines.append(read_line(dump))
-        yield lines
-
-
 def read_rows(dump: Any) -> Iterator[bytes]:
     begins_row = True
     while chunk := dump.readline(CHUNK_BYTES):
@@ -225,12 +233,41 @@ def read_rows(dump: Any) -> Iterator[bytes]:
     raise EOFError("the dump ends within a table's rows")
 
 
+def read_statements(dump: Any) -> Iterator[tuple[list[bytes], Iterable[bytes]]]:
+    """Each as its lines, and the rows that follow, which have to be read. Also comments and psql's commands."""
+    while line := read_line(dump):
+        lines = [line]
+        while not line.startswith((b"--", b"\\", b"\n")) and lines[-1] and not lines[-1].endswith(b";\n"):
+            lines.append(read_line(dump))
+        yield lines, read_rows(dump) if line.startswith(b"COPY ") else ()
+
+
+def read_in_order(dump: Any) -> Iterator[tuple[list[bytes], Iterable[bytes]]]:
+    """The function of a generated column may read other tables, as PostGIS does. So such a table's rows come last."""
+    heading, late = b"", set()
+    with tempfile.SpooledTemporaryFile(CHUNK_BYTES, dir=".") as spool:
+        for lines, rows in read_statements(dump):
+            if HEADING.fullmatch(lines[0]) or lines == [DUMP_END]:
+                heading = lines[0]
+            if spool.tell() and not heading.startswith(b"-- Data for "):
+                spool.seek(0)
+                yield from read_statements(spool)
+                spool.truncate(spool.seek(0))
+            if (table := TABLE.match(lines[0])) and GENERATED_BY_FUNCTION.search(b"".join(lines)):
+                late.add(table[1])
+            if table and rows and table[1] in late:
+                spool.rollover()
+                spool.writelines([heading, *lines])
+                spool.writelines(rows)
+            else:
+                yield lines, rows
+
+
 def convert(dump: Any, is_trusted: bool = False) -> Iterator[bytes]:
     session = Session(is_trusted)
-    for lines in read_statements(dump):
+    for lines, rows in read_in_order(dump):
         yield session.translate(lines)
-        if lines[0].startswith(b"COPY "):
-            yield from read_rows(dump)
+        yield from rows
     yield session.switch(None)
 
 

@@ -1,6 +1,7 @@
 """A database cluster's directory, the programs of its version, and the way to its server."""
 import gzip
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -15,12 +16,12 @@ Settings = dict[str, Any]  # spec.postgres
 MIB = 1 << 20
 # A socket's path may have only 107 bytes.
 WORKING_DIRECTORY = "/proc/self/cwd"
-# These override ALTER DATABASE and ALTER ROLE.
-UNHINDERED = ("search_path= statement_timeout=0 lock_timeout=0 idle_session_timeout=0 "
-              "idle_in_transaction_session_timeout=0 default_transaction_read_only=off")
+# These override ALTER DATABASE and ALTER ROLE. PostGIS takes the path that a session begins with for the database's.
+UNHINDERED = ('search_path="$user",public statement_timeout=0 lock_timeout=0 idle_session_timeout=0 '
+              "local_preload_libraries= idle_in_transaction_session_timeout=0 default_transaction_read_only=off")
 UNLOGGED = ("log_statement=none log_min_error_statement=panic log_min_duration_statement=-1 "
             "log_min_duration_sample=-1 log_transaction_sample_rate=0 pg_stat_statements.track=none")
-PSQL = ["psql", "-XAtqw", "-vON_ERROR_STOP=1", "-vVERBOSITY=terse"]
+PSQL = ["psql", "-XAtqw", "-vON_ERROR_STOP=1", "-vVERBOSITY=terse", "-cSET search_path = ''", "-f-"]
 
 
 class Failure(Exception):
@@ -28,6 +29,10 @@ class Failure(Exception):
 
 
 FAILURES = Failure, OSError, EOFError, zlib.error
+
+
+def failure_of(messages: str) -> Failure:
+    return Failure(" ".join(messages[max(0, messages.rfind("ERROR:")):].split())[:1000])
 
 
 def say(text: str) -> None:
@@ -108,7 +113,7 @@ class Server(NamedTuple):
         """Returns the output of one of PostgreSQL's programs. text: its input."""
         program = self.attempt(*command, text=text, **variables)
         if program.returncode:
-            raise Failure(f"{command[0]}: " + " ".join((program.stderr or program.stdout)[-700:].split()))
+            raise failure_of(program.stderr or program.stdout or f"{command[0]} has failed")
         return program.stdout.strip()
 
     def query(self, statements: str, database: str = "postgres", **variables: str) -> str:
@@ -121,10 +126,10 @@ class Server(NamedTuple):
         return self.query("SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 "
                           f"AND strpos(datname, chr(10)) = 0 AND {condition} ORDER BY oid").splitlines()
 
-    def execute(self, script: Iterable[bytes], *options: str, **variables: str) -> None:
+    def execute(self, script: Iterable[bytes], **variables: str) -> None:
         """Pipes a script of any length to psql, and passes its warnings on. One that breaks off is not committed."""
         with open(os.memfd_create("messages"), errors="replace") as messages:
-            with subprocess.Popen([*PSQL, *options], env=self.variables(**variables), stdin=subprocess.PIPE,
+            with subprocess.Popen(PSQL, env=self.variables(**variables), stdin=subprocess.PIPE,
                                   stdout=subprocess.DEVNULL, stderr=messages) as client:
                 pipe: Any = client.stdin
                 with suppress(BrokenPipeError), pipe:
@@ -132,8 +137,8 @@ class Server(NamedTuple):
             messages.seek(max(0, messages.seek(0, os.SEEK_END) - 4096))
             said = messages.read()
         if client.returncode:
-            raise Failure(" ".join(said[max(0, said.rfind("ERROR")):].split())[:1000])
-        sys.stderr.write(said)
+            raise failure_of(said)
+        sys.stderr.write(re.sub(r"psql:<stdin>:\d+: ", "", said))
 
     @contextmanager
     def output_of(self, *command: str, **variables: str) -> Iterator[Any]:

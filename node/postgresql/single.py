@@ -10,6 +10,7 @@ import json
 import os
 import pwd
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -18,7 +19,8 @@ from contextlib import suppress
 from itertools import chain
 from pathlib import Path
 
-from .creation import ALTERED, FIRST_STATEMENTS, begin_data, is_outdated, load_dump, seal_data, set_aside, upgrade_data
+from .creation import ALTERED, FIRST_STATEMENTS, begin_data, is_outdated, load_dump, require_trust, seal_data
+from .creation import set_aside, upgrade_data
 from .databases import extend_all
 from .foreign import COUNT_TABLES, adopt
 from .loader import ANALYZE
@@ -34,6 +36,9 @@ SINGLE = Server(Path("cluster"), 5432, os.getenv("PGHOST", ""), json.loads(os.ge
 # Only the node's services can enter the socket's directory.
 ACCESS = "local all postgres peer map=superuser\nlocal all app trust\nlocal all all scram-sha-256\n"
 ACCESS_FOR_SCANS = "local replication postgres peer map=superuser\n"
+SETTINGS_OF_APP = """SELECT setting FROM pg_db_role_setting, unnest(setconfig) setting WHERE setting !~ 'read_only='
+    AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))
+    AND setrole IN (0, 'app'::regrole) ORDER BY setrole, setdatabase"""
 OF_INITDB = re.compile(r"^(shared_buffers = 128MB|max_wal_size = 1GB|min_wal_size = 80MB|\s*#).*\n", re.MULTILINE)
 
 
@@ -85,9 +90,9 @@ def prepare_cluster(guard: DiskGuard) -> None:
             create(is_trusted=True)  # as did the release that has made this backup
     if is_outdated(SINGLE):
         say(f"upgrading the data to PostgreSQL {SINGLE.settings['version']}")
-        with SINGLE.running_alone(prepare_start(guard)):  # pg_upgrade takes only what was shut down
-            pass
-        new = upgrade_data(SINGLE)
+        with SINGLE.running_alone(prepare_start(guard)) as alone:  # pg_upgrade takes only what was shut down
+            require_trust(alone)
+        new = upgrade_data(SINGLE, "-o", shlex.quote(prepare_start(guard)))
         set_aside(SINGLE)
         move_durably(new.data, SINGLE.data)
     extensions, created = SINGLE.settings.get("extensions", []), SINGLE.data / "memories.extensions"
@@ -169,8 +174,15 @@ def move_databases(source: Server, target: dict[str, str]) -> None:
             raise Failure(f"its database {name} has tables already. Give them up with its action `drop database={name}`"
                           f", or go on with them alone by `uses: [{{name: …, database: {target['PGDATABASE']}}}]`")
     for own, name in names.items():
+        for key, _, value in (line.partition("=") for line in source.query(SETTINGS_OF_APP, own).splitlines()):
+            try:
+                ask(f"SELECT set_config({literal(key)}, {literal(value)}, false);"
+                    f"ALTER DATABASE {identifier(name)} SET {identifier(key)} FROM CURRENT")
+            except Failure as failure:
+                say(f"the setting {key} is left behind: {failure}")
         with source.output_of("pg_dump", PGDATABASE=own) as script:
-            source.execute(chain([b"BEGIN;"], adopt(script), [b"COMMIT;", ANALYZE]), **{**target, "PGDATABASE": name})
+            source.execute(chain([b"BEGIN;"], adopt(script, may_commit=False), [b"COMMIT;", ANALYZE]),
+                           **{**target, "PGDATABASE": name})
 
 
 def relay(*gateway: str) -> None:

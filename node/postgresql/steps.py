@@ -17,7 +17,7 @@ from typing import Any, Callable, NoReturn
 from .databases import owner_of
 from .foreign import check_target, import_dump
 from .server import MIB, WORKING_DIRECTORY, Failure, Server, enter_as_owner, identifier, run_program, size_of
-from .wal import can_start, drop_slots, last_record, log_start
+from .wal import can_start, renew_slots, last_record, log_start
 
 DAMAGED, SCANNED, UPLOAD = Path("damaged"), Path("scanned"), Path("upload")
 # What the pause of an upgrade is reckoned with: a slow cloud disk.
@@ -59,8 +59,15 @@ def scan(server: Server) -> str:
 
 # ---- The log ----
 
+def whole_copy(server: Server) -> Server:
+    """During a clone, that is the one which was set aside. A base backup brings the control file last."""
+    former = server.beside("former")
+    return former if former.exists() and not (server.data / "global/pg_control").exists() else server
+
+
 def identify(server: Server) -> str:
     """The lineage, and the log's last record."""
+    server = whole_copy(server)
     system, lineages = server.control("Database system identifier"), server.data / "memories.lineage"
     return f"{json.loads(lineages.read_text())[system] if lineages.exists() else system}\n{last_record(server)}"
 
@@ -90,7 +97,7 @@ def rescue(server: Server) -> None:
     """Also without a server. Recovery writes, and these data may be the last ones, so one is started on a copy."""
     if server.answers():
         return server.dump(sys.stdout.buffer)
-    copy = server.beside("rescue")
+    server, copy = whole_copy(server), server.beside("rescue")
     fcntl.flock(os.open("..", os.O_RDONLY), fcntl.LOCK_EX)
     copy.remove()
     try:
@@ -98,6 +105,8 @@ def rescue(server: Server) -> None:
         shutil.copytree(server.data, copy.data, ignore=shutil.ignore_patterns("postmaster.pid", "standby.signal"))
         if before != server.run("pg_controldata", server.data):
             raise Failure("PostgreSQL is starting; try again")
+        for slot in copy.data.glob("pg_replslot/*"):
+            shutil.rmtree(slot)
         settings = copy.data / "postgresql.conf"
         settings.write_text("".join(re.findall(r"(?m)^max_(?:locks_per|prepared)_.*\n", settings.read_text())))
         with copy.running_alone():
@@ -169,7 +178,7 @@ def drop(server: Server, database: str) -> None:
             server.query(f"DROP ROLE {identifier(owner)}")
 
 
-STEPS: list[Callable[..., Any]] = [failures, scan, identify, log_start, log_end, drop_slots, dump, rescue, measure,
+STEPS: list[Callable[..., Any]] = [failures, scan, identify, log_start, log_end, renew_slots, dump, rescue, measure,
                                    begin, foresee, receive, databases, drop]
 
 

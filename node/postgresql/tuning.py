@@ -107,7 +107,7 @@ class DiskGuard(threading.Thread):
         setting = "off"
         while self.is_full and setting == "off":
             with suppress(*FAILURES):
-                setting = self.server.run(*PSQL, "-c", "SHOW default_transaction_read_only", PGOPTIONS="")
+                setting = self.server.run(*PSQL, text="SHOW default_transaction_read_only", PGOPTIONS="")
                 self.server.query("SELECT pg_terminate_backend(pid) FROM pg_stat_activity "
                                   "WHERE backend_xid IS NOT NULL AND backend_type = 'client backend'")
             time.sleep(0.1)

@@ -41,7 +41,7 @@ def can_start(server: Server) -> bool:
         for segment in segments_of(server) if segment[8:] == segment_at(place))
 
 
-def drop_slots(server: Server) -> None:
-    """Those of standbys that have lost their log. PostgreSQL 18 lets none use such a slot; Patroni makes it again."""
-    server.query("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots "
-                 "WHERE wal_status = 'lost' AND NOT active AND slot_name ~ '^node[0-9]+$'")
+def renew_slots(server: Server) -> None:
+    """Those that have lost their log. PostgreSQL 18 lets none use such a slot, and Patroni may not miss it."""
+    server.query("SELECT pg_drop_replication_slot(slot_name), pg_create_physical_replication_slot(slot_name) "
+                 "FROM pg_replication_slots WHERE wal_status = 'lost' AND NOT active AND slot_name ~ '^node[0-9]+$'")

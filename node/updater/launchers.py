@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Optional
 
 from .base import Refusal, listen_at, peer_of, spawn
-from .database import await_database, database_output, give_database
+from .database import await_database, database_output, give_database, relay_port
 from .layout import DATABASE, Layout
 from .node import Node
 from .processes import Process, Program, identity
@@ -121,6 +121,9 @@ def start_database(node: Node, wanted: dict[str, Program]) -> None:
     """Waits until the database answers, however long it takes to load a backup; but not if it keeps ending."""
     if DATABASE not in wanted:
         return
+    if relay_port(wanted[DATABASE]) and os.path.exists(node.layout.data + "/.database/dump.sql.gz"):
+        node.warn("%d/.database/dump.sql.gz, of a backup from before `uses`, is not loaded into the cluster; "
+                  "`deploy --from` that backup has its database")
     program = replace(wanted[DATABASE], restart="always")  # It can't wait for the sender to restart it.
     if outdated := offer(node, {**node.processes.programs, DATABASE: program}).get(DATABASE):
         restart(node, {DATABASE: outdated})

@@ -195,10 +195,10 @@ static int32_t clone_again(const struct postgres *cluster, const struct node *no
                            const char **waiting)
 {
     const struct memories_http_response *response;
-    const struct memories_command_result *dropped;
+    const struct memories_command_result *renewed;
     int32_t code = require_sound(cluster, cluster->primary, hint);
     if (!code)
-        code = run_step(cluster, cluster->primary, "drop_slots", &dropped);
+        code = run_step(cluster, cluster->primary, "renew_slots", &renewed);
     if (code || (code = postgres_send(cluster, node, "POST", "/reinitialize", "{\"force\":true}", &response)))
         return code;
     *waiting = response->status == 200 ? plugin_format(cluster->call, "%s copies the primary's data again", node->name)

@@ -181,6 +181,11 @@ int32_t postgres_check_update(const struct postgres *cluster)
     for (size_t i = 0; i < cluster->count; i++)
         if (postgres_major_version(&cluster->nodes[i]))
             present = postgres_major_version(&cluster->nodes[i]);
+    json_object *proven = json_get(json_get(cluster->request, "proven"), "postgres");
+    if (!json_get(wanted, "version") && json_get(proven, "version") && postgres_tag(cluster->primary, "lineages"))
+        return plugin_fail(cluster->call, MEMORIES_INVALID, "config.postgres.version",
+                           "write that version into the file",
+                           "the data were upgraded to PostgreSQL %d, which a new node would lack", present);
     bool is_ready = !postgres_first_problem(cluster) && json_count(json_get(spec, "nodes")) == cluster->count;
     if (json_get_int(wanted, "version", 0) > present && !is_ready)
         return plugin_fail(cluster->call, MEMORIES_CONFLICT, "config.postgres.version",

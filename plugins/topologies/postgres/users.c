@@ -11,7 +11,7 @@
 #define COMMON "app"
 /* PostgreSQL's names have 63 bytes, and a stand-in's has a suffix. */
 #define NAME_BYTES_MAX 56
-#define TLS_OPTIONS "sslmode=verify-ca&sslrootcert=%{secret:ca/certificate:url}"
+#define AUTHORITY "&sslrootcert=%{secret:ca/certificate:url}"
 
 static bool is_reserved(const char *name)
 {
@@ -139,8 +139,8 @@ static int add_route(const struct postgres *cluster, struct way *way, json_objec
            json_set_int(route, "primary_check_port", postgres_port(cluster->settings, PORT_PATRONI));
 }
 
-/* Only this deployment's nodes have certificates of its authority, so their names need no check. Some drivers send the
- * options that they don't know to the server, which refuses them. */
+/* Only this deployment's nodes have certificates of its authority, so their names need no check; but node's pg warns
+ * without one. Some drivers send the options that they don't know to the server, which refuses them. */
 static int add_variables(const struct postgres *cluster, const struct way *way, const char *database, bool stands_in,
                          json_object *environment)
 {
@@ -148,15 +148,15 @@ static int add_variables(const struct postgres *cluster, const struct way *way, 
     const char *login = stands_in ? postgres_stand_in(cluster, database) : database;
     const char *password = login ? postgres_password(cluster, login) : NULL;
     const char *more = plugin_format(call, "&target_session_attrs=read-write&connect_timeout=%s", way->timeout_s);
+    const char *tls = way->is_route ? "sslmode=verify-full" AUTHORITY : "sslmode=verify-ca" AUTHORITY;
     if (!password || !more)
         return MEMORIES_NO_MEMORY;
     const char *const variables[][2] = {
         { "DATABASE_URL", plugin_format(call, "postgresql://%s:%%{%s}@%s/%s?%s%s", login, password, way->authority,
-                                        database, TLS_OPTIONS, way->is_route ? "" : more) },
+                                        database, tls, way->is_route ? "" : more) },
         { "JDBC_DATABASE_URL",
           plugin_format(call, "jdbc:postgresql://%s/%s?user=%s&password=%%{%s}&%s%s", way->authority, database, login,
-                        password, TLS_OPTIONS,
-                        way->is_route ? "&sslResponseTimeout=60000" : "&targetServerType=primary") },
+                        password, tls, way->is_route ? "&sslResponseTimeout=60000" : "&targetServerType=primary") },
         { "PGHOST", way->hosts },
         { "PGPORT", way->port },
         { "PGDATABASE", database },

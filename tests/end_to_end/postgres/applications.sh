@@ -19,7 +19,8 @@ expect 0 memories deploy shop.yaml
 expect 0 memories run shop -- psql -qc "INSERT INTO orders (item) VALUES ('tea')"
 expect 0 memories deploy db.yaml
 
-memories run shop -- psql -qc 'CREATE EXTENSION citext' -c 'CREATE DATABASE queue'
+memories run shop -- psql -qc 'CREATE EXTENSION citext' -c 'CREATE DATABASE queue' -c "ALTER ROLE app SET timezone = 'Asia/Tokyo'" \
+    -c 'CREATE TABLE parts (id int PRIMARY KEY REFERENCES parts)'
 memories run shop -- psql queue -qc 'CREATE TABLE tasks AS SELECT 7'
 move() { memories update shop --set workload.database=null --set 'uses=[db]' "$@"; }
 
@@ -33,6 +34,7 @@ for name in queue shop; do expect 0 memories action db drop database=$name; done
 expect 0 move
 equal "$(sql_of shop 'TABLE orders')" '1|green tea'
 equal "$(memories run shop -- psql queue -XAtc 'TABLE tasks')" 7
+equal "$(sql_of shop 'SHOW timezone')" Asia/Tokyo
 expect 0 memories restart shop
 
 expect 0 memories action db switchover

@@ -12,6 +12,9 @@ as_superuser "CREATE ROLE u7k; CREATE SCHEMA heroku_ext; CREATE SCHEMA _heroku;
     ALTER TABLE people OWNER TO u7k; GRANT ALL ON people, people_id_seq TO app; GRANT pg_read_all_data TO app;
     CREATE EVENT TRIGGER hook ON sql_drop EXECUTE FUNCTION _heroku.hook()"
 sql "INSERT INTO people (name) VALUES ('Ann'); CREATE TABLE filling AS SELECT repeat('x', 1000) FROM generate_series(1, 40000)"
+sql "CREATE EXTENSION pg_trgm; CREATE FUNCTION search() RETURNS int LANGUAGE sql SET pg_trgm.similarity_threshold = 0.2 AS 'SELECT 1';
+    CREATE TABLE bookings (id int PRIMARY KEY REFERENCES bookings, day timestamptz CHECK (day >= now()));
+    INSERT INTO bookings VALUES (1, now())"
 dump() { if [ "$kind" = node ]; then memories run db -- pg_dump "$@"; else (eval "$(memories env db)" && pg_dump "$@"); fi; }
 dump --format=custom >latest.dump </dev/null
 dump --clean --create >plain.sql </dev/null
@@ -24,6 +27,7 @@ contains "$err" "add replace=true"
 for file in latest.dump plain.sql plain.sql.gz; do
     expect 0 import file=$file replace=true
     contains "$err" "left out: event trigger hook"
+    contains "$err" "the check bookings_day_check is NOT VALID"
     equal "$(sql "INSERT INTO people (name) VALUES ('Bo') RETURNING id; SELECT id FROM people WHERE name = 'ANN'" | xargs)" "2 1"
     equal "$(sql "SELECT tableowner, count(*) FROM pg_tables, filling WHERE tablename = 'people' GROUP BY 1")" 'app|40000'
 done

@@ -74,6 +74,9 @@ CREATE FUNCTION is_word(text) RETURNS bool LANGUAGE sql AS 'SELECT $1 IN (TABLE 
 CREATE DOMAIN coming timestamptz CHECK (VALUE >= now());
 CREATE TABLE bookings (word text CHECK (is_word(word)), day coming, hour timestamptz CHECK (hour >= now()));
 INSERT INTO bookings VALUES ('tea', now(), now());
+CREATE FUNCTION first_word(int) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN (TABLE public.words); END';
+CREATE TABLE articles (n int, word text NOT NULL GENERATED ALWAYS AS (first_word(n)) STORED);
+INSERT INTO articles VALUES (1);
 CREATE RULE twice AS ON DELETE TO bookings DO (NOTIFY one; NOTIFY two);
 ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO PUBLIC;
 REVOKE ALL ON DATABASE app FROM PUBLIC;
@@ -97,7 +100,7 @@ pg_dumpall | gzip >dump
 remove
 
 start_empty
-python3 "$loader" dump | PGOPTIONS=--search_path= sql >/dev/null
+python3 "$loader" dump | sql >/dev/null
 without_keys() { sed -E '/^\\(un)?restrict /d'; }
 gzip -d <dump | without_keys >before
 pg_dumpall | without_keys | diff before -

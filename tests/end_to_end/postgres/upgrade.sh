@@ -17,6 +17,12 @@ sql 'CREATE TABLE callbacks (name regproc)'
 expect 1 memories update db --set postgres.version="$newer_version" --rollback
 contains "$err" public.callbacks.name
 equal "$(sql "DROP TABLE callbacks; $major")" "$older"
+if [ "$kind" = node ]; then
+    sql "CREATE FUNCTION own(int) RETURNS int IMMUTABLE RETURN 1; CREATE TABLE sums (n int GENERATED ALWAYS AS (own(1)) STORED)"
+    expect 1 memories update db --set postgres.version="$newer_version"
+    contains "$err" "would run a role's code as the superuser"
+    sql 'DROP TABLE sums'
+fi
 
 [ "$kind" = node ] || writers_start db
 expect 0 memories update db --set postgres.version="$newer_version"
@@ -33,9 +39,10 @@ has_no_former() { find "$MEMORIES_STATE_DIR/local" -maxdepth 7 -name former | la
 wait_until 30 has_no_former
 expect 3 memories update db --set postgres.version="$older"
 contains "$err" "can't read the data of PostgreSQL $newer_version"
+[ "$kind" = node ] || expect 3 memories update db --set postgres.version=null
 
 echo "extensions that need a superuser come by the key, and back from a backup"
-expect 0 memories update db --set 'postgres.extensions=[pg_trgm, pg_stat_statements, postgis, vector]'
+expect 0 memories update db --set 'postgres.extensions=[pg_trgm, pg_stat_statements, postgis, postgis_topology, vector]'
 sql "CREATE TABLE places AS SELECT 'POINT(13 52)'::geography place, '[1,2]'::vector(2) embedding;
     CREATE INDEX ON places USING gist (place); CREATE INDEX ON places USING hnsw (embedding vector_l2_ops);
     CREATE FUNCTION nearest() RETURNS text LANGUAGE sql SET hnsw.ef_search = 80
