@@ -3,8 +3,8 @@ etcd, and looks after its disk and its copy. It tells of that by Patroni's tags.
 import json
 import shutil
 import threading
-import time
 from contextlib import suppress
+from itertools import count
 from pathlib import Path
 from typing import Optional
 from urllib.parse import urlsplit
@@ -18,7 +18,7 @@ from .tuning import DiskGuard, all_parameters, disk_bytes, megabytes
 from .wal import renew_slots, last_record, log_start, segment_at
 
 LINEAGE = "memories.lineage"  # among upgraded data: {their system identifier: the one that they had at first}
-SELDOM_S = 15
+TICK_S, SLOTS_TICKS, SELDOM_TICKS = 0.5, 5, 30
 
 
 class Keeper(threading.Thread):
@@ -30,6 +30,7 @@ class Keeper(threading.Thread):
         self.done: Settings = {"revision": 0}  # of the orders that this primary has carried out, and their problems
         self.is_logical = all_parameters(SETTINGS).get("wal_level") == "logical"
         self.slots: Optional[list[str]] = [] if self.is_logical else None
+        self.lost_slots: list[str] = []
         self.marks: Settings = {}  # of the roles' passwords, as a standby has last seen them
         self.stuck_at, self.version = "", MEMBER.version()
         self.wish = ""  # "upgrade", "clone" or "restart": what Patroni has to end for
@@ -44,7 +45,8 @@ class Keeper(threading.Thread):
     def write_configuration(self) -> bool:
         """Returns whether it has changed."""
         tags = {"orders": self.done, "generation": self.orders().get("generation", 0), "slots": self.slots,
-                "disk_is_full": self.guard.is_full, "wal_keep_size": megabytes(disk_bytes() // 20, 32, 1024)}
+                "disk_is_full": self.guard.is_full, "wal_keep_size": megabytes(disk_bytes() // 20, 32, 1024),
+                "version": SETTINGS.get("version"), "lost_slots": self.lost_slots}
         with suppress(FileNotFoundError, ValueError):
             tags["lineages"] = json.loads((MEMBER.data / LINEAGE).read_text())
         server = configure_server(self.etcd.address, self.passwords(), self.guard.parameters())
@@ -65,9 +67,11 @@ class Keeper(threading.Thread):
                 self.done = {"revision": revision, "problems": problems}
 
     def check_upgrade(self) -> None:
-        """While the cluster still serves."""
-        wanted = str(SETTINGS.get("version"))
-        if self.etcd.get(UPGRADE) == wanted and is_outdated(MEMBER) and MEMBER.answers():
+        """While the cluster still serves. An order may be left from an update that was rolled back."""
+        wanted = self.etcd.get(UPGRADE)
+        versions = {str(json.loads(text).get("tags", {}).get("version")) for key, (text, _) in self.etcd.keys.items()
+                    if key.startswith(PATRONI + "members/")}
+        if versions == {wanted} and is_outdated(MEMBER) and MEMBER.answers():
             try:
                 require_trust(MEMBER)
                 upgrade_data(MEMBER, "--check").remove()
@@ -126,16 +130,19 @@ class Keeper(threading.Thread):
     def watch_slots(self) -> None:
         """One that Patroni does not know would be lost at the next switchover, and its reader would miss changes."""
         known = json.loads(self.etcd.get(PATRONI + "config") or "{}").get("slots", {})
-        names = MEMBER.query("SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary "
-                             "AND slot_name !~ '^pg_[0-9]+_sync_' ORDER BY 1").split()
+        rows = MEMBER.query("SELECT slot_name, wal_status FROM pg_replication_slots WHERE slot_type = 'logical' "
+                            "AND NOT temporary AND slot_name !~ '^pg_[0-9]+_sync_' ORDER BY 1").split()
+        states = dict(row.split("|") for row in rows)
         self.fetch_log_of_slots()
-        self.slots = [name for name in names if name in known]
-        for name in set(names).difference(known, SETTINGS["shared"].get("slots", {})):
+        self.lost_slots = [name for name in states if states[name] == "lost"]
+        self.slots = [name for name in states if name in known]
+        for name in set(states).difference(known, SETTINGS["shared"].get("slots", {})):
             say(f"the logical slot {name} is refused: name it in postgres.slots, so that it outlives a switchover")
             MEMBER.query(f"SELECT pg_terminate_backend(active_pid, 1000), pg_drop_replication_slot(slot_name) "
                          f"FROM pg_replication_slots WHERE slot_name = '{name}'")
 
-    def look_after_copy(self, is_seldom: bool) -> None:
+    def look_after_copy(self, tick: int) -> None:
+        is_seldom = not tick % SELDOM_TICKS
         former, is_standby = MEMBER.beside("former"), (MEMBER.data / "standby.signal").exists()
         if self.etcd.get(PATRONI + "leader") == self.node and not is_standby:
             self.carry_out_orders(is_seldom)
@@ -155,13 +162,11 @@ class Keeper(threading.Thread):
                 close_databases(MEMBER)
         if former.data.exists() and self.is_replicating():
             former.remove()
-        if self.is_logical:
+        if self.is_logical and not tick % SLOTS_TICKS:
             self.watch_slots()
 
     def run(self) -> None:
-        seldom_at = time.monotonic()
-        while not self.wish and not self.is_over.wait(0.5):
-            if is_seldom := time.monotonic() > seldom_at + SELDOM_S:
-                seldom_at = time.monotonic()
+        ticks = count(1)
+        while not self.wish and not self.is_over.wait(TICK_S):
             with suppress(*FAILURES, ValueError, LookupError):  # the server may be starting or stopping
-                self.look_after_copy(is_seldom)
+                self.look_after_copy(next(ticks))

@@ -117,7 +117,7 @@ def stamped_programs(node: Node, settings: Settings) -> dict[str, Program]:
 
 def programs_of(node: Node, settings: Settings) -> dict[str, Program]:
     programs = stamped_programs(node, settings)
-    if database := programs.get(DATABASE):  # Nothing of the application concerns it.
+    if database := programs.get(DATABASE):  # Only its own settings concern it.
         asked = json.loads(database.environment.get("MEMORIES_POSTGRES", "{}"))
         is_plain = set(asked) <= {"memory_divisor"} and not relay_port(database)
         programs[DATABASE] = replace(database, stamp=DATABASE if is_plain else digest_of([database.command, asked]))

@@ -29,7 +29,7 @@ static json_object *spec_of(json_object *spec, json_object *names)
 {
     AUTO_JSON json_object *part = json_object_new_object();
     int failed = json_set_new(part, "nodes", json_only(json_get(spec, "nodes"), "name", names)) ||
-                 json_set_string(part, "topology", json_get_string(spec, "topology"));
+                 json_take_members(part, spec, (const char *const[]){ "topology", "certificate_name", NULL });
     return failed ? NULL : STEAL(part);
 }
 

@@ -77,9 +77,7 @@ int uses_require_rest(const struct session *session, memories_error **error)
 {
     if (record_is_at_rest(session->record))
         return 0;
-    error_set(error, MEMORIES_CONFLICT, "%s has work that is not finished", session->id);
-    error_hint(error, "finish it with: memories resume %s", session->id);
-    return MEMORIES_CONFLICT;
+    return error_set(error, MEMORIES_CONFLICT, "there is work to finish with `memories resume %s`", session->id);
 }
 
 /* The other's spec with this entry of the user in one of its lists. New reference; NULL without memory. */

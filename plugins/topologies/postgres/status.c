@@ -92,7 +92,7 @@ static int add_verdict(const struct postgres *cluster, json_object *document)
     if (json_get_bool(cluster->primary->patroni, "pause", false))
         problem = "Patroni is paused, and would not fail over";
     if (json_object_get_boolean(postgres_tag(cluster->primary, "disk_is_full")))
-        problem = "the primary's disk is full, so it is read-only: enlarge it, or drop a table after BEGIN READ WRITE";
+        problem = "the primary's disk is nearly full, so it is read-only: enlarge it, or drop a table after BEGIN READ WRITE";
     if (!problem && !postgres_count_synchronous(cluster))
         problem = "no standby could take over yet";
     const char *message = plugin_format(call, "%zu of %zu members are healthy%s%s", healthy, cluster->count,
@@ -112,6 +112,18 @@ static int add_rotation(const struct postgres *cluster, json_object *document)
            (warning && json_add_string(json_ensure_array(document, "warnings"), warning));
 }
 
+static int add_lost_slots(const struct postgres *cluster, json_object *document)
+{
+    for (const struct node *node = cluster->nodes; node < cluster->nodes + cluster->count; node++) {
+        const char *slot = json_string_at(postgres_tag(node, "lost_slots"), 0);
+        if (slot)
+            return json_add_string(json_ensure_array(document, "warnings"),
+                plugin_format(cluster->call, "the logical slot %s has lost its log on %s; give it another name in "
+                              "postgres.slots, and have its reader copy the data again", slot, node->name));
+    }
+    return 0;
+}
+
 int32_t postgres_status(struct memories_call *call, const char *request)
 {
     AUTO_POSTGRES struct postgres cluster;
@@ -129,7 +141,7 @@ int32_t postgres_status(struct memories_call *call, const char *request)
     for (size_t i = 0; i < cluster.count; i++)
         failed |= add_member(&cluster, &cluster.nodes[i], members);
     failed |= postgres_tell_data(&cluster, document);
-    failed |= add_rotation(&cluster, document);
+    failed |= add_rotation(&cluster, document) || add_lost_slots(&cluster, document);
     if ((code = postgres_tell_clients(&cluster, document)) || (code = plugin_etcd_report(cluster.etcd, members)))
         return code;
     return plugin_result(call, failed ? NULL : json_ref(document));

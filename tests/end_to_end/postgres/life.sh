@@ -26,7 +26,7 @@ address=$(postgres_status db 's["members"][0]["address"]')
 contains "$(curl -sSk --noproxy '*' -X POST "https://${address%:*}:8008/reload")" "client certificate required"
 
 expect 1 memories update db --set postgres.version=99
-contains "$err" "--from FILE"
+contains "$err" "apt-get install postgresql-99"
 
 # also a standby that is not synchronous can take over
 writers_start db

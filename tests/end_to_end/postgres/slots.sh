@@ -16,7 +16,6 @@ for n in 1 2; do
     expect 0 memories action db switchover
 done
 equal "$(as_superuser "SELECT right(data, 1) FROM pg_logical_slot_get_changes('feed', NULL, NULL) WHERE data ~ 'INSERT'" | xargs)" "1 2"
-expect 0 memories update db --set postgres.slots=null
 
 # is_away_for SEGMENTS - and longer than its key in etcd lasts
 is_away_for() {
@@ -35,3 +34,4 @@ is_away_for 6
 memories logs db --service patroni | lacks "copying its data again"
 is_away_for 14
 memories logs db --service patroni | finds "copying its data again"
+memories status db 2>&1 | finds "the logical slot feed has lost its log"
