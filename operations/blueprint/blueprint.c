@@ -136,12 +136,10 @@ static int may_refer(json_object *value, void *unused)
  */
 static int note_plain_texts(struct blueprint *blueprint, json_object *texts)
 {
-    for (size_t i = 0; i < json_count(texts); i++) {
-        const char *text = json_object_get_string(json_object_array_get_idx(texts, i));
+    json_each_string(texts, text)
         if (secret_looks_like_one(text) && !secret_name(text))
             return notes_add(blueprint->notes, "config",
                              "a value that begins with `secret:` is used as it is: no name of a secret follows");
-    }
     return 0;
 }
 
@@ -210,8 +208,8 @@ static json_object *topology_request(const char *deployment, json_object *config
 static int add_packages(json_object *nodes, json_object *packages)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && json_count(packages) && i < json_count(nodes); i++) {
-        json_object *bootstrap = json_ensure_object(json_object_array_get_idx(nodes, i), "bootstrap");
+    json_each_while(nodes, node, !failed && json_count(packages)) {
+        json_object *bootstrap = json_ensure_object(node, "bootstrap");
         failed = json_add_all(json_ensure_array(bootstrap, "packages"), packages);
     }
     return failed;
@@ -587,13 +585,13 @@ static int show_sizes(const struct plugin *provider, json_object *resources, jso
 {
     AUTO_JSON json_object *by_key = json_index(resources, "key");
     int failed = !by_key;
-    for (size_t i = 0; i < json_count(shown); i++) {
-        json_object *resource = json_at(shown, i), *real = json_get(by_key, json_get_string(resource, "key"));
+    json_each(shown, resource) {
+        json_object *real = json_get(by_key, json_get_string(resource, "key"));
         json_object *paths = json_get_array(engine_type_of(provider, json_get_string(resource, "type")), "grows");
-        for (size_t k = 0; k < json_count(paths); k++) {
+        json_each_string(paths, path) {
             const char *name;
-            json_object *from = effect_holder_of(json_get(real, "inputs"), json_string_at(paths, k), &name);
-            json_object *to = effect_holder_of(json_get(resource, "inputs"), json_string_at(paths, k), &name);
+            json_object *from = effect_holder_of(json_get(real, "inputs"), path, &name);
+            json_object *to = effect_holder_of(json_get(resource, "inputs"), path, &name);
             if (json_get(from, name) && to)
                 failed |= json_set(to, name, json_ref(json_get(from, name)));
         }

@@ -88,8 +88,8 @@ json_object *uses_with_rule(json_object *spec)
     json_object *firewall = json_ensure_object(json_ensure_object(copy, "network"), "firewall");
     json_object *rule = json_add_new_object(json_ensure_array(firewall, "rules"));
     int failed = json_set_string(rule, "name", "memories-users") || json_set_string(rule, "protocol", "tcp");
-    for (size_t i = 0; !failed && i < json_count(ports); i++)
-        failed = json_add_string(json_ensure_array(rule, "ports"), json_object_get_string(json_at(ports, i)));
+    json_each_string_while(ports, port, !failed)
+        failed = json_add_string(json_ensure_array(rule, "ports"), port);
     json_each_member(users, id, blocks)
         failed = failed || json_add_missing(json_ensure_array(rule, "source_ranges"), blocks);
     return failed ? NULL : STEAL(copy);

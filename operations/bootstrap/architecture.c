@@ -35,9 +35,8 @@ static const char *own_architecture(void)
 
 static const char *by_machine_type(json_object *rules, const char *type)
 {
-    json_object *patterns = json_get_array(rules, "arm64_types");
-    for (size_t i = 0; i < json_count(patterns); i++)
-        if (!fnmatch(json_string_at(patterns, i), type, FNM_CASEFOLD))
+    json_each_string(json_get_array(rules, "arm64_types"), pattern)
+        if (!fnmatch(pattern, type, FNM_CASEFOLD))
             return "arm64";
     return NULL;
 }
@@ -67,10 +66,9 @@ static struct knowledge gather_knowledge(json_object *description, json_object *
 const char *architecture_expected(json_object *spec, json_object *description, json_object *choices)
 {
     const struct knowledge known = gather_knowledge(description, choices);
-    json_object *nodes = json_get_array(spec, "nodes");
     const char *shared = NULL;
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *architecture = architecture_of(&known, json_object_array_get_idx(nodes, i));
+    json_each(json_get_array(spec, "nodes"), node) {
+        const char *architecture = architecture_of(&known, node);
         if (!architecture)
             architecture = json_get_string(known.rules, "default");
         if (!architecture || (shared && strcmp(architecture, shared)))
@@ -106,8 +104,7 @@ static bool is_unset_or_same(json_object *executable, const char *key, json_obje
 static json_object *find_misfit(const struct knowledge *known, json_object *nodes, json_object *executable)
 {
     json_object *misfit = NULL;
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each(nodes, node) {
         if (!is_unset_or_same(executable, "role", json_get(node, "role")) ||
             !is_unset_or_same(executable, "node", json_get(node, "name")))
             continue;
@@ -137,9 +134,7 @@ static int refuse(const struct knowledge *known, json_object *node, json_object 
 
 static int check_executables(const struct knowledge *known, json_object *spec, memories_error **error)
 {
-    json_object *executables = json_get_array(spec, "executables");
-    for (size_t i = 0; i < json_count(executables); i++) {
-        json_object *executable = json_object_array_get_idx(executables, i);
+    json_each(json_get_array(spec, "executables"), executable) {
         json_object *misfit = find_misfit(known, json_get_array(spec, "nodes"), executable);
         if (misfit)
             return refuse(known, misfit, executable, error);
@@ -245,8 +240,8 @@ int architecture_check(json_object *config, json_object *spec, json_object *desc
     int failed = check_executables(&known, spec, error);
     json_object *nodes = json_get_array(spec, "nodes");
     size_t former_notes = json_count(notes);
-    for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed = check_node(&known, json_at(nodes, i), json_count(notes) > former_notes, notes, error);
+    json_each_while(nodes, node, !failed)
+        failed = check_node(&known, node, json_count(notes) > former_notes, notes, error);
     return failed;
 }
 

@@ -145,9 +145,8 @@ json_object *bootstrap_resolve(json_object *spec, json_object *choices, memories
 {
     AUTO_BUFFER struct buffer path = { 0 };
     AUTO_JSON json_object *copy = json_copy(spec);
-    json_object *nodes = json_get_array(copy, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_at(nodes, i), *shipment = shipment_of(node);
+    json_each(json_get_array(copy, "nodes"), node) {
+        json_object *shipment = shipment_of(node);
         bool has_directory = json_get(shipment, "directory") || json_get(shipment, "program");
         struct resolver resolver = { json_get_object(choices, "nodes"), json_get_string(node, "name"), has_directory,
                                      &path, error };

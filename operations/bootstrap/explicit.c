@@ -125,8 +125,8 @@ static int list_ports(json_object *ports, json_object *shipment, json_object *ba
     AUTO_JSON json_object *check = json_object_new_int64(json_get_int(balancer, "check_port", GATEWAY_CHECK_PORT));
     json_object *routes = json_get_array(balancer, "ports");
     failed = !check || add_port(ports, check);
-    for (size_t i = 0; !failed && i < json_count(routes); i++)
-        failed = add_port(ports, json_get(json_at(routes, i), "node_port"));
+    json_each_while(routes, route, !failed)
+        failed = add_port(ports, json_get(route, "node_port"));
     return failed;
 }
 
@@ -168,8 +168,8 @@ int explicit_decide(json_object *spec, json_object *planned, json_object *earlie
     AUTO_JSON json_object *before = json_index(json_get_array(earlier, "nodes"), "name");
     json_object *nodes = json_get_array(spec, "nodes");
     int failed = !before;
-    for (size_t i = 0; !failed && i < json_count(replaced); i++)
-        json_object_object_del(before, json_string_at(replaced, i));
+    json_each_string_while(replaced, node, !failed)
+        json_object_object_del(before, node);
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
         json_object *node = json_at(nodes, i);
         failed =
@@ -184,8 +184,8 @@ int explicit_copy(json_object *spec, json_object *from)
     AUTO_JSON json_object *others = json_index(json_get_array(from, "nodes"), "name");
     json_object *nodes = json_get_array(spec, "nodes");
     int failed = !others;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed = json_take_members(json_at(nodes, i), json_get(others, json_get_string(json_at(nodes, i), "name")),
+    json_each_while(nodes, node, !failed)
+        failed = json_take_members(node, json_get(others, json_get_string(node, "name")),
                                    (const char *const[]){ MEMBER, NULL });
     return failed ? MEMORIES_NO_MEMORY : 0;
 }
@@ -193,8 +193,8 @@ int explicit_copy(json_object *spec, json_object *from)
 json_object *explicit_without(json_object *spec)
 {
     json_object *copy = json_copy(spec), *nodes = json_get_array(copy, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        json_object_object_del(json_at(nodes, i), MEMBER);
+    json_each(nodes, node)
+        json_object_object_del(node, MEMBER);
     return copy;
 }
 
@@ -225,11 +225,9 @@ static json_object *add_command(json_object *node)
 static size_t count_sharing_accounts(json_object *services)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each(services, service)
         count +=
             json_get(service, "user") && !json_says(service, "user", "root") && !json_get_bool(service, "apart", false);
-    }
     return count;
 }
 
@@ -250,11 +248,9 @@ static int rewrite_commands(json_object *node)
 static int add_modes(json_object *files)
 {
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(files); i++) {
-        json_object *file = json_at(files, i);
+    json_each_while(files, file, !failed)
         if (!json_get(file, "mode"))
             failed = json_set_string(file, "mode", json_get(file, "secret") ? "0600" : "0644");
-    }
     return failed;
 }
 
@@ -277,9 +273,9 @@ static int supply_account(json_object *words, json_object *node, json_object *se
     const char *data = json_get_bool(service, "apart", false) ? "" : "%d";
     int failed = add_script(add_command(node), create_account, (const char *const[]){ account, NULL }) ||
                  add_script(words, enter_account, (const char *const[]){ account, capabilities, "%c", data, NULL });
-    for (size_t i = 0; !failed && i < json_count(files); i++)
-        if (may_read(service, json_at(files, i)))
-            failed = json_add_string(words, json_get_string(json_at(files, i), "path"));
+    json_each_while(files, file, !failed)
+        if (may_read(service, file))
+            failed = json_add_string(words, json_get_string(file, "path"));
     json_object_object_del(service, "user");
     return failed || json_add_string(words, "--");
 }
@@ -329,9 +325,9 @@ static int add_ports(json_object *node)
     bool must_deny =
         json_has_int_below(added, IPPORT_RESERVED) && !json_has_int_below(part_of(node, "ports"), IPPORT_RESERVED);
     int failed = 0;
-    for (size_t i = 0; must_deny && !failed && i < json_count(services); i++)
-        if (!json_get(json_at(services, i), "low_ports"))
-            failed = json_set_bool(json_at(services, i), "low_ports", false);
+    json_each_while(services, service, must_deny && !failed)
+        if (!json_get(service, "low_ports"))
+            failed = json_set_bool(service, "low_ports", false);
     return failed || (added && json_add_missing(json_ensure_array(json_get(node, "bootstrap"), "ports"), added));
 }
 
@@ -341,8 +337,8 @@ static int rewrite_node(json_object *node, json_object *spec)
     if (is_explicit(node, "services")) {
         json_object *services = part_of(node, "services");
         failed = failed || add_modes(part_of(node, "files")) || add_ports(node);
-        for (size_t i = 0; !failed && i < json_count(services); i++)
-            failed = rewrite_service(node, json_at(services, i), json_get_bool(spec, "isolated", false));
+        json_each_while(services, service, !failed)
+            failed = rewrite_service(node, service, json_get_bool(spec, "isolated", false));
     }
     json_object_object_del(node, MEMBER);
     return failed;
@@ -353,9 +349,8 @@ json_object *explicit_apply(json_object *spec)
     if (!explicit_has_any(spec))
         return json_ref(spec);
     AUTO_JSON json_object *copy = json_copy(spec);
-    json_object *nodes = json_get_array(copy, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (rewrite_node(json_at(nodes, i), copy))
+    json_each(json_get_array(copy, "nodes"), node)
+        if (rewrite_node(node, copy))
             return NULL;
     return STEAL(copy);
 }

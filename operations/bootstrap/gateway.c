@@ -56,8 +56,8 @@ static json_object *options_of(json_object *spec, json_object *choices)
 static bool has_named_account(json_object *node, json_object *choices)
 {
     json_object *services = json_get_array(json_get(node, "bootstrap"), "services");
-    for (size_t i = 0; json_get_bool(choices, "named_accounts", false) && i < json_count(services); i++) {
-        const char *user = json_get_string(json_object_array_get_idx(services, i), "user");
+    json_each_while(services, service, json_get_bool(choices, "named_accounts", false)) {
+        const char *user = json_get_string(service, "user");
         if (user && strcmp(user, "root"))
             return true;
     }
@@ -150,10 +150,8 @@ int gateways_place(json_object *spec, json_object *choices)
     AUTO_JSON json_object *options = options_of(spec, choices);
     json_object *nodes = json_get_array(spec, "nodes");
     int failed = !options;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each_while(nodes, node, !failed)
         failed = gateway_is_wanted(node) && place(node, options, choices, json_get(spec, "load_balancer"));
-    }
     return failed ? MEMORIES_NO_MEMORY : 0;
 }
 

@@ -101,9 +101,8 @@ int legacy_translate(json_object *spec)
 {
     json_object *nodes = json_get_array(spec, "nodes"), *server = json_get(spec, "memories_server");
     int failed = server && !json_get(spec, "own_program") && describe_program(spec, server);
-    for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed = translate_planned(json_get(json_at(nodes, i), "bootstrap")) ||
-                 translate_recorded(shipment_of(json_at(nodes, i)));
+    json_each_while(nodes, node, !failed)
+        failed = translate_planned(json_get(node, "bootstrap")) || translate_recorded(shipment_of(node));
     return failed ? MEMORIES_NO_MEMORY : 0;
 }
 
@@ -123,9 +122,8 @@ static int replace_package(json_object *bootstrap, json_object *package)
 int legacy_replace_package(json_object *spec, json_object *description)
 {
     bool is_installed = json_has_string(json_get_array(description, "own_packages"), SERVER);
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; !is_installed && i < json_count(nodes); i++) {
-        json_object *bootstrap = json_get(json_at(nodes, i), "bootstrap");
+    json_each_while(json_get_array(spec, "nodes"), node, !is_installed) {
+        json_object *bootstrap = json_get(node, "bootstrap");
         json_object *package = json_find(json_get_array(bootstrap, "packages"), "name", SERVER);
         if (package && replace_package(bootstrap, package))
             return MEMORIES_NO_MEMORY;

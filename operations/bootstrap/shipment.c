@@ -55,10 +55,8 @@ static int move_files(json_object *bootstrap, json_object *shipment)
     AUTO_JSON json_object *files = json_ref(json_get_array(bootstrap, "files"));
     json_object *staying = json_set_new_array(bootstrap, "files"), *moved = json_set_new_array(shipment, "files");
     int failed = !staying || !moved;
-    for (size_t i = 0; !failed && i < json_count(files); i++) {
-        json_object *file = json_object_array_get_idx(files, i);
+    json_each_while(files, file, !failed)
         failed = json_add(json_get(file, "secret") ? staying : moved, json_ref(file));
-    }
     return failed;
 }
 
@@ -144,8 +142,8 @@ static int split(json_object *node)
     if (shipment_has_only_files(shipment))
         return !moved || bring_receiver(node);
     int failed = !services || !moved || move_files(bootstrap, shipment) || move_commands(bootstrap, shipment);
-    for (size_t i = 0; !failed && i < json_count(services); i++)
-        failed = move_service(json_object_array_get_idx(services, i), moved);
+    json_each_while(services, service, !failed)
+        failed = move_service(service, moved);
     return failed || bring_receiver(node);
 }
 
@@ -183,9 +181,7 @@ static bool has_source(json_object *node)
 
 int shipments_split(json_object *spec, memories_error **error)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each(json_get_array(spec, "nodes"), node) {
         if (shipment_of(node) && !shipment_stand_in(shipment_of(node)) && split(node))
             return error_no_memory(error);
         if (has_source(node))
@@ -198,10 +194,8 @@ int shipments_split(json_object *spec, memories_error **error)
 
 int shipments_settle_addresses(json_object *spec, json_object *choices)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each_while(json_get_array(spec, "nodes"), node, !failed) {
         json_object *choice = json_get(json_get_object(choices, "nodes"), json_get_string(node, "name"));
         json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
         if (shipment_of(node) && !json_get_string(choice, "address"))
@@ -226,12 +220,9 @@ static int name_users(json_object *services)
 
 int shipments_name_users(json_object *spec)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i);
+    json_each_while(json_get_array(spec, "nodes"), node, !failed)
         failed = shipment_of(node) && name_users(json_get_array(json_get_object(node, "bootstrap"), "services"));
-    }
     return failed;
 }
 
@@ -248,8 +239,7 @@ int shipment_rename_user(json_object *node, const char *service, const char *use
 
 void shipments_strip(json_object *spec)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (shipment_of(json_at(nodes, i)))
-            json_object_object_del(json_get(json_at(nodes, i), "bootstrap"), "shipment");
+    json_each(json_get_array(spec, "nodes"), node)
+        if (shipment_of(node))
+            json_object_object_del(json_get(node, "bootstrap"), "shipment");
 }

@@ -32,8 +32,7 @@ static int run_directly(json_object *node, json_object *planned, json_object *se
     AUTO_JSON json_object *files = json_ref(json_get(planned, "files"));
     json_object *staying = json_set_new_array(planned, "files");
     int failed = !staying;
-    for (size_t i = 0; !failed && i < json_count(files); i++) {
-        json_object *file = json_at(files, i);
+    json_each_while(files, file, !failed) {
         if (json_says(file, "service", json_get_string(service, "name")))
             failed = add_to_bootstrap(node, file);
         else if (!json_says(file, "path", json_string_at(command, 0)))
@@ -85,22 +84,21 @@ static int place(json_object *node, json_object *choices)
     json_object *services = json_get(planned, "services");
     json_object_object_del(json_get(node, "bootstrap"), "shipment");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(services); i++)
-        failed = place_service(node, planned, json_at(services, i), json_get_bool(choices, "own_programs", false));
+    json_each_while(services, service, !failed)
+        failed = place_service(node, planned, service, json_get_bool(choices, "own_programs", false));
     json_object *shipment = shipment_of(node), *files = json_get(planned, "files");
     if (failed || !shipment)
         return failed;
-    for (size_t i = 0; !failed && i < json_count(files); i++)
-        failed = ship_file(shipment, json_at(files, i));
+    json_each_while(files, file, !failed)
+        failed = ship_file(shipment, file);
     return failed || json_take_members(shipment, planned, (const char *const[]){ "trees", NULL }) ||
            (json_get_bool(planned, "needs_haproxy", false) && gateway_install_haproxy(shipment, choices));
 }
 
 int shipments_place_stand_ins(json_object *spec, json_object *choices)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++)
-        if (shipment_stand_in(shipment_of(json_at(nodes, i))) && place(json_at(nodes, i), choices))
+    json_each(json_get_array(spec, "nodes"), node)
+        if (shipment_stand_in(shipment_of(node)) && place(node, choices))
             return MEMORIES_NO_MEMORY;
     return 0;
 }

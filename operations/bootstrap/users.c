@@ -85,11 +85,9 @@ static int add_notes(json_object *notes, json_object *told, const char *before, 
 
 bool bootstrap_has_users(json_object *spec)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *services = services_of(json_object_array_get_idx(nodes, i));
-        for (size_t k = 0; k < json_count(services); k++) {
-            const char *user = json_get_string(json_object_array_get_idx(services, k), "user");
+    json_each(json_get_array(spec, "nodes"), node) {
+        json_each(services_of(node), service) {
+            const char *user = json_get_string(service, "user");
             if (user && strcmp(user, "root"))
                 return true;
         }
@@ -102,10 +100,9 @@ int bootstrap_copy_users(json_object *spec, json_object *from)
     AUTO_JSON json_object *before = index_nodes(from);
     json_object *nodes = json_get_array(spec, "nodes");
     int failed = before ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i), *services = services_of(node);
-        for (size_t k = 0; !failed && k < json_count(services); k++) {
-            json_object *service = json_object_array_get_idx(services, k);
+    json_each_while(nodes, node, !failed) {
+        json_object *services = services_of(node);
+        json_each_while(services, service, !failed) {
             json_object *user = json_get(counterpart(before, node, service), "user");
             json_object_object_del(service, "user");
             json_object_object_del(service, "default_user");
@@ -118,11 +115,9 @@ int bootstrap_copy_users(json_object *spec, json_object *from)
 int bootstrap_keep_root(json_object *spec, json_object *earlier)
 {
     AUTO_JSON json_object *before = index_nodes(earlier);
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; before && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i), *services = services_of(node);
-        for (size_t k = 0; k < json_count(services); k++) {
-            json_object *service = json_object_array_get_idx(services, k);
+    json_each_while(json_get_array(spec, "nodes"), node, before) {
+        json_object *services = services_of(node);
+        json_each(services, service) {
             json_object *former = counterpart(before, node, service);
             if (former && !json_get(former, "user"))
                 json_object_object_del(service, "user");
@@ -139,10 +134,9 @@ int bootstrap_settle_users(json_object *spec, json_object *choices, json_object 
     AUTO_JSON json_object *ignoring = json_object_new_object();
     json_object *nodes = json_get_array(spec, "nodes");
     int failed = before && staying && ignoring ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i), *services = services_of(node);
-        for (size_t k = 0; !failed && k < json_count(services); k++) {
-            json_object *service = json_object_array_get_idx(services, k);
+    json_each_while(nodes, node, !failed) {
+        json_object *services = services_of(node);
+        json_each_while(services, service, !failed) {
             failed = settle_service(service, counterpart(before, node, service), choices, &stays, &ignored);
             if (!failed && stays)
                 failed = note_service(staying, service, node);

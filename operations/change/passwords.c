@@ -88,9 +88,9 @@ static int require_users(struct session *used, bool cuts_off, memories_error **e
     const char *absent = uses_find_absent(used, users);
     if (!users)
         return error_no_memory(error);
-    for (size_t i = 0; !cuts_off && is_rotating(used->record) && i < json_count(users); i++)
-        if (lags(json_at(users, i), used->record))
-            return hold_up(used, uses_name_of(json_at(users, i)), "its update has kept the variables", false, error);
+    json_each_while(users, user, !cuts_off && is_rotating(used->record))
+        if (lags(user, used->record))
+            return hold_up(used, uses_name_of(user), "its update has kept the variables", false, error);
     return absent ? hold_up(used, absent, "this machine has no record of it as a user", cuts_off, error) : 0;
 }
 

@@ -25,11 +25,9 @@ static X509 *read_first(const char *text)
 
 static bool has_all(X509 *certificate, json_object *addresses)
 {
-    for (size_t i = 0; i < json_count(addresses); i++) {
-        const char *address = json_string_at(addresses, i);
+    json_each_string(addresses, address)
         if (X509_check_ip_asc(certificate, address, 0) != 1 && X509_check_host(certificate, address, 0, 0, NULL) != 1)
             return false;
-    }
     return true;
 }
 
@@ -71,8 +69,8 @@ int gateway_prepare(struct secrets *secrets, const char *group, json_object *add
     if (present && has_all(present, addresses))
         append_own(&list, present);
     else
-        for (size_t i = 0; i < json_count(addresses); i++)
-            buffer_printf(&list, "%s,", json_string_at(addresses, i));
+        json_each_string(addresses, address)
+            buffer_printf(&list, "%s,", address);
     X509_free(present);
     AUTO_FREE char *text = buffer_take(&list);
     if (!text)
@@ -117,9 +115,9 @@ const char *gateway_site_lacks(const char *pem, json_object *names)
     KEEP_OPENSSL_ERRORS;
     X509 *certificate = read_first(pem);
     const char *lacking = NULL;
-    for (size_t i = 0; certificate && !lacking && i < json_count(names); i++)
-        if (X509_check_host(certificate, json_string_at(names, i), 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL) != 1)
-            lacking = json_string_at(names, i);
+    json_each_string_while(names, name, certificate && !lacking)
+        if (X509_check_host(certificate, name, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL) != 1)
+            lacking = name;
     X509_free(certificate);
     return lacking;
 }

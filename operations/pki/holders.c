@@ -46,8 +46,8 @@ static int add_node(json_object *holders, json_object *spec, json_object *node, 
     json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
     const char *name = json_get_string(node, "name");
     bool shares = false;
-    for (size_t i = 0; i < json_count(files); i++) {
-        AUTO_FREE char *group = group_of(json_get_string(json_object_array_get_idx(files, i), "secret"));
+    json_each(files, file) {
+        AUTO_FREE char *group = group_of(json_get_string(file, "secret"));
         if (group && add_holder(holders, "group", group, ""))
             return MEMORIES_NO_MEMORY;
         shares |= group != NULL;
@@ -68,16 +68,15 @@ static json_object *holders_of(json_object *spec, json_object *choices)
     AUTO_JSON json_object *holders = json_object_new_object();
     json_object *nodes = json_get_array(spec, "nodes");
     int failed = holders ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < json_count(nodes); i++)
-        failed = add_node(holders, spec, json_object_array_get_idx(nodes, i), choices);
+    json_each_while(nodes, node, !failed)
+        failed = add_node(holders, spec, node, choices);
     return failed ? NULL : STEAL(holders);
 }
 
 bool secrets_revocations_are_read(json_object *spec)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *files = json_get_array(json_get_object(json_object_array_get_idx(nodes, i), "bootstrap"), "files");
+    json_each(json_get_array(spec, "nodes"), node) {
+        json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
         if (json_find(files, "secret", SECRET_REVOCATIONS))
             return true;
     }

@@ -130,10 +130,10 @@ int sites_prepare_keys(struct secrets *secrets, json_object *spec, memories_erro
     int failed = directory ? directory_make(directory, 0700, error) : error_no_memory(error);
     if (!failed)
         failed = prepare_key(secrets, SITES_ACCOUNT_KEY, SITES_THUMBPRINT, NULL, error);
-    for (size_t i = 0; !failed && i < json_count(orders); i++) {
-        const char *id = json_get_string(json_at(orders, i), "id");
+    json_each_while(orders, order, !failed) {
+        const char *id = json_get_string(order, "id");
         AUTO_FREE char *key = text_format(SITES_KEY_FORMAT, id), *request = text_format(SITES_REQUEST_FORMAT, id);
-        failed = prepare_key(secrets, key, request, json_get(json_at(orders, i), "names"), error);
+        failed = prepare_key(secrets, key, request, json_get(order, "names"), error);
     }
     secrets_forget(secrets);
     return failed ? failed : prepare_peer_key(secrets, error);

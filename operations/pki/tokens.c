@@ -94,8 +94,7 @@ int tokens_make(struct secrets *secrets, json_object *names, memories_error **er
     AUTO_JSON json_object *digests = read_digests(path, error);
     int failed = digests ? directory_make(directory, 0700, error) : MEMORIES_FAILED;
     bool is_changed = !failed && access(path, F_OK);
-    for (size_t i = 0; !failed && i < json_count(names); i++) {
-        const char *name = json_string_at(names, i);
+    json_each_string_while(names, name, !failed) {
         if (json_get(digests, name))
             continue;
         failed = make_token(secrets, name, digests, error);

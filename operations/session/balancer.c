@@ -36,8 +36,7 @@ int64_t balancer_drain_s(json_object *record)
 
 const char *balancer_address(const struct session *session, json_object *resources)
 {
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         const char *state = json_get_string(resource, "state");
         if (session_type_is(session, resource, "is_balancer") && state && strcmp(state, "lost"))
             return json_get_string(json_get(resource, "outputs"), "address");
@@ -52,8 +51,7 @@ json_object *balancer_entrances(const struct session *session, json_object *reso
     if (balancer_is_provided(session))
         return address && json_add_string(hosts, address) ? NULL : STEAL(hosts);
     json_object *members = json_get_array(balancer_of(session->record), "nodes");
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each(resources, resource) {
         address = json_get_string(json_get(resource, "outputs"), "address");
         if (address && session_type_is(session, resource, "is_node") &&
             json_has_string(members, json_get_string(resource, "node")) && json_add_string(hosts, address))
@@ -77,14 +75,13 @@ char *balancer_endpoint(const char *scheme, const char *host, int port)
 
 json_object *balancer_site_urls(json_object *record)
 {
-    json_object *sites = json_get_array(balancer_of(record), "sites");
     AUTO_JSON json_object *urls = json_object_new_array();
-    for (size_t i = 0; i < json_count(sites); i++) {
-        json_object *names = json_get_array(json_at(sites, i), "names");
-        const char *path = json_get_string(json_at(sites, i), "path");
-        for (size_t k = 0; k < json_count(names); k++) {
-            AUTO_FREE char *url = text_format("https://%s%s", json_string_at(names, k), path ? path : "");
-            if (!url || (*json_string_at(names, k) != '*' && json_add_string(urls, url)))
+    json_each(json_get_array(balancer_of(record), "sites"), site) {
+        json_object *names = json_get_array(site, "names");
+        const char *path = json_get_string(site, "path");
+        json_each_string(names, name) {
+            AUTO_FREE char *url = text_format("https://%s%s", name, path ? path : "");
+            if (!url || (*name != '*' && json_add_string(urls, url)))
                 return NULL;
         }
     }
@@ -105,9 +102,8 @@ int balancer_tell(const struct session *session, json_object *record, json_objec
 
 int balancer_add_second_addresses(json_object *record, json_object *hosts)
 {
-    json_object *members = json_get(balancer_of(record), "nodes");
-    for (size_t i = 0; i < json_count(members); i++) {
-        json_object *choice = json_get(json_get(record_choices(record), "nodes"), json_string_at(members, i));
+    json_each_string(json_get(balancer_of(record), "nodes"), member) {
+        json_object *choice = json_get(json_get(record_choices(record), "nodes"), member);
         if (json_get(choice, "second_address") && json_add(hosts, json_ref(json_get(choice, "second_address"))))
             return MEMORIES_NO_MEMORY;
     }

@@ -45,8 +45,7 @@ static const char *host_of(struct environment *environment, const char *node)
 
 static int read_addresses(struct environment *environment, json_object *resources)
 {
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each(resources, resource) {
         const char *node = json_get_string(resource, "node");
         const char *address = json_get_string(json_get_object(resource, "outputs"), "address");
         if (node && address && json_set_string(environment->addresses, node, address))
@@ -237,8 +236,8 @@ static int add_common(struct environment *environment, json_object *answer)
         json_set_string(environment->variables, "MEMORIES_DEPLOYMENT", environment->session->id);
     if (!failed && json_count(endpoints))
         failed = json_set_string(environment->variables, "MEMORIES_ENDPOINT", json_string_at(endpoints, 0));
-    for (size_t i = 0; !failed && i < json_count(services); i++)
-        failed = add_service(environment, list, json_object_array_get_idx(services, i));
+    json_each_while(services, service, !failed)
+        failed = add_service(environment, list, service);
     if (!failed && environment->files)
         failed = json_set(environment->document, "client", json_ref(environment->files));
     for (size_t i = 0; !failed && environment->files && i < ARRAY_COUNT(files); i++)

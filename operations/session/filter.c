@@ -29,9 +29,9 @@ int filter_learn_former(struct session *session, memories_error **error)
 {
     AUTO_JSON json_object *origins = store_release_origins(session->store, session->id, NULL);
     int failed = 0;
-    for (size_t i = 0; i < json_count(origins); i++) {
+    json_each(origins, origin) {
         AUTO_JSON json_object *release = NULL; /* one that can't be read must not keep anybody from the logs */
-        store_release_find(session->store, session->id, json_get_int(json_at(origins, i), "number", 0), &release, NULL);
+        store_release_find(session->store, session->id, json_get_int(origin, "number", 0), &release, NULL);
         json_each_member(record_secrets(release), name, value)
             failed |= value && mask_add(session->mask, json_object_get_string(value), MASK_BYTES_MIN);
     }
@@ -61,8 +61,8 @@ static int filter_string(json_object *string, void *session)
 json_object *filter_document(const struct session *session, json_object *document)
 {
     static const char *const prose[] = { "message", "output", "last_lines", "error", "warning", "warnings", NULL };
-    for (size_t i = 0; i < json_count(document); i++)
-        filter_document(session, json_at(document, i));
+    json_each(document, element)
+        filter_document(session, element);
     json_each_member(document, key, member)
         if (text_is_listed(key, prose))
             json_each_text(member, NULL, filter_string, (void *)session);

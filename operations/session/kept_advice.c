@@ -33,11 +33,10 @@ json_object *kept_targets(const struct session *session, json_object *spec, json
     bool is_balanced = json_find(kept, "to", "balancer");
     AUTO_JSON json_object *targets = json_object_new_array();
     int failed = !targets;
-    for (size_t i = 0; !failed && is_balanced && i < json_count(resources); i++)
-        if (session_type_is(session, json_at(resources, i), "is_balancer"))
-            failed = add_target(targets, session, kept, json_at(resources, i));
-    for (size_t i = 0; !failed && !is_balanced && i < json_count(members); i++) {
-        const char *node = json_string_at(members, i);
+    json_each_while(resources, resource, !failed && is_balanced)
+        if (session_type_is(session, resource, "is_balancer"))
+            failed = add_target(targets, session, kept, resource);
+    json_each_string_while(members, node, !failed && !is_balanced) {
         const char *key = json_get_string(json_get(choice_nodes(choices), node), "access_resource");
         failed = add_target(targets, session, kept,
                             key ? json_find(resources, "key", key) : json_find(resources, "node", node));
@@ -68,8 +67,7 @@ json_object *kept_advice(const struct session *session, json_object *spec, json_
     json_object *kept = kept_get(spec, "addresses");
     AUTO_JSON json_object *lines = json_object_new_array();
     AUTO_JSON json_object *targets = kept ? kept_targets(session, spec, choices, resources) : NULL;
-    for (size_t i = 0; i < json_count(kept); i++) {
-        json_object *entry = json_at(kept, i);
+    json_each(kept, entry) {
         const char *address = kept_address_of(session, json_find(resources, "key", json_get_string(entry, "key")));
         if (!address)
             continue;
@@ -91,8 +89,8 @@ int kept_report(const struct session *session, json_object *resources, json_obje
     AUTO_JSON json_object *lines =
         kept_advice(session, record_spec(session->record), record_choices(session->record), resources);
     int failed = !lines;
-    for (size_t i = 0; !failed && i < json_count(lines); i++)
-        failed = verdict_warn(status, json_string_at(lines, i));
+    json_each_string_while(lines, line, !failed)
+        failed = verdict_warn(status, line);
     return failed;
 }
 
@@ -103,7 +101,7 @@ int kept_warn(struct session *session, memories_error **error)
         return 0;
     AUTO_JSON json_object *resources = session_recorded(session, error);
     AUTO_JSON json_object *lines = kept_advice(session, spec, record_choices(session->record), resources);
-    for (size_t i = 0; i < json_count(lines); i++)
-        session_say(session, MEMORIES_EVENT_WARNING, "balance", json_string_at(lines, i));
+    json_each_string(lines, line)
+        session_say(session, MEMORIES_EVENT_WARNING, "balance", line);
     return !resources ? MEMORIES_FAILED : lines ? 0 : error_no_memory(error);
 }

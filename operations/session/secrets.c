@@ -42,8 +42,8 @@ static json_object *list_addresses(json_object *nodes, json_object *resources)
 {
     AUTO_JSON json_object *addresses = json_object_new_array(), *outputs = json_object_new_object();
     int failed = !addresses || !outputs;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i), *its = json_get(resource, "outputs");
+    json_each_while(resources, resource, !failed) {
+        json_object *its = json_get(resource, "outputs");
         if (json_get_string(resource, "node") && json_get(its, "address"))
             failed = json_set(outputs, json_get_string(resource, "node"), json_ref(its));
     }
@@ -205,8 +205,8 @@ static int add_sites(json_object *values, struct secrets *secrets, json_object *
     int failed = add_pem(values, secrets, SITES_DEFAULT_CERTIFICATE, SITES_HOLDER);
     for (size_t i = 0; !failed && i < ARRAY_COUNT(shared); i++)
         failed = add_value(values, secrets, shared[i], shared[i]);
-    for (size_t i = 0; !failed && i < json_count(orders); i++) {
-        const char *id = json_get_string(json_at(orders, i), "id");
+    json_each_while(orders, order, !failed) {
+        const char *id = json_get_string(order, "id");
         AUTO_FREE char *key = text_format(SITES_KEY_FORMAT, id), *request = text_format(SITES_REQUEST_FORMAT, id);
         failed =
             !key || !request || add_value(values, secrets, key, key) || add_value(values, secrets, request, request);
@@ -237,8 +237,8 @@ json_object *session_secret_values(struct session *session, json_object *record)
     int failed = add_value(values, secrets, SECRET_DIGESTS, SECRET_DIGESTS) ||
                  add_value(values, secrets, "secret:gateway/authority", "secret:ca/certificate") ||
                  (group && add_gateway(values, secrets, group));
-    for (size_t i = 0; !failed && i < json_count(tokens); i++) {
-        AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", json_string_at(tokens, i));
+    json_each_string_while(tokens, token, !failed) {
+        AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", token);
         failed = !reference || add_value(values, secrets, reference, reference);
     }
     return failed ? NULL : STEAL(values);

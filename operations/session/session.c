@@ -104,8 +104,7 @@ void session_tell_bytes(struct session *session, const char *operation, const ch
 
 void session_say_notes(struct session *session, json_object *notes)
 {
-    for (size_t i = 0; i < json_count(notes); i++) {
-        json_object *note = json_object_array_get_idx(notes, i);
+    json_each(notes, note) {
         const char *location = json_get_string(note, "location"), *where = json_get_string(note, "where");
         const char *kind = json_get_bool(note, "warning", false) ? "warning" : "note";
         session_printf(session, MEMORIES_EVENT_WARNING, kind, "%s%s%s%s%s", location ? location : "",
@@ -115,16 +114,13 @@ void session_say_notes(struct session *session, json_object *notes)
 
 void session_say_new_notes(struct session *session, json_object *notes)
 {
-    json_object *recorded = record_notes(session->record);
     AUTO_JSON json_object *known = json_object_new_object();
     AUTO_JSON json_object *fresh = json_object_new_array();
-    for (size_t i = 0; i < json_count(recorded); i++)
-        json_set_bool(known, json_object_to_json_string(json_object_array_get_idx(recorded, i)), true);
-    for (size_t i = 0; i < json_count(notes); i++) {
-        json_object *note = json_object_array_get_idx(notes, i);
+    json_each(record_notes(session->record), resource)
+        json_set_bool(known, json_object_to_json_string(resource), true);
+    json_each(notes, note)
         if (!json_get(known, json_object_to_json_string(note)))
             json_add(fresh, json_ref(note));
-    }
     session_say_notes(session, fresh);
 }
 
@@ -536,9 +532,9 @@ bool session_is_cut_off(const struct session *session, json_object *resource)
 bool session_is_cut_off_from_all(const struct session *session, json_object *resources)
 {
     size_t running = 0, cut = 0;
-    for (size_t i = 0; session->tunnels && running == cut && i < json_count(resources); i++) {
-        running += is_running_node(session, json_at(resources, i));
-        cut += session_is_cut_off(session, json_at(resources, i));
+    json_each_while(resources, resource, session->tunnels && running == cut) {
+        running += is_running_node(session, resource);
+        cut += session_is_cut_off(session, resource);
     }
     return running && running == cut;
 }
@@ -591,8 +587,7 @@ json_object *session_find_lost(struct session *session, memories_error **error)
     AUTO_JSON json_object *resources = session_refresh(session, error);
     AUTO_JSON json_object *lost = json_object_new_object();
     int failed = !resources;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, !failed) {
         const char *node = engine_node_of(session->provider, resource), *state = json_get_string(resource, "state");
         if (node && state && (!strcmp(state, "lost") || !strcmp(state, "broken")))
             failed = json_set_bool(lost, node, true) && error_no_memory(error);

@@ -38,26 +38,22 @@ json_object *session_topology_nodes(struct session *session, json_object *spec, 
     AUTO_JSON json_object *by_name = json_index(spec_nodes, "name");
     AUTO_JSON json_object *there = json_object_new_array();
     AUTO_JSON json_object *nodes = json_object_new_array();
-    for (size_t i = 0; there && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, there)
         if (json_get_string(resource, "node") && session_type_is(session, resource, "is_node") &&
             json_add(there, json_ref(resource)))
             return NULL;
-    }
     AUTO_JSON json_object *by_node = json_index(there, "node");
     if (!by_name || !there || !nodes || !by_node)
         return NULL;
-    for (size_t i = 0; i < json_count(spec_nodes); i++) {
-        json_object *resource = json_get(by_node, json_get_string(json_object_array_get_idx(spec_nodes, i), "name"));
+    json_each(spec_nodes, spec_node) {
+        json_object *resource = json_get(by_node, json_get_string(spec_node, "name"));
         if (resource && json_add(nodes, topology_node(session, resource, by_name)))
             return NULL;
     }
-    for (size_t i = 0; i < json_count(there); i++) {
-        json_object *resource = json_object_array_get_idx(there, i);
+    json_each(there, resource)
         if (!json_get(by_name, json_get_string(resource, "node")) &&
             json_add(nodes, topology_node(session, resource, by_name)))
             return NULL;
-    }
     return STEAL(nodes);
 }
 
@@ -108,17 +104,14 @@ static json_object *without_nodes(memories_error **error)
 static int add_uptimes(json_object *programs, json_object *request)
 {
     AUTO_JSON json_object *by_node = json_object_new_object();
-    for (size_t i = 0; i < json_count(programs); i++) {
-        json_object *program = json_object_array_get_idx(programs, i);
+    json_each(programs, program) {
         const char *node = json_get_string(program, "node");
         int64_t up_ms = json_get_int(program, "up_ms", -1);
         if (up_ms >= 0 && up_ms < json_get_int(by_node, node, INT64_MAX) && json_set_int(by_node, node, up_ms))
             return MEMORIES_NO_MEMORY;
     }
-    json_object *nodes = json_get_array(request, "nodes");
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        json_object *node = json_object_array_get_idx(nodes, i),
-                    *up_ms = json_get(by_node, json_get_string(node, "name"));
+    json_each(json_get_array(request, "nodes"), node) {
+        json_object *up_ms = json_get(by_node, json_get_string(node, "name"));
         if (up_ms && json_set(node, "up_ms", json_ref(up_ms)))
             return MEMORIES_NO_MEMORY;
     }

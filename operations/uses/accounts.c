@@ -41,9 +41,9 @@ int uses_refuse_deletion(struct session *used, memories_error **error)
         return 0;
     AUTO_JSON json_object *users = uses_find_users(used);
     const char *name = uses_find_absent(used, users);
-    for (size_t i = 0; i < json_count(users); i++)
-        if (!record_has_goal(json_at(users, i), "deleted"))
-            name = uses_name_of(json_at(users, i));
+    json_each(users, user)
+        if (!record_has_goal(user, "deleted"))
+            name = uses_name_of(user);
     if (!name)
         return users ? 0 : error_no_memory(error);
     error_set(error, MEMORIES_CONFLICT, "%s uses %s, and would lose its data", name, uses_name_of(used->record));

@@ -27,8 +27,8 @@ static json_object *list_blocks(struct session *session, memories_error **error)
     bool shares_network = json_get_bool(session->provider->description, "shares_hosts", false);
     AUTO_JSON json_object *resources = session_recorded(session, error), *blocks = json_object_new_array();
     int failed = !resources || !blocks;
-    for (size_t i = 0; !failed && !blueprint_is_on_this_machine(session->provider) && i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i), *outputs = json_get(resource, "outputs");
+    json_each_while(resources, resource, !failed && !blueprint_is_on_this_machine(session->provider)) {
+        json_object *outputs = json_get(resource, "outputs");
         const char *node = json_get_string(resource, "node");
         json_object *choice = node ? json_get(json_get(record_choices(session->record), "nodes"), node) : NULL;
         if (session_type_is(session, resource, "is_node"))
@@ -176,8 +176,7 @@ int uses_enter(struct session *session, memories_error **error)
     if (!ids)
         return 0;
     AUTO_JSON json_object *blocks = list_blocks(session, error);
-    for (size_t i = 0; blocks && i < json_count(ids); i++) {
-        const char *id = json_string_at(ids, i);
+    json_each_string_while(ids, id, blocks) {
         AUTO_ERROR memories_error *problem = admit(session, id, blocks, json_get(json_get(used, "accounts"), id));
         if (problem && atomic_load(&session->context->cancel))
             return session_cancelled(session, error);
@@ -196,8 +195,7 @@ int uses_leave(struct session *session, memories_error **error)
     json_object *spec = record_spec(session->record), *ever = uses_get(spec, "ever");
     bool is_deleted = record_has_goal(session->record, "deleted");
     json_object *staying = is_deleted ? NULL : json_get(uses_get(spec, "used"), "ids");
-    for (size_t i = 0; i < json_count(ever); i++) {
-        const char *id = json_string_at(ever, i);
+    json_each_string(ever, id) {
         AUTO_ERROR memories_error *problem = json_has_string(staying, id) ? NULL : admit(session, id, NULL, NULL);
         if (problem && atomic_load(&session->context->cancel))
             return session_cancelled(session, error);

@@ -29,8 +29,7 @@ static bool has_moved(struct session *other, json_object *variables)
 {
     AUTO_JSON json_object *resources = session_recorded(other, NULL);
     bool lacks_node = false;
-    for (size_t i = 0; i < json_count(resources); i++) {
-        json_object *resource = json_at(resources, i);
+    json_each(resources, resource) {
         const char *address = json_get_string(json_get(resource, "outputs"), "address");
         if (!address || !*address)
             continue;
@@ -44,9 +43,8 @@ static bool has_moved(struct session *other, json_object *variables)
 /* A token that this machine lacks may still be the same. */
 static bool may_be_token(struct session *other, const char *value, const char *account)
 {
-    json_object *names = tokens_of(record_spec(other->record));
-    for (size_t i = 0; i < json_count(names); i++) {
-        AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", json_string_at(names, i));
+    json_each_string(tokens_of(record_spec(other->record)), name) {
+        AUTO_FREE char *reference = text_format(SECRET_TOKEN "%s", name);
         const char *token = reference ? secrets_get(other->secrets, reference, NULL, NULL) : NULL;
         AUTO_FREE char *derived = token && account ? text_format("%s/%s", reference, account) : NULL;
         if (!token || text_equals(token, value) ||
@@ -193,7 +191,7 @@ int uses_warn_of_users(struct session *session, memories_error **error)
     if (!json_get(record_spec(session->record), "client_ports") || session->reason == FOR_DEPLOY)
         return 0;
     AUTO_JSON json_object *users = uses_find_users(session);
-    for (size_t i = 0; i < json_count(users); i++)
-        warn_of_user(session, json_at(users, i));
+    json_each(users, user)
+        warn_of_user(session, user);
     return 0;
 }

@@ -180,9 +180,9 @@ static int read_all(struct blueprint *blueprint, const struct plugin *provider, 
     if (!used || !secrets)
         return error_no_memory(error);
     const struct reading reading = { blueprint, provider, used, secrets };
-    for (size_t i = 0; i < json_count(entries); i++) {
+    json_each(entries, entry) {
         memories_error *problem = NULL;
-        if (read_one(&reading, json_at(entries, i), &problem))
+        if (read_one(&reading, entry, &problem))
             return go_on_as_recorded(blueprint, entries, problem, error);
     }
     if (json_find_having(entries, "name") && json_set(used, "asked", json_ref(entries)))

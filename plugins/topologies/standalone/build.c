@@ -167,9 +167,7 @@ int32_t build_plan(struct spec *spec, json_object *workload, json_object *bootst
         return MEMORIES_OK;
     spec->failed |= json_take_members(shipment, workload, (const char *const[]){ "static", "keep", NULL });
     int32_t code = check_path(spec, json_get_string(workload, "static"), 0, "config.workload.static");
-    for (size_t i = 0; !code && i < json_count(json_get(workload, "keep")); i++) {
-        const char *path = json_string_at(json_get(workload, "keep"), i);
+    json_each_string_while(json_get(workload, "keep"), path, !code)
         code = check_path(spec, path + (*path == '/' && build_dockerfile(workload)), 1, "config.workload.keep");
-    }
     return code || !json_get(workload, "build") ? code : add_build(spec, workload, bootstrap);
 }

@@ -47,9 +47,9 @@ void cache_add_service(struct spec *spec, json_object *workload, json_object *se
 {
     if (!json_get(workload, "cache"))
         return;
-    for (size_t i = 0; i < json_count(services); i++)
-        if (!json_get(json_at(services, i), "stops_before"))
-            spec->failed |= json_set_string(json_at(services, i), "stops_before", SERVICE);
+    json_each(services, service)
+        if (!json_get(service, "stops_before"))
+            spec->failed |= json_set_string(service, "stops_before", SERVICE);
     json_object *service = json_add_new_object(services), *variables = json_set_new_object(service, "environment");
     spec->failed |= json_set_string(service, "name", SERVICE) || json_set_string(service, "restart", "always") ||
                     json_set_string(variables, "PORT", port_of(spec)) ||

@@ -143,8 +143,8 @@ void database_add_service(struct spec *spec, json_object *workload, json_object 
 {
     if (!json_get(workload, "database") && !route_of(spec))
         return;
-    for (size_t i = 0; i < json_count(services); i++)
-        spec->failed |= json_set_string(json_at(services, i), "stops_before", SERVICE);
+    json_each(services, service)
+        spec->failed |= json_set_string(service, "stops_before", SERVICE);
     json_object *service = json_add_new_object(services);
     spec->failed |= json_set_string(service, "name", SERVICE) || json_set_string(service, "restart", "always") ||
                     json_set_string(service, "user", "own") || json_set_string(service, "default_user", "own") ||

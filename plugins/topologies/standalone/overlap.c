@@ -80,8 +80,8 @@ int32_t overlap_choose(struct spec *spec, json_object *workload, const int *port
     struct choice choice = { spec, workload, ports, port_count, health_port, .first_slot = choose_first_slot(spec) };
     if (!services)
         consider(&choice, workload, is_demanded);
-    for (size_t i = 0; i < json_count(services); i++)
-        consider(&choice, json_at(services, i), is_demanded);
+    json_each(services, service)
+        consider(&choice, service, is_demanded);
     const char *obstacle = find_obstacle(&choice);
     if (obstacle && is_demanded)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.update.overlap", "change that, or leave the key out",

@@ -42,9 +42,8 @@ static int32_t add_port(struct wish *wish, int port)
 
 static int32_t read_ports(struct wish *wish)
 {
-    json_object *ports = json_get_array(wish->workload, "ports");
-    for (size_t i = 0; i < json_count(ports); i++) {
-        int32_t code = add_port(wish, json_object_get_int(json_at(ports, i)));
+    json_each(json_get_array(wish->workload, "ports"), port) {
+        int32_t code = add_port(wish, json_object_get_int(port));
         if (code)
             return code;
     }
@@ -351,7 +350,7 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
         return code;
     copy(&wish, wish.workload, spec.document, "backup"); /* operations/backup/hooks.c runs them */
     warn_of_level(&spec);
-    for (size_t i = 0; i < json_count(json_get(bootstrap, "services")); i++)
-        warn_of_gunicorn(&spec, json_at(json_get(bootstrap, "services"), i));
+    json_each(json_get(bootstrap, "services"), service)
+        warn_of_gunicorn(&spec, service);
     return spec_finish(&spec);
 }

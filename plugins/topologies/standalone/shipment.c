@@ -74,9 +74,9 @@ int32_t shipment_check_specifiers(struct spec *spec, json_object *workload)
 /* The release command belongs to the application: the first service that uses the directory, or else the first one. */
 static json_object *find_application(json_object *services)
 {
-    for (size_t i = 0; i < json_count(services); i++)
-        if (json_each_text(json_at(services, i), NULL, names_directory, NULL))
-            return json_at(services, i);
+    json_each(services, service)
+        if (json_each_text(service, NULL, names_directory, NULL))
+            return service;
     return json_at(services, 0);
 }
 

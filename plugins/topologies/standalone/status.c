@@ -326,9 +326,9 @@ static int add_awaited_service(json_object *spec, json_object *bootstrap, json_o
     json_object *services = json_get_array(shipment ? shipment : bootstrap, "services");
     const char *chosen = json_get_string(json_get(spec, "overlap"), "service"), *last = NULL;
     size_t count = 0;
-    for (size_t i = 0; i < json_count(services); i++) {
-        const char *name = json_get_string(json_at(services, i), "name");
-        const char *port = json_get_string(json_get(json_at(services, i), "environment"), "PORT");
+    json_each(services, service) {
+        const char *name = json_get_string(service, "name");
+        const char *port = json_get_string(json_get(service, "environment"), "PORT");
         if (text_begins_with(name, "memories-"))
             continue;
         count++;

@@ -98,8 +98,8 @@ static int32_t check_archives(struct check *check)
 {
     json_object *services = json_get_array(check->wanted, "services");
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && is_switched_on(check->swarm) && i < json_count(services); i++)
-        code = image_require(check->swarm, check->wanted, json_at(services, i));
+    json_each_while(services, service, !code && is_switched_on(check->swarm))
+        code = image_require(check->swarm, check->wanted, service);
     return code;
 }
 
@@ -136,9 +136,9 @@ static int32_t add_pinned(struct check *check)
     if (json_get(swarm->spec, "pinned") || !json_get(check->wanted, "pinned"))
         return MEMORIES_OK;
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < json_count(services); i++) {
-        const char *name = json_get_string(json_at(services, i), "name");
-        if (!json_get(json_at(services, i), "image_archive"))
+    json_each_while(services, service, !code) {
+        const char *name = json_get_string(service, "name");
+        if (!json_get(service, "image_archive"))
             continue;
         code = ask(check);
         json_object *container = service_container(service_listed_spec(service_listed(swarm, name)));

@@ -93,8 +93,8 @@ static int32_t answer(struct swarm *swarm)
     failed |= add_names(swarm, result, "worker_nodes", "worker");
     failed |= add_endpoints(swarm, result);
     json_object *services = services_report(swarm);
-    for (size_t i = 0; i < json_count(services); i++) /* containers come and go: they are no result */
-        json_object_object_del(json_at(services, i), "tasks");
+    json_each(services, service) /* containers come and go: they are no result */
+        json_object_object_del(service, "tasks");
     failed |= services ? json_set(result, "services", services) : MEMORIES_NO_MEMORY;
     failed |= services_add_published(swarm, NULL, document);
     return plugin_result(swarm->call, failed ? NULL : STEAL(document));

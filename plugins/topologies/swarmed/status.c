@@ -126,11 +126,9 @@ static struct judgement without_manager(struct swarm *swarm)
 
 static json_object *first_bad_service(json_object *services)
 {
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each(services, service)
         if (json_get_int(service, "running", 0) < json_get_int(service, "replicas", 0))
             return service;
-    }
     return NULL;
 }
 
@@ -174,8 +172,8 @@ static struct judgement judge(struct swarm *swarm, const struct count *count, js
 /* The first that answers, so that people have something to open. */
 static const char *first_address(json_object *services)
 {
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *addresses = json_get_array(json_at(services, i), "addresses");
+    json_each(services, service) {
+        json_object *addresses = json_get_array(service, "addresses");
         if (json_count(addresses))
             return json_string_at(addresses, 0);
     }

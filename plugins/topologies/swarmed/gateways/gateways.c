@@ -119,19 +119,17 @@ json_object *gateways_listed(const struct swarm *swarm)
 
 static bool leads_to(json_object *entry, json_object *service)
 {
-    json_object *ports = json_get_array(service, "balanced_ports");
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_object_equal(json_get(json_at(ports, i), "published"), json_get(entry, "to")))
+    json_each(json_get_array(service, "balanced_ports"), port)
+        if (json_object_equal(json_get(port, "published"), json_get(entry, "to")))
             return true;
     return false;
 }
 
 static json_object *find_route(json_object *settings, json_object *port)
 {
-    json_object *routes = json_get_array(settings, "routes");
-    for (size_t i = 0; i < json_count(routes); i++)
-        if (json_object_equal(json_get(json_at(routes, i), "port"), port))
-            return json_at(routes, i);
+    json_each(json_get_array(settings, "routes"), route)
+        if (json_object_equal(json_get(route, "port"), port))
+            return route;
     return NULL;
 }
 
@@ -183,15 +181,14 @@ size_t gateways_checked_routes(struct swarm *swarm, json_object *service, const 
     AUTO_JSON json_object *present = json_tokener_parse(settings_of(service_container(service_listed_spec(listed))));
     AUTO_JSON json_object *wanted = json_tokener_parse(file);
     size_t count = 0;
-    for (size_t i = 0; i < json_count(entries) && count < GATEWAY_ROUTES_MAX; i++) {
-        json_object *port = json_get(json_at(entries, i), "port");
-        if (leads_to(json_at(entries, i), service) && checks_alike(find_route(present, port), find_route(wanted, port)))
+    json_each_while(entries, entry, count < GATEWAY_ROUTES_MAX) {
+        json_object *port = json_get(entry, "port");
+        if (leads_to(entry, service) && checks_alike(find_route(present, port), find_route(wanted, port)))
             routes[count++] = swarm_format(swarm, PORT_ROUTE "%d", json_object_get_int(port));
     }
-    json_object *sites = site_routes(present);
-    for (size_t i = 0; i < json_count(sites) && count < ROUTES_MAX; i++)
-        if (site_judges(json_at(sites, i), service, wanted))
-            routes[count++] = name_site(swarm, json_at(sites, i));
+    json_each_while(site_routes(present), site, count < ROUTES_MAX)
+        if (site_judges(site, service, wanted))
+            routes[count++] = name_site(swarm, site);
     return count;
 }
 
@@ -220,9 +217,8 @@ static bool listens_at(json_object *settings, json_object *port)
 static bool has_port_of(json_object *task, json_object *ports)
 {
     AUTO_JSON json_object *settings = json_tokener_parse(settings_of_task(task));
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (text_equals(json_get_string(json_at(ports, i), "protocol"), "tcp") &&
-            listens_at(settings, json_get(json_at(ports, i), "published")))
+    json_each(ports, port)
+        if (text_equals(json_get_string(port, "protocol"), "tcp") && listens_at(settings, json_get(port, "published")))
             return true;
     return false;
 }
@@ -238,18 +234,15 @@ bool gateways_hold_port_of(const struct swarm *swarm, json_object *service)
 
 int gateways_add_addresses(struct swarm *swarm, json_object *service, json_object *addresses)
 {
-    json_object *entries = json_get_array(balancer_of(swarm), "ports");
     int failed = 0;
-    for (size_t i = 0; i < json_count(entries); i++) {
-        json_object *entry = json_at(entries, i);
+    json_each(json_get_array(balancer_of(swarm), "ports"), entry) {
         const char *authority = balancer_authority(swarm->call, swarm->request, entry);
         if (authority && leads_to(entry, service))
             failed |= json_add_string(addresses, authority);
     }
-    json_object *sites = json_get_array(balancer_of(swarm), "sites");
-    for (size_t i = 0; i < json_count(sites); i++) {
-        const char *name = json_string_at(json_get(json_at(sites, i), "names"), 0);
-        if (!name || *name == '*' || !leads_to(json_at(sites, i), service))
+    json_each(json_get_array(balancer_of(swarm), "sites"), site) {
+        const char *name = json_string_at(json_get(site, "names"), 0);
+        if (!name || *name == '*' || !leads_to(site, service))
             continue;
         const char *authority = swarm_format(swarm, "%s:%d", name, SITE_HTTPS_PORT);
         failed |= !json_has_string(addresses, authority) && json_add_string(addresses, authority);
@@ -295,8 +288,7 @@ int32_t gateways_drain(struct swarm *swarm, const bool *leaving, const struct sw
 {
     bool is_overlooked = false;
     *draining = NULL;
-    for (size_t i = 0; i < json_count(swarm->tasks_listed); i++) {
-        json_object *task = json_at(swarm->tasks_listed, i);
+    json_each(swarm->tasks_listed, task) {
         const struct swarm_node *node = swarm_node_of(swarm, task);
         if (!node || !leaving[node - swarm->nodes] || !is_alive(swarm, task))
             continue;

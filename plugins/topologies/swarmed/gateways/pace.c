@@ -116,8 +116,7 @@ static int32_t rollout_read(struct rollout *rollout, struct swarm *swarm, json_o
     const char *name = service_name(listed);
     *rollout = (struct rollout){ swarm, listed, service_of_spec(swarm, name), name, .youngest_ms = swarm->elapsed_ms };
     AUTO_JSON json_object *places = json_object_new_object(); /* {slot: whether its task is a former one} */
-    for (size_t i = 0; i < json_count(swarm->tasks_listed); i++) {
-        json_object *task = json_at(swarm->tasks_listed, i);
+    json_each(swarm->tasks_listed, task) {
         if (!json_object_equal(json_get(task, "ServiceID"), json_get(listed, "ID")) || task_is_lost(swarm, task))
             continue;
         bool is_former = task_is_former(listed, task);
@@ -202,8 +201,7 @@ static int32_t await_taken_back(const struct rollout *rollout)
 int32_t pace_take_back(struct swarm *swarm)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < json_count(swarm->services_listed); i++) {
-        json_object *listed = json_at(swarm->services_listed, i);
+    json_each_while(swarm->services_listed, listed, !code) {
         json_object *labels = json_get_object(service_listed_spec(listed), "Labels");
         if (!pace_is_on(listed) && !json_get(labels, LABEL_TAKEN_BACK))
             continue;
@@ -484,8 +482,7 @@ static int32_t advance(const struct rollout *rollout)
 int32_t pace_advance(struct swarm *swarm)
 {
     const char *waiting = NULL;
-    for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
-        json_object *listed = json_at(swarm->services_listed, i);
+    json_each(swarm->services_listed, listed) {
         const char *name = service_name(listed);
         if (!pace_is_on(listed) || !service_of_spec(swarm, name) || service_is_put_off(swarm, name))
             continue;

@@ -114,8 +114,8 @@ static int32_t make_layers(struct build *build)
 /* A label tells of each built image which layers it has: their digests, each with a space behind it. */
 static bool has_layers(json_object *images, const char *digests)
 {
-    for (size_t i = 0; i < json_count(images); i++) {
-        const char *label = label_in(json_at(images, i), LABEL_LAYERS);
+    json_each(images, image) {
+        const char *label = label_in(image, LABEL_LAYERS);
         if (label && !strncmp(label, digests, strlen(digests)))
             return true;
     }

@@ -93,11 +93,9 @@ static const char *digest_in(const char *config)
 bool image_is_among(const char *image, json_object *tags)
 {
     size_t length = strlen(image);
-    for (size_t i = 0; i < json_count(tags); i++) {
-        const char *tag = json_string_at(tags, i);
+    json_each_string(tags, tag)
         if (tag && !strncmp(tag, image, length) && (!tag[length] || !strcmp(tag + length, ":latest")))
             return true;
-    }
     return false;
 }
 
@@ -393,7 +391,7 @@ int32_t images_load(struct swarm *swarm, const struct swarm_node *const *nodes, 
     json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *seen = json_object_new_object();
     int32_t code = count ? old_images_note_built(swarm) : MEMORIES_OK;
-    for (size_t i = 0; !code && count && i < json_count(services); i++)
-        code = load_one(swarm, nodes, count, json_at(services, i), seen);
+    json_each_while(services, service, !code && count)
+        code = load_one(swarm, nodes, count, service, seen);
     return code;
 }

@@ -195,10 +195,10 @@ int32_t layers_of_bundles(struct swarm *swarm, json_object *bundles, struct tar_
 {
     int32_t code = MEMORIES_OK;
     *count = 0;
-    for (size_t i = 0; !code && i < json_count(bundles); i++) {
+    json_each_string_while(bundles, bundle, !code) {
         if (*count < BUNDLE_LAYERS_MAX)
             layers[(*count)++] = TAR_STREAM(swarm->call);
-        code = add_or_fail(swarm, &layers[*count - 1], json_string_at(bundles, i));
+        code = add_or_fail(swarm, &layers[*count - 1], bundle);
     }
     for (size_t i = 0; i < *count; i++)
         tar_stream_end(&layers[i]);

@@ -29,8 +29,8 @@ static int note_present(const struct swarm *swarm, json_object *ledger, json_obj
 {
     json_object *used = json_ensure_object(ledger, "used");
     int failed = !used || !present;
-    for (size_t i = 0; !failed && i < json_count(swarm->services_listed); i++) {
-        json_object *listed = json_at(swarm->services_listed, i), *definition = service_listed_spec(listed);
+    json_each_while(swarm->services_listed, listed, !failed) {
+        json_object *definition = service_listed_spec(listed);
         const char *name = json_get_string(definition, "Name"), *image = image_in(definition);
         json_object *service = service_is_ours(swarm, listed) ? service_of_spec(swarm, name) : NULL;
         if (service && image)
@@ -66,8 +66,7 @@ static json_object *find_needed(const struct swarm *swarm, json_object *ledger)
     json_each_member(json_get_object(ledger, "before"), name, image) {
         failed |= json_set_bool(needed, image ? json_object_get_string(image) : "", true);
     }
-    for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
-        json_object *listed = json_at(swarm->services_listed, i);
+    json_each(swarm->services_listed, listed) {
         const char *now = image_in(service_listed_spec(listed)), *former = image_in(json_get(listed, "PreviousSpec"));
         failed |= (now && json_set_bool(needed, now, true)) || (former && json_set_bool(needed, former, true));
     }
@@ -164,12 +163,11 @@ static int32_t write_ledger(struct swarm *swarm, json_object *ledger)
 
 int32_t old_images_note_built(struct swarm *swarm)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *ledger = NULL;
-    for (size_t i = 0; labels_of(swarm) && i < json_count(services); i++) {
-        if (!image_is_built(json_at(services, i)))
+    json_each_while(json_get_array(swarm->spec, "services"), service, labels_of(swarm)) {
+        if (!image_is_built(service))
             continue;
-        const char *name = built_image_name(swarm, json_at(services, i));
+        const char *name = built_image_name(swarm, service);
         ledger = ledger ? ledger : read_ledger(swarm);
         if (!name || json_set_bool(json_ensure_object(ledger, "used"), name, true))
             return plugin_no_memory(swarm->call);

@@ -467,9 +467,8 @@ static int32_t await_nodes(struct swarm *swarm)
 /* Services are bound to a node by its host name, which outlasts the node's id. */
 static void await_names(struct swarm *swarm)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
-    for (size_t i = 0; !swarm->waiting && i < json_count(services); i++) {
-        json_object *service = json_at(services, i), *placement = json_get_object(service, "placement");
+    json_each_while(json_get_array(swarm->spec, "services"), service, !swarm->waiting) {
+        json_object *placement = json_get_object(service, "placement");
         const struct swarm_node *node = swarm_find(swarm, json_get_string(placement, "node"));
         const char *problem = node ? swarm_name_problem(swarm, node) : NULL;
         if (problem)

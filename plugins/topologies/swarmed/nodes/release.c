@@ -55,9 +55,8 @@ static int32_t open_release(struct release *release, struct memories_call *call,
     release->remains = plugin_host->allocate(call, swarm->count * sizeof *release->remains);
     if (!release->leaving || !release->released || !release->remains)
         return plugin_no_memory(call);
-    json_object *names = json_get_array(swarm->request, "leaving");
-    for (size_t i = 0; i < json_count(names); i++) {
-        struct swarm_node *node = swarm_find(swarm, json_string_at(names, i));
+    json_each_string(json_get_array(swarm->request, "leaving"), name) {
+        struct swarm_node *node = swarm_find(swarm, name);
         if (node)
             release->leaving[node - swarm->nodes] = true;
     }
@@ -184,8 +183,7 @@ static int32_t settle(struct release *release)
     }
     if (failed)
         return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < json_count(swarm->tasks_listed); i++) {
-        json_object *task = json_at(swarm->tasks_listed, i);
+    json_each(swarm->tasks_listed, task) {
         const char *id = json_get_string(task, "ServiceID");
         struct load stranger = { 0 };
         int64_t at = id ? json_get_int(services, id, -1) : -1;

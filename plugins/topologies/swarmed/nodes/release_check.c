@@ -36,8 +36,8 @@ static int32_t check_reservations(const struct check *check, const char *key, co
         staying += !check->leaving[i];
         there += check->leaving[i] ? 0 : json_get_int(resources, docker_key, 0);
     }
-    for (size_t i = 0; i < json_count(services); i++)
-        needed += reserved(json_at(services, i), key, unit) * json_get_int(json_at(services, i), "replicas", staying);
+    json_each(services, service)
+        needed += reserved(service, key, unit) * json_get_int(service, "replicas", staying);
     if (needed <= there)
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, "config.services",
@@ -88,9 +88,7 @@ static int32_t check_managers(const struct check *check)
 static const char *own_volume(json_object *task)
 {
     json_object *container = json_get_object(json_get_object(task, "Spec"), "ContainerSpec");
-    json_object *mounts = container_data_mounts(container);
-    for (size_t i = 0; i < json_count(mounts); i++) {
-        json_object *mount = json_at(mounts, i);
+    json_each(container_data_mounts(container), mount) {
         const char *type = json_get_string(mount, "Type"), *name = json_get_string(mount, "Source");
         json_object *driver = json_get_object(json_get_object(mount, "VolumeOptions"), "DriverConfig");
         const char *driver_name = json_get_string(driver, "Name");
@@ -150,8 +148,7 @@ static int32_t check_tasks(const struct check *check, bool *named)
 {
     struct swarm *swarm = check->swarm;
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < json_count(swarm->tasks_listed); i++) {
-        json_object *task = json_at(swarm->tasks_listed, i);
+    json_each_while(swarm->tasks_listed, task, !code) {
         const struct swarm_node *node = swarm_node_of(swarm, task);
         const char *volume = node && (task_is_wanted(task) || swarm_node_is_gone(node)) ? own_volume(task) : NULL;
         code = volume ? lose_first_volume(check, named, node, volume) : MEMORIES_OK;
@@ -189,8 +186,8 @@ static int32_t check_volumes(const struct check *check)
     int32_t code = has_lists(swarm) ? check_notes(check, named) : MEMORIES_OK;
     if (!code)
         code = check_tasks(check, named);
-    for (size_t i = 0; !code && i < json_count(services); i++)
-        code = check_placement(check, named, json_at(services, i));
+    json_each_while(services, service, !code)
+        code = check_placement(check, named, service);
     return code;
 }
 

@@ -116,8 +116,8 @@ static bool may_hold_volume(struct spec *spec)
 {
     json_object *services = json_get_array(spec->document, "services");
     json_object *node = json_at(spec->nodes, json_count(spec->nodes) - 1);
-    for (size_t i = 0; i < json_count(services); i++)
-        if (json_count(json_get(json_at(services, i), "volumes")) && placement_may_allow(json_at(services, i), node))
+    json_each(services, service)
+        if (json_count(json_get(service, "volumes")) && placement_may_allow(service, node))
             return true;
     return false;
 }

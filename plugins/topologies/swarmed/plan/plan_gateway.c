@@ -39,15 +39,13 @@ static struct balancer_offer offer_of(struct spec *spec, json_object *service, j
 static int32_t list_offers(struct spec *spec, json_object *services, struct balancer_options *wish)
 {
     size_t most = 1;
-    for (size_t i = 0; i < json_count(services); i++)
-        most += json_count(json_get_array(json_at(services, i), "ports"));
+    json_each(services, service)
+        most += json_count(json_get_array(service, "ports"));
     struct balancer_offer *offers = plugin_allocate(spec->call, most * sizeof *offers);
-    for (size_t i = 0; offers && i < json_count(services); i++) {
-        json_object *ports = json_get_array(json_at(services, i), "ports");
-        for (size_t k = 0; k < json_count(ports); k++)
-            if (text_equals(json_get_string(json_at(ports, k), "protocol"), "tcp"))
-                offers[wish->offer_count++] = offer_of(spec, json_at(services, i), json_at(ports, k));
-    }
+    json_each_while(services, service, offers)
+        json_each(json_get_array(service, "ports"), port)
+            if (text_equals(json_get_string(port, "protocol"), "tcp"))
+                offers[wish->offer_count++] = offer_of(spec, service, port);
     wish->offers = offers;
     return offers && !spec->failed ? MEMORIES_OK : plugin_no_memory(spec->call);
 }
@@ -56,9 +54,9 @@ static void move_ports(struct spec *spec, json_object *service)
 {
     AUTO_JSON json_object *ports = json_ref(json_get_array(service, "ports"));
     json_object_object_del(service, "ports");
-    for (size_t i = 0; i < json_count(ports); i++) {
-        const char *key = plan_port_is_balanced(spec, json_at(ports, i)) ? "balanced_ports" : "ports";
-        spec->failed |= json_add(json_ensure_array(service, key), json_ref(json_at(ports, i)));
+    json_each(ports, port) {
+        const char *key = plan_port_is_balanced(spec, port) ? "balanced_ports" : "ports";
+        spec->failed |= json_add(json_ensure_array(service, key), json_ref(port));
     }
 }
 
@@ -77,9 +75,9 @@ static int32_t check_service(struct spec *spec, json_object *service, size_t ind
                            plugin_format(spec->call, "config.services[%zu].volumes", index),
                            "give the volume another name",
                            "the volume " GATEWAY_VOLUME " belongs to the gateways of %s", sites_where(spec));
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_get_int(json_at(ports, i), "published", 0) == GATEWAY_CHECK_PORT &&
-            text_equals(json_get_string(json_at(ports, i), "protocol"), "tcp"))
+    json_each(ports, port)
+        if (json_get_int(port, "published", 0) == GATEWAY_CHECK_PORT &&
+            text_equals(json_get_string(port, "protocol"), "tcp"))
             return plugin_fail(spec->call, MEMORIES_INVALID,
                                plugin_format(spec->call, "config.services[%zu].ports", index), "publish another port",
                                "port %d/tcp is where the load balancer checks the nodes", GATEWAY_CHECK_PORT);
@@ -138,8 +136,8 @@ static void add_gateway(struct spec *spec, struct balancer_setup *plan, json_obj
     spec->failed |= json_set_string(gateway, "image", BUILTIN_IMAGE) | json_set_string(gateway, "mode", "global");
     SPEC_ADD_WORDS(spec, json_set_new_array(gateway, "command"), SERVER_PROGRAM, "--ingress", plan->files[0].path,
                    "--listen", "0.0.0.0", "--port", MEMORIES_STRINGIFY(GATEWAY_CHECK_PORT), "--drain-on-stop");
-    for (size_t i = 0; i < json_count(ports); i++)
-        publish(spec, gateway, json_get_int(json_at(ports, i), "node_port", 0));
+    json_each(ports, port)
+        publish(spec, gateway, json_get_int(port, "node_port", 0));
     publish(spec, gateway, GATEWAY_CHECK_PORT);
     if (json_get(json_get(spec->document, "load_balancer"), "acme"))
         order_certificates(spec, plan, gateway);
@@ -176,8 +174,8 @@ int32_t plan_gateway(struct spec *spec, int managers, int engine_port)
     json_object *ports = json_get_array(json_get(spec->document, "load_balancer"), "ports");
     if (code || (code = check_ports(spec, ports, engine_port)))
         return code;
-    for (size_t i = 0; i < json_count(services); i++)
-        move_ports(spec, json_at(services, i));
+    json_each(services, service)
+        move_ports(spec, service);
     add_gateway(spec, &plan, ports);
     add_members(spec, managers);
     return MEMORIES_OK;

@@ -41,9 +41,8 @@ static int32_t check_neighbour(struct spec *spec, json_object *service, size_t i
         return what ? refuse_clash(spec, index, "name", "give the service another name, or leave server out", what)
                     : plugin_no_memory(spec->call);
     }
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_get_int(json_at(ports, i), "published", 0) == SERVER_PORT &&
-            !strcmp(json_get_string(json_at(ports, i), "protocol"), "tcp"))
+    json_each(ports, port)
+        if (json_get_int(port, "published", 0) == SERVER_PORT && !strcmp(json_get_string(port, "protocol"), "tcp"))
             return refuse_clash(spec, index, "ports", "publish another port, or leave server out", "port " PORT "/tcp");
     if (json_find(volumes, "name", SERVER_DATABASE))
         return refuse_clash(spec, index, "volumes", "give the volume another name, or leave server out",

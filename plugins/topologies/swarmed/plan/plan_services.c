@@ -58,16 +58,13 @@ static const char *name_of(json_object *asked)
 
 static int32_t check_constraints(struct services *services, json_object *asked, size_t index)
 {
-    json_object *constraints = json_get_array(json_get_object(asked, "placement"), "constraints");
-    for (size_t i = 0; i < json_count(constraints); i++) {
-        const char *text = json_string_at(constraints, i);
+    json_each_string(json_get_array(json_get_object(asked, "placement"), "constraints"), text)
         if (!placement_is_constraint(text))
             return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "placement.constraints"),
                                "write KEY==VALUE or KEY!=VALUE, without quotes; the keys are node.id, node.hostname, "
                                "node.ip, node.role, node.platform.os, node.platform.arch, node.labels.NAME and "
                                "engine.labels.NAME",
                                "\"%s\" is not a constraint that Docker knows", text);
-    }
     return MEMORIES_OK;
 }
 
@@ -167,8 +164,8 @@ static void add_ports(struct services *services, json_object *service, json_obje
 {
     json_object *ports = json_get_array(asked, "ports");
     json_object *list = json_count(ports) ? json_set_new_array(service, "ports") : NULL;
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *from = json_at(ports, i), *port = json_add_new_object(list);
+    json_each(ports, from) {
+        json_object *port = json_add_new_object(list);
         const char *protocol = json_get_string(from, "protocol");
         int64_t published = json_get_int(from, "published", 0);
         services->spec->failed |= json_set_int(port, "published", published);
@@ -283,14 +280,14 @@ int32_t plan_published_ports(struct spec *spec, const char *protocol, const int 
 {
     json_object *services = json_get_array(spec->document, "services");
     size_t most = 0;
-    for (size_t i = 0; i < json_count(services); i++)
-        most += json_count(json_get_array(json_at(services, i), "ports"));
+    json_each(services, service)
+        most += json_count(json_get_array(service, "ports"));
     int *list = plugin_host->allocate(spec->call, (most + 1) * sizeof *list);
     if (!list)
         return plugin_no_memory(spec->call);
     *count = 0;
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *published = json_get_array(json_at(services, i), "ports");
+    json_each(services, service) {
+        json_object *published = json_get_array(service, "ports");
         for (size_t k = 0; k < json_count(published); k++)
             if (!strcmp(json_get_string(json_at(published, k), "protocol"), protocol) &&
                 !plan_port_is_balanced(spec, json_at(published, k)))

@@ -135,10 +135,10 @@ static void add_worker(struct spec *spec, const struct worker_places *places, bo
     json_object *limits = json_set_new_object(json_set_new_object(worker, "resources"), "limits");
     spec->failed |= json_set_int(limits, "memory_mb", ((worker_memory_mib(spec) + GATEWAY_MEMORY_MIB) << 20) / 1000000);
     add_command(spec, places, worker);
-    for (size_t i = 0; i < json_count(sources); i++)
-        add_bundle(spec, worker, json_get_string(json_at(sources, i), "path"));
-    for (size_t i = 0; i < json_count(models); i++)
-        add_key(spec, places, worker, json_at(models, i));
+    json_each(sources, source)
+        add_bundle(spec, worker, json_get_string(source, "path"));
+    json_each(models, model)
+        add_key(spec, places, worker, model);
     if (json_count(sources))
         spec->failed |= json_set_bool(worker, "needs_gdal", true);
     if (has_local_model)

@@ -235,11 +235,9 @@ static int32_t let_go_on(struct swarm *swarm, json_object *listed, size_t former
 static size_t count_unplaced(const struct swarm *swarm, json_object *listed)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_count(swarm->tasks_listed); i++) {
-        json_object *task = json_at(swarm->tasks_listed, i);
+    json_each(swarm->tasks_listed, task)
         count += json_says(task, "ServiceID", json_get_string(listed, "ID")) && task_is_wanted(task) &&
                  !strcmp(task_state(task), "pending") && task_is_former(listed, task);
-    }
     return count;
 }
 

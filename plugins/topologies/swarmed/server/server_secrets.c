@@ -22,9 +22,8 @@ static json_object *find_secret(json_object *service, const char *path)
 static int32_t require_values(struct swarm *swarm, json_object *service)
 {
     static const char *const references[] = { "secret:token/", "secret:tokens/", "secret:gateway/", SITES_SECRET };
-    json_object *secrets = json_get_array(service, "secrets");
-    for (size_t i = 0; i < json_count(secrets); i++) {
-        const char *content = json_get_string(json_at(secrets, i), "content");
+    json_each(json_get_array(service, "secrets"), secret) {
+        const char *content = json_get_string(secret, "content");
         for (size_t k = 0; k < ARRAY_COUNT(references); k++)
             if (!strncmp(content, references[k], strlen(references[k])))
                 return plugin_fail(swarm->call, MEMORIES_NOT_FOUND, json_get_string(service, "name"),
@@ -70,9 +69,7 @@ static int narrow_digests(struct swarm *swarm, json_object *service)
 
 int32_t server_secrets_settle(struct swarm *swarm)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
-    for (size_t i = 0; server_is_planned(swarm->spec) && i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each_while(json_get_array(swarm->spec, "services"), service, server_is_planned(swarm->spec)) {
         if (!server_has_service(json_get_string(service, "name")) && !image_is_built(service))
             continue;
         int32_t code = require_values(swarm, service);

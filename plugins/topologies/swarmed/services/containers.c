@@ -36,8 +36,7 @@ int32_t containers_find(struct swarm *swarm, const char *service, struct contain
     *count = 0;
     if (!*list)
         return plugin_no_memory(swarm->call);
-    for (size_t i = 0; listed && i < json_count(swarm->tasks_listed); i++) {
-        json_object *task = json_at(swarm->tasks_listed, i);
+    json_each_while(swarm->tasks_listed, task, listed) {
         const struct swarm_node *node = swarm_node_of(swarm, task);
         bool runs = task_runs(task) && container_of(task);
         if (runs && node && node->info && json_object_equal(json_get(task, "ServiceID"), json_get(listed, "ID")))

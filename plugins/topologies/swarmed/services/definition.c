@@ -34,13 +34,11 @@ json_object *container_add_mount(json_object *container, const char *type, const
 
 static int add_mounts(struct swarm *swarm, json_object *container, json_object *service)
 {
-    json_object *volumes = json_get_array(service, "volumes");
     int failed = 0;
-    for (size_t i = 0; i < json_count(volumes); i++) {
+    json_each(json_get_array(service, "volumes"), volume) {
         struct buffer path = plugin_buffer(swarm->call);
-        quote_go_template(&path, json_get_string(json_at(volumes, i), "path"));
-        failed |=
-            !container_add_mount(container, "volume", json_get_string(json_at(volumes, i), "name"), buffer_text(&path));
+        quote_go_template(&path, json_get_string(volume, "path"));
+        failed |= !container_add_mount(container, "volume", json_get_string(volume, "name"), buffer_text(&path));
     }
     if (service_orders_certificates(service))
         failed |= !container_add_mount(container, "volume", GATEWAY_VOLUME, GATEWAY_STATE);
@@ -181,8 +179,8 @@ static int add_endpoint(json_object *spec, json_object *service)
     json_object *endpoint = json_set_new_object(spec, "EndpointSpec");
     json_object *list = json_count(ports) ? json_set_new_array(endpoint, "Ports") : NULL;
     int failed = json_set_string(endpoint, "Mode", "dnsrr");
-    for (size_t i = 0; i < json_count(ports); i++) {
-        json_object *from = json_at(ports, i), *port = json_add_new_object(list);
+    json_each(ports, from) {
+        json_object *port = json_add_new_object(list);
         failed |= json_set_string(port, "Protocol", json_get_string(from, "protocol"));
         failed |= json_set_int(port, "TargetPort", json_get_int(from, "target", 0));
         failed |= json_set_int(port, "PublishedPort", json_get_int(from, "published", 0));

@@ -18,8 +18,7 @@
 static json_object *find_failing(json_object *services, int64_t *latest_ms)
 {
     AUTO_JSON json_object *failing = json_object_new_object();
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each(services, service) {
         int64_t failed_ms = json_get_int(service, "failed_ms", 0);
         if (failed_ms && json_set(failing, json_get_string(service, "name"), json_ref(service)))
             return NULL;

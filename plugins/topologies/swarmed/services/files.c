@@ -59,13 +59,12 @@ int32_t files_check_sources(struct memories_call *call, json_object *request)
     json_object *services = json_get_array(json_get_object(request, "spec"), "services");
     int32_t code = MEMORIES_OK;
     for (size_t i = 0; i < json_count(services); i++) {
-        json_object *files = json_get_array(json_at(services, i), "files");
-        for (size_t k = 0; !code && k < json_count(files); k++) {
-            const char *path = source_path(request, json_at(files, k));
+        json_each_while(json_get_array(json_at(services, i), "files"), file, !code) {
+            const char *path = source_path(request, file);
             struct stat status;
             if (path && !stat(path, &status))
                 code = files_check_size(call, plugin_format(call, "config.services[%zu].files", i),
-                                        json_get_string(json_at(files, k), "path"), (uint64_t)status.st_size);
+                                        json_get_string(file, "path"), (uint64_t)status.st_size);
         }
     }
     return code;
@@ -123,9 +122,8 @@ int files_refer(const struct swarm *swarm, json_object *service, json_object *co
     for (const struct kind *kind = kinds; kind < kinds + ARRAY_COUNT(kinds); kind++) {
         json_object *files = json_get_array(service, kind->key);
         json_object *list = json_count(files) ? json_set_new_array(container, kind->list) : NULL;
-        for (size_t i = 0; i < json_count(files); i++)
-            failed |= add_reference(swarm, kind, json_add_new_object(list), json_get_string(service, "name"),
-                                    json_at(files, i));
+        json_each(files, file)
+            failed |= add_reference(swarm, kind, json_add_new_object(list), json_get_string(service, "name"), file);
     }
     return failed;
 }
@@ -172,9 +170,9 @@ static int32_t list_objects(struct swarm *swarm, const struct kind *kind, json_o
 
 static const char *find_id(json_object *objects, const char *name)
 {
-    for (size_t i = 0; i < json_count(objects); i++)
-        if (text_equals(json_get_string(json_get_object(json_at(objects, i), "Spec"), "Name"), name))
-            return json_get_string(json_at(objects, i), "ID");
+    json_each(objects, object)
+        if (text_equals(json_get_string(json_get_object(object, "Spec"), "Name"), name))
+            return json_get_string(object, "ID");
     return NULL;
 }
 
@@ -266,8 +264,8 @@ static int32_t sweep_kind(struct swarm *swarm, const struct kind *kind)
 {
     AUTO_JSON json_object *objects = NULL;
     int32_t code = list_objects(swarm, kind, &objects);
-    for (size_t i = 0; !code && i < json_count(objects); i++) {
-        const char *id = json_get_string(json_at(objects, i), "ID");
+    json_each_while(objects, object, !code) {
+        const char *id = json_get_string(object, "ID");
         if (!id || is_used(swarm, kind, id))
             continue;
         const char *path = swarm_format(swarm, "%s/%s", kind->path, id);

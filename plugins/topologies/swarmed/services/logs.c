@@ -265,8 +265,7 @@ static struct choice find_newest(const struct reading *reading, json_object *lis
 {
     struct choice newest = { 0 };
     for (size_t node = 0; node < json_count(lists); node++) {
-        for (size_t i = 0; i < json_count(json_at(lists, node)); i++) {
-            json_object *one = json_at(json_at(lists, node), i);
+        json_each(json_at(lists, node), one) {
             if (!json_says(json_get_object(one, "Labels"), SERVICE_LABEL, reading->service) ||
                 (like &&
                  !(json_says(one, "State", "exited") && json_says(one, "ImageID", json_get_string(like, "ImageID")))))

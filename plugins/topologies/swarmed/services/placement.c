@@ -139,11 +139,10 @@ static enum placing judge(json_object *service, json_object *node, json_object *
 
 json_object *placement_nodes(json_object *spec, json_object *service, json_object *entries)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
     AUTO_JSON json_object *found = json_object_new_object();
-    for (size_t i = 0; i < json_count(nodes); i++) {
-        const char *name = json_get_string(json_at(nodes, i), "name");
-        enum placing placing = judge(service, json_at(nodes, i), json_get(entries, name));
+    json_each(json_get_array(spec, "nodes"), node) {
+        const char *name = json_get_string(node, "name");
+        enum placing placing = judge(service, node, json_get(entries, name));
         if (placing != PLACING_FORBIDDEN && json_set_bool(found, name, placing == PLACING_ALLOWED))
             return NULL;
     }

@@ -28,17 +28,16 @@ static int add_service(struct swarm *swarm, json_object *document, const char *n
         failed = tasks[i].node->address && json_add_string(hosts, tasks[i].node->address);
     if (failed || !json_count(hosts))
         return failed;
-    for (size_t i = 0; !failed && i < json_count(ports); i++)
-        failed = add_port(swarm, document, name, json_at(ports, i), hosts);
+    json_each_while(ports, port, !failed)
+        failed = add_port(swarm, document, name, port, hosts);
     return failed;
 }
 
 int services_add_published(struct swarm *swarm, const char *reached, json_object *document)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(services); i++) {
-        json_object *service = json_at(services, i), *ports = json_get_array(service, "ports");
+    json_each_while(json_get_array(swarm->spec, "services"), service, !failed) {
+        json_object *ports = json_get_array(service, "ports");
         if (json_count(ports) && service != gateways_service(swarm) && !json_says(service, "name", reached))
             failed = add_service(swarm, document, json_get_string(service, "name"), ports);
     }

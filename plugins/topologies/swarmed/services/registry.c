@@ -35,9 +35,9 @@ static const char *server_of(struct memories_call *call, const char *image)
 
 static json_object *find_login(json_object *logins, const char *server)
 {
-    for (size_t i = 0; i < json_count(logins); i++)
-        if (!strcasecmp(usual_name(json_get_string(json_at(logins, i), "server")), usual_name(server)))
-            return json_at(logins, i);
+    json_each(logins, login)
+        if (!strcasecmp(usual_name(json_get_string(login, "server")), usual_name(server)))
+            return login;
     return NULL;
 }
 
@@ -52,8 +52,7 @@ int32_t registry_plan(struct spec *spec)
                                plugin_format(spec->call, "config.registries[%zu].server", i),
                                "give one login for each registry", "%s has a login already", server);
     }
-    for (size_t i = 0; logins && i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each_while(services, service, logins) {
         const char *server = spec->failed ? NULL : server_of(spec->call, json_get_string(service, "image"));
         if (!server)
             return plugin_no_memory(spec->call);

@@ -63,9 +63,8 @@ json_object *container_data_mounts(json_object *container)
 
 bool service_has_volumes(json_object *spec)
 {
-    json_object *mounts = container_data_mounts(service_container(spec));
-    for (size_t i = 0; i < json_count(mounts); i++)
-        if (!text_equals(json_get_string(json_at(mounts, i), "Type"), "bind"))
+    json_each(container_data_mounts(service_container(spec)), mount)
+        if (!text_equals(json_get_string(mount, "Type"), "bind"))
             return true;
     return false;
 }
@@ -143,9 +142,8 @@ static int add_mtu(struct swarm *swarm, json_object *body)
 
 static bool is_network_wanted(const struct swarm *swarm, const char *name)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
-    for (size_t i = 0; !strcmp(name, MODEL_NETWORK) && i < json_count(services); i++)
-        if (json_has_string(json_get_array(json_at(services, i), "networks"), name))
+    json_each_while(json_get_array(swarm->spec, "services"), service, !strcmp(name, MODEL_NETWORK))
+        if (json_has_string(json_get_array(service, "networks"), name))
             return true;
     return !strcmp(name, services_network(swarm));
 }
@@ -190,14 +188,14 @@ static int32_t note_changes(struct swarm *swarm, struct change *changes, size_t 
     AUTO_JSON json_object *wanted = json_name_set(services, "name");
     if (!wanted)
         return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < json_count(services); i++) {
-        const char *name = json_get_string(json_at(services, i), "name");
+    json_each(services, service) {
+        const char *name = json_get_string(service, "name");
         json_object *listed = service_listed(swarm, name), *spec = NULL;
         if (listed && !service_is_ours(swarm, listed))
             return plugin_fail(swarm->call, MEMORIES_CONFLICT, name,
                                "remove that service, or give this one another name",
                                "the swarm has a service %s that does not belong to %s", name, swarm->deployment);
-        int32_t code = definition_make(swarm, json_at(services, i), &spec);
+        int32_t code = definition_make(swarm, service, &spec);
         if (code)
             return code;
         if (count_restarts(swarm, listed, spec)) {
@@ -209,8 +207,7 @@ static int32_t note_changes(struct swarm *swarm, struct change *changes, size_t 
         else
             changes[(*count)++] = (struct change){ listed, spec };
     }
-    for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
-        json_object *listed = json_at(swarm->services_listed, i);
+    json_each(swarm->services_listed, listed) {
         if (service_is_ours(swarm, listed) && !json_get(wanted, service_name(listed)))
             changes[(*count)++] = (struct change){ listed, NULL };
     }
@@ -457,8 +454,7 @@ int32_t services_apply_gateways(struct swarm *swarm)
 
 static const char *former_network(const struct swarm *swarm)
 {
-    for (size_t i = 0; i < json_count(swarm->networks_listed); i++) {
-        json_object *network = json_at(swarm->networks_listed, i);
+    json_each(swarm->networks_listed, network) {
         const char *name = json_get_string(network, "Name"), *owner = label_in(network, LABEL_DEPLOYMENT);
         if (name && text_equals(owner, swarm->deployment) && !is_network_wanted(swarm, name))
             return json_get_string(network, "Id");

@@ -57,10 +57,10 @@ static int add_addresses(struct swarm *swarm, struct tally *tally, const struct 
 {
     json_object *ports = is_gateway(swarm, tally) ? NULL : json_get_array(tally->service, "ports");
     int failed = 0;
-    for (size_t i = 0; node && node->connect && i < json_count(ports); i++) {
+    json_each_while(ports, port, node && node->connect) {
         int length = (int)(strrchr(node->connect, ':') - node->connect);
-        const char *address = plugin_format(swarm->call, "%.*s:%d", length, node->connect,
-                                            (int)json_get_int(json_at(ports, i), "published", 0));
+        const char *address =
+            plugin_format(swarm->call, "%.*s:%d", length, node->connect, (int)json_get_int(port, "published", 0));
         failed |= json_add_string(tally->addresses, address);
     }
     return failed;
@@ -258,8 +258,7 @@ static struct tally *count_tasks(struct swarm *swarm, size_t *count)
     for (size_t i = 0; tallies && i < json_count(wanted); i++)
         if (!service_listed(swarm, json_get_string(json_at(wanted, i), "name")))
             failed |= open_tally(swarm, &tallies[(*count)++], NULL, json_at(wanted, i));
-    for (size_t i = 0; !failed && i < json_count(swarm->tasks_listed); i++) {
-        json_object *task = json_at(swarm->tasks_listed, i);
+    json_each_while(swarm->tasks_listed, task, !failed) {
         const char *id = json_get_string(task, "ServiceID");
         int64_t at = id ? json_get_int(services, id, -1) : -1;
         if (at >= 0)

@@ -272,8 +272,7 @@ static json_object *list_archives(const struct swarm *swarm)
     json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *archives = json_object_new_array(), *seen = json_object_new_object();
     int failed = !archives;
-    for (size_t i = 0; !failed && i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each_while(services, service, !failed) {
         const char *path = json_get_string(service, "image_archive");
         if (!path || image_archive_is_kept(service) || json_get(seen, path))
             continue;
@@ -287,10 +286,8 @@ static json_object *list_archives(const struct swarm *swarm)
 
 static json_object *list_warnings(const struct swarm *swarm)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *warnings = json_object_new_array();
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each(json_get_array(swarm->spec, "services"), service) {
         const char *problem = image_archive_problem(swarm, service);
         if (!problem)
             continue;

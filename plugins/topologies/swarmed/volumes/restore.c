@@ -41,8 +41,7 @@ static void restore_close(struct restore *restore)
 static json_object *copies_by_volume(const struct contents *contents)
 {
     AUTO_JSON json_object *by_volume = json_object_new_object();
-    for (size_t i = 0; i < json_count(contents->copies); i++) {
-        json_object *copy = json_at(contents->copies, i);
+    json_each(contents->copies, copy) {
         const char *volume = json_get_string(copy, "volume");
         if (json_add(json_ensure_array(by_volume, volume), json_ref(copy)))
             return NULL;
@@ -72,8 +71,7 @@ static int32_t place_volume(const struct restore *restore, const char *volume, j
                        "volume %s of the backup is left out: no service of the configuration has it", volume);
         return MEMORIES_OK;
     }
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy) {
         const char *node = json_get_string(copy, "node");
         if (!json_get(nodes, node))
             continue;
@@ -151,8 +149,7 @@ static int32_t judge_volumes(struct swarm *swarm, const struct restore *restore,
     size_t count = 0;
     if (!places || !asked)
         return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(copies, copy) {
         const struct swarm_node *node = swarm_find(swarm, json_get_string(copy, "to"));
         if (!node || !node->swarm_state)
             continue;
@@ -180,13 +177,12 @@ static const char *place_of(struct swarm *swarm, json_object *copy)
 static int32_t leave_others(struct swarm *swarm, const struct restore *former, const struct restore *undone)
 {
     AUTO_JSON json_object *touched = json_object_new_object();
-    for (size_t i = 0; i < json_count(undone->contents.copies); i++) {
-        const char *place = place_of(swarm, json_at(undone->contents.copies, i));
+    json_each(undone->contents.copies, copy) {
+        const char *place = place_of(swarm, copy);
         if (!place || json_set_bool(touched, place, true))
             return plugin_no_memory(swarm->call);
     }
-    for (size_t i = 0; i < json_count(former->contents.copies); i++) {
-        json_object *copy = json_at(former->contents.copies, i);
+    json_each(former->contents.copies, copy) {
         const char *place = place_of(swarm, copy);
         if (!place)
             return plugin_no_memory(swarm->call);
@@ -266,9 +262,7 @@ static int32_t fill(struct swarm *swarm, const struct restore *restore, int file
 /* Groups the volumes by node. */
 static int32_t list_access(struct swarm *swarm, const struct restore *restore, struct volume_access *list)
 {
-    json_object *copies = restore->contents.copies;
-    for (size_t i = 0; i < json_count(copies); i++) {
-        json_object *copy = json_at(copies, i);
+    json_each(restore->contents.copies, copy) {
         const char *to = json_get_string(copy, "to"), *volume = json_get_string(copy, "volume");
         const struct swarm_node *node = swarm_find(swarm, to);
         if (!to)

@@ -67,13 +67,10 @@ static bool is_unaffected(json_object *proven, json_object *wanted, json_object 
 
 bool volumes_are_affected(json_object *proven, json_object *wanted)
 {
-    json_object *services = json_get_array(proven, "services");
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *volumes = json_get_array(json_at(services, i), "volumes");
-        for (size_t k = 0; k < json_count(volumes); k++)
-            if (!is_unaffected(proven, wanted, json_at(services, i), name_of(json_at(volumes, k))))
+    json_each(json_get_array(proven, "services"), service)
+        json_each(json_get_array(service, "volumes"), volume)
+            if (!is_unaffected(proven, wanted, service, name_of(volume)))
                 return true;
-    }
     return false;
 }
 
@@ -87,8 +84,7 @@ static json_object *find_tasks(const struct comparison *comparison, json_object 
     AUTO_JSON json_object *busy = json_object_new_object();
     AUTO_JSON json_object *found = json_object_new_object();
     int failed = 0;
-    for (size_t i = 0; id && i < json_count(swarm->tasks_listed); i++) {
-        json_object *task = json_at(swarm->tasks_listed, i);
+    json_each_while(swarm->tasks_listed, task, id) {
         const char *node_id = json_get_string(task, "NodeID");
         if (node_id && task_is_wanted(task) && json_object_equal(json_get(task, "ServiceID"), id))
             failed |= json_set_bool(busy, node_id, true);
@@ -119,8 +115,8 @@ static json_object *find_successor(const struct comparison *comparison, json_obj
 {
     json_object *services = json_get_array(comparison->wanted, "services");
     json_object *same = find_named(services, name_of(former));
-    for (size_t i = 0; !mounts(same, volume) && i < json_count(services); i++)
-        same = json_at(services, i);
+    json_each_while(services, service, !mounts(same, volume))
+        same = service;
     return mounts(same, volume) ? same : NULL;
 }
 
@@ -200,8 +196,8 @@ static int open_comparison(struct comparison *comparison)
         failed |= json_get(staying, node->name) ? json_set_int(comparison->nodes, node->name, (int64_t)i) : 0;
         failed |= json_set(comparison->entries, node->name, json_ref(node->listed));
     }
-    for (size_t i = 0; !failed && i < json_count(services); i++) {
-        json_object *reach = placement_nodes(comparison->wanted, json_at(services, i), comparison->entries);
+    json_each_while(services, service, !failed) {
+        json_object *reach = placement_nodes(comparison->wanted, service, comparison->entries);
         failed = reach ? json_add(comparison->reaches, reach) : MEMORIES_NO_MEMORY;
     }
     return failed;
@@ -273,8 +269,8 @@ int32_t volumes_find_losses(struct swarm *swarm, json_object *proven, json_objec
     AUTO_COMPARISON struct comparison comparison = { .swarm = swarm, .proven = proven, .wanted = wanted };
     json_object *services = json_get_array(proven, "services");
     int failed = open_comparison(&comparison);
-    for (size_t i = 0; !failed && i < json_count(services); i++)
-        failed = compare_service(&comparison, json_at(services, i));
+    json_each_while(services, service, !failed)
+        failed = compare_service(&comparison, service);
     int32_t code = failed ? plugin_no_memory(swarm->call) : judge_notes(&comparison);
     return code ? code : add_existing(&comparison, losses);
 }

@@ -44,10 +44,8 @@ static int add_places(json_object *places, json_object *service, json_object *no
 
 int32_t volumes_find(struct memories_call *call, const char *deployment, json_object *spec, json_object **places)
 {
-    json_object *services = json_get_array(spec, "services");
     AUTO_JSON json_object *found = json_object_new_object();
-    for (size_t i = 0; i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each(json_get_array(spec, "services"), service) {
         if (!json_count(json_get_array(service, "volumes")))
             continue;
         AUTO_JSON json_object *nodes = placement_nodes(spec, service, NULL);
@@ -66,10 +64,8 @@ int32_t volumes_find(struct memories_call *call, const char *deployment, json_ob
 
 json_object *volumes_find_own(struct swarm *swarm)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *found = json_object_new_object();
-    for (size_t i = 0; found && i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each_while(json_get_array(swarm->spec, "services"), service, found) {
         if (!json_count(json_get_array(service, "volumes")))
             continue;
         AUTO_JSON json_object *nodes = placement_nodes(swarm->spec, service, NULL);
@@ -84,9 +80,7 @@ json_object *volumes_find_own(struct swarm *swarm)
 
 void volumes_warn(struct spec *spec)
 {
-    json_object *services = json_get_array(spec->document, "services");
-    for (size_t i = 0; !spec->failed && i < json_count(services); i++) {
-        json_object *service = json_at(services, i);
+    json_each_while(json_get_array(spec->document, "services"), service, !spec->failed) {
         if (!json_count(json_get_array(service, "volumes")))
             continue;
         AUTO_JSON json_object *nodes = placement_nodes(spec->document, service, NULL);
@@ -114,8 +108,7 @@ static const char *recreate_command(struct swarm *swarm, bool saves)
     buffer_add(&line, "exec python3 -I -c ");
     quote_shell(&line, script_recreate);
     buffer_add(&line, saves ? " save" : " create");
-    for (size_t i = 0; saves && i < json_count(swarm->services_listed); i++) {
-        json_object *listed = json_at(swarm->services_listed, i);
+    json_each_while(swarm->services_listed, listed, saves) {
         if (!holds_volumes(swarm, listed))
             continue;
         buffer_add(&line, " ");
@@ -142,8 +135,7 @@ int32_t volumes_tell_way_back(struct swarm *swarm)
 static int32_t end_services(struct swarm *swarm, json_object *spared)
 {
     struct batch batch = { .swarm = swarm };
-    for (size_t i = 0; i < json_count(swarm->services_listed); i++) {
-        json_object *listed = json_at(swarm->services_listed, i);
+    json_each(swarm->services_listed, listed) {
         if (listed == spared || !holds_volumes(swarm, listed))
             continue;
         if (swarm->stopped && json_set_bool(swarm->stopped, service_name(listed), true))
@@ -179,8 +171,8 @@ static bool is_orphan(const struct swarm *swarm, json_object *container)
 
 static bool has_running_orphan(const struct swarm *swarm, json_object *containers)
 {
-    for (size_t i = 0; i < json_count(containers); i++)
-        if (json_says(json_at(containers, i), "State", "running") && is_orphan(swarm, json_at(containers, i)))
+    json_each(containers, container)
+        if (json_says(container, "State", "running") && is_orphan(swarm, container))
             return true;
     return false;
 }
@@ -190,8 +182,7 @@ static bool has_running_orphan(const struct swarm *swarm, json_object *container
 static int32_t remove_ended_orphans(struct swarm *swarm, const struct swarm_node *node, json_object *containers)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < json_count(containers); i++) {
-        json_object *container = json_at(containers, i);
+    json_each_while(containers, container, !code) {
         const char *id = json_get_string(container, "Id");
         if (!id || json_says(container, "State", "running") || !is_orphan(swarm, container))
             continue;
@@ -249,7 +240,7 @@ int32_t volumes_await_removed(struct swarm *swarm)
     json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *places = json_object_new_object();
     int failed = !places;
-    for (size_t i = 0; !failed && i < json_count(services); i++)
-        failed = add_places(places, json_at(services, i), NULL);
+    json_each_while(services, service, !failed)
+        failed = add_places(places, service, NULL);
     return failed ? plugin_no_memory(swarm->call) : await_containers(swarm, places, true);
 }
