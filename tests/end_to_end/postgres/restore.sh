@@ -21,7 +21,8 @@ expect 0 memories heal one --node node1
 restore_green
 
 echo "the former data come back if the dump can't be loaded"
-query "CREATE FUNCTION is_remote() RETURNS bool RETURN inet_client_addr() IS NOT NULL; ALTER TABLE colour ADD CHECK (is_remote())"
+query "CREATE FUNCTION client() RETURNS inet IMMUTABLE RETURN inet_client_addr();
+    CREATE TABLE guests (address inet NOT NULL GENERATED ALWAYS AS (client()) STORED); INSERT INTO guests DEFAULT VALUES"
 expect 0 memories backup one "$backup"
 query "UPDATE colour SET name = 'blue'"
 expect 1 memories restore one "$backup"

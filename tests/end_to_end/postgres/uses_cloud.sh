@@ -15,10 +15,10 @@ cloud_seen_as 203.0.113.1
 cd "$test_dir" || exit 1
 
 for file in db.yaml shop.yaml; do
-    sed -n "/^    # $file/,/^\$/s/^    //p" "$srcdir/docs/postgres/applications.md" >$file
+    sed -n "/^    # $file/,/^\$/s/^    //p" "$srcdir/docs/postgres/applications.md" |
+        sed 's/uses: .db./uses: [{name: db, database: app}]/' >$file # where this machine sees its rows
     expect 0 memories deploy $file --provider "$cloud" --set "region=$cloud_region"
 done
-has_visits() { [ "$(sql_here "SELECT sessions FROM pg_stat_database WHERE datname = 'shop'")" -gt "$1" ]; }
 started=$(sql_here 'SELECT pg_postmaster_start_time()')
 wait_until 20 has_visits 1
 first=$(public_ip_of shop)

@@ -257,6 +257,44 @@ START_TEST(memory_that_runs_out_is_reported)
 }
 END_TEST
 
+/* ---- Accounts ---- */
+
+/* A later member of a request takes the place of an earlier one. */
+#define ACCOUNTS(more) "'spec':{'accounts':true," NODES ",'memories_uses':{'accounts':{'b':{'name':'blog'}}" more "}},"
+#define USER(name, more) "'user':{'id':'u','name':'" name "'" more "}"
+
+/* The login and its password, or the refusal. */
+static const char *const users[][2] = {
+    { ACCOUNTS("") USER("shop", ""), "shop secret:token/superuser/shop" },
+    { ACCOUNTS("") USER("postgres", ""), "db_postgres secret:token/superuser/db_postgres" },
+    { ACCOUNTS("") USER("blog", ""), "b uses the database blog already" },
+    { ACCOUNTS("") USER("shop", ",'database':'blog'"), "blog secret:token/superuser/blog" },
+    { ACCOUNTS("") USER("shop", ",'account':{'name':'blog'},'variables':['PGDATABASE']"),
+      "shop secret:token/superuser/shop" },
+    /* those of an earlier release go on sharing, also after `recover` */
+    { ACCOUNTS("") USER("shop", ",'variables':['PGDATABASE']"), "app secret:token/app" },
+    { ACCOUNTS("") USER("shop", ",'account':{'name':'app','is_common':true}"), "app secret:token/app" },
+    { ACCOUNTS("") USER("shop", ",'is_admitted':true"), "app secret:token/app" },
+    /* a cluster of an earlier release */
+    { USER("shop", ",'is_alone':true"), "app secret:token/app" },
+    { USER("shop", ""), "an earlier release has set db up, with one database for all users" },
+    /* the two rounds of a rotation */
+    { ACCOUNTS(",'passwords':{'generation':1,'stand_ins':2}") USER("shop", ""),
+      "shop.2 secret:token/passwords-2/shop.2" },
+    { ACCOUNTS(",'passwords':{'generation':2,'stand_ins':2}") USER("shop", ""), "shop secret:token/passwords-2/shop" },
+};
+
+START_TEST(a_user_gets_its_own_account_unless_it_shares_one)
+{
+    int32_t code = ops->status(call, request_with(users[_i][0]));
+    json_object *variables = code ? NULL : json_get(fake_call_result(call), "environment");
+    char login[128];
+    snprintf(login, sizeof login, "%s %s", json_get_string_or(variables, "PGUSER", ""),
+             json_get_string_or(variables, "PGPASSWORD", ""));
+    ck_assert_str_eq(code ? outcome(code) : login, users[_i][1]);
+}
+END_TEST
+
 int main(void)
 {
     TCase *test_case = tcase_create("slots");
@@ -269,6 +307,7 @@ int main(void)
     tcase_add_test(test_case, lag_is_never_negative);
     tcase_add_loop_test(test_case, what_cannot_roll_is_refused, 0, (int)ARRAY_COUNT(updates));
     tcase_add_loop_test(test_case, the_primary_switches_over_once_and_only_if_that_is_safe, 0, (int)ARRAY_COUNT(moves));
+    tcase_add_loop_test(test_case, a_user_gets_its_own_account_unless_it_shares_one, 0, (int)ARRAY_COUNT(users));
     tcase_add_test(test_case, memory_that_runs_out_is_reported);
     Suite *suite = suite_create("postgres_slots");
     suite_add_tcase(suite, test_case);
