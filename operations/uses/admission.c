@@ -67,6 +67,10 @@ static bool needs_change(json_object *record, const struct pass *pass)
 
 bool uses_is_shut_out(struct session *session, json_object *other)
 {
+    json_object *used = uses_get(record_spec(session->record), "used");
+    const struct pass pass = { session->id, NULL, json_get(json_get(used, "accounts"), record_id(other)) };
+    if (json_get(used, "route") && needs_account(other, &pass))
+        return true;
     if (blueprint_is_on_this_machine(session->provider) || !json_get(record_spec(other), "client_ports"))
         return false;
     AUTO_JSON json_object *blocks = list_blocks(session, NULL);

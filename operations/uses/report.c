@@ -121,7 +121,7 @@ static int judge(struct session *session, size_t index, json_object *entry)
         return warn(entry, change, "update", session->id);
     return runs && !record_is_leased(session->record) && uses_is_shut_out(session, record) &&
            (json_set_bool(entry, "shut_out", true) ||
-            warn(entry, "has no firewall rule on record for some of the nodes", "resume", session->id));
+            warn(entry, "has no firewall rule on record for some of the nodes, or no account", "resume", session->id));
 }
 
 int uses_report(struct session *session, json_object *status, memories_error **error)

@@ -28,7 +28,7 @@ int uses_require_rest(const struct session *session, memories_error **error);
 int uses_tell_topology(struct session *used, json_object *spec, const char *user, memories_error **error);
 /* Whether a user has read its variables since the last round of a rotation. Both are records. */
 bool uses_has_passwords(json_object *user, json_object *used);
-/* Whether the firewall in the other's record lacks one of the nodes' addresses. */
+/* Whether the other's record lacks one of the nodes' addresses, or the account that came with a route. */
 bool uses_is_shut_out(struct session *session, json_object *other);
 /* Adds "uses" to a status, and warnings of those that the programs may not reach any more. */
 int uses_report(struct session *session, json_object *status, memories_error **error);

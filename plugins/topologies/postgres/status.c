@@ -92,7 +92,8 @@ static int add_verdict(const struct postgres *cluster, json_object *document)
     if (json_get_bool(cluster->primary->patroni, "pause", false))
         problem = "Patroni is paused, and would not fail over";
     if (json_object_get_boolean(postgres_tag(cluster->primary, "disk_is_full")))
-        problem = "the primary's disk is nearly full, so it is read-only: enlarge it, or drop a table after BEGIN READ WRITE";
+        problem =
+            "the primary's disk is nearly full, so it is read-only: enlarge it, or drop a table after BEGIN READ WRITE";
     if (!problem && !postgres_count_synchronous(cluster))
         problem = "no standby could take over yet";
     const char *message = plugin_format(call, "%zu of %zu members are healthy%s%s", healthy, cluster->count,
@@ -118,8 +119,10 @@ static int add_lost_slots(const struct postgres *cluster, json_object *document)
         const char *slot = json_string_at(postgres_tag(node, "lost_slots"), 0);
         if (slot)
             return json_add_string(json_ensure_array(document, "warnings"),
-                plugin_format(cluster->call, "the logical slot %s has lost its log on %s; give it another name in "
-                              "postgres.slots, and have its reader copy the data again", slot, node->name));
+                                   plugin_format(cluster->call,
+                                                 "the logical slot %s has lost its log on %s; give it another name in "
+                                                 "postgres.slots, and have its reader copy the data again",
+                                                 slot, node->name));
     }
     return 0;
 }
