@@ -322,8 +322,12 @@ def start() -> None:
 
 def stop(number: int = signal.SIGTERM) -> None:
     if try_lock() is None:
-        os.kill(int(Path("pid").read_text()), number)
+        pid = int(Path("pid").read_text())
+        os.kill(pid, number)
         fcntl.flock(os.open(".", os.O_RDONLY), fcntl.LOCK_EX)
+        # Closing sockets keep its network alive, which would answer for the next machine of that address.
+        for i in range(len(BRIDGES)):
+            subprocess.call(["ip", "link", "delete", f"m{pid}-{i}"], env={"PATH": PATH}, stderr=subprocess.DEVNULL)
     remove_cgroups()
 
 
