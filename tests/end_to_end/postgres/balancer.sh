@@ -43,7 +43,7 @@ wait_until 90 has_failed_over
 write failed-over
 equal "$(sql 'SELECT count(*) FROM notes')" 24
 
-echo '{topology: standalone, provider: local, config: {uses: [db], update: {watch_s: 0},
+echo '{topology: standalone, provider: local, config: {uses: [{name: db, database: app}], update: {watch_s: 0},
     workload: {command: [sleep, infinity]}}}' >"$test_dir/app.yaml"
 expect 0 memories deploy "$test_dir/app.yaml" --name app
 expect 0 memories run app -- psql -XAtc 'SELECT count(*) FROM notes'
