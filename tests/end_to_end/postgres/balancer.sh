@@ -48,6 +48,6 @@ echo '{topology: standalone, provider: local, config: {uses: [{name: db, databas
 expect 0 memories deploy "$test_dir/app.yaml" --name app
 expect 0 memories run app -- psql -XAtc 'SELECT count(*) FROM notes'
 equal "$out" 24
-expect 0 memories delete db
+expect 0 memories delete db --allow-data-loss
 contains "$err" "app still uses this deployment"
 expect 0 memories delete app

@@ -55,7 +55,7 @@ contains "$err" "timed out"
 say "only the operator gets in"
 
 echo "{topology: standalone, provider: $cloud, name: shop, config: {region: $cloud_region, network: {cidr: 10.1.0.0/16},
-    uses: [one], update: {watch_s: 0}, workload: {packages: [{name: postgresql-client, commands: [psql]}],
+    uses: [{name: one, database: app}], update: {watch_s: 0}, workload: {packages: [{name: postgresql-client, commands: [psql]}],
     release: [psql, -c, 'CREATE TABLE orders AS SELECT 7'], command: [sleep, infinity]}}}" >shop.yaml
 expect 0 memories deploy shop.yaml
 equal "$(query 'TABLE orders')" 7
