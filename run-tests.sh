@@ -114,6 +114,7 @@ begin_side_work() {
     # shellcheck disable=SC2046 # a list of words
     beside machine-root "$root/plugins/providers/local/machine/memories-machine-root" --package needrestart \
         --package sudo --package nftables --package postgresql --package patroni --package python3-etcd \
+        --package pgbackrest --package restic \
         --package python3-venv --package python3-django --package python3-gunicorn --package python3-whitenoise \
         $([ $tier != all ] || printf -- '--package %s ' podman uidmap nginx redis-server)
     rooting=$!

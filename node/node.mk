@@ -16,6 +16,7 @@ CLEANFILES += node/memories_server.py.c
 EXTRA_DIST += node/memories_server.py
 
 include node/postgresql/postgresql.mk
+include node/archiver/archiver.mk
 
 node_scripts = node/scripts/unit_logs.sh node/scripts/node_data.sh node/scripts/listeners.sh
 node_scripts += node/scripts/way_back.sh node/scripts/grow.sh node/scripts/space.sh node/scripts/as_root.sh
@@ -30,14 +31,16 @@ node/units.sh: $(units_parts)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) '/^ *#/d; /^$$/d' $^ > $@.tmp && mv $@.tmp $@
 
 # The plugins carry the functions of retry.sh for user data, where each byte counts; the core as a part of a script.
-install_scripts = node/install_haproxy.sh node/install_lego.sh node/install_postgresql.sh
+install_scripts = node/install_archiver.sh node/install_haproxy.sh node/install_lego.sh node/install_postgresql.sh
+install_sources = node/scripts/install_archiver.sh node/scripts/install_haproxy.sh node/scripts/install_lego.sh \
+	node/scripts/install_postgresql.sh
 CLEANFILES += node/retry.sh node/retry.sh.c $(install_scripts) $(install_scripts:.sh=.sh.c)
-EXTRA_DIST += node/scripts/retry.sh node/scripts/install_haproxy.sh node/scripts/install_lego.sh node/scripts/install_postgresql.sh
+EXTRA_DIST += node/scripts/retry.sh $(install_sources)
 CLEANFILES += node/reliance.sh node/reliance.sh.c
 EXTRA_DIST += node/scripts/reliance.sh
 node/retry.sh node/reliance.sh: node/scripts/retry.sh node/scripts/reliance.sh
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(SED) 's/^ *//; /^#/d; /^$$/d' $(srcdir)/node/scripts/$(@F) > $@.tmp && mv $@.tmp $@
-$(install_scripts): node/retry.sh node/scripts/install_haproxy.sh node/scripts/install_lego.sh node/scripts/install_postgresql.sh
+$(install_scripts): node/retry.sh $(install_sources)
 	$(AM_V_GEN)cat node/retry.sh $(srcdir)/node/scripts/$(@F) > $@.tmp && mv $@.tmp $@
 
 # The kit sends these with each step on a machine that exists.

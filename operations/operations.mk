@@ -10,6 +10,7 @@ include operations/api/change/change.mk
 include operations/api/inspect/inspect.mk
 include operations/api/state/state.mk
 include operations/archive/archive.mk
+include operations/archiver/archiver.mk
 include operations/backup/backup.mk
 include operations/blueprint/blueprint.mk
 include operations/bootstrap/bootstrap.mk

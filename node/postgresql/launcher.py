@@ -42,16 +42,27 @@ def load_seed(new: Server) -> None:
     forget_passwords(new)
 
 
+def grow_seed() -> Server:
+    """That of an archive is a tar archive of a cluster."""
+    with open(SEED, "rb") as seed:
+        is_cluster = seed.read(2) == b"./"
+    new = MEMBER.beside("new") if is_cluster else begin_data(MEMBER)
+    if is_cluster:
+        new.remove()
+        new.run("sh", "-ec", 'mkdir "$0"; tar -C "$0" -xf "$1"; sync -f "$0"', new.data, SEED)
+        return new
+    with new.running_alone():
+        load_seed(new)
+    seal_data(new)
+    return new
+
+
 def use_seed() -> None:
     """Data begin in no other way, so a node that has lost them begins no new ones."""
     if not SEED.exists():
         return
     if not MEMBER.exists():
-        new = begin_data(MEMBER)
-        with new.running_alone():
-            load_seed(new)
-        seal_data(new)
-        move_durably(new.data, MEMBER.data)
+        move_durably(grow_seed().data, MEMBER.data)
     for path in REFUSAL, Path("../loader.py"), SEED:
         path.unlink(missing_ok=True)
 

@@ -5,7 +5,7 @@ postgresql_launcher = $(postgresql_base) %D%/tuning.py %D%/creation.py %D%/wal.p
 	%D%/launcher.py
 postgresql_steps = $(postgresql_base) %D%/foreign.py %D%/wal.py %D%/steps.py
 join_python = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
-	{ $(SED) -s '/^from \./d; /^if __name__/,$$d' $^ && $(SED) -n '/^if __name__/,$$p' `echo $^ | $(SED) 's/.* //'`; } > $@.tmp && \
+	{ $(SED) -s '/^from \(postgresql\)\?\./d; /^if __name__/,$$d' $^ && $(SED) -n '/^if __name__/,$$p' `echo $^ | $(SED) 's/.* //'`; } > $@.tmp && \
 	mv $@.tmp $@
 node/postgresql_single.py: $(postgresql_single)
 	$(join_python)

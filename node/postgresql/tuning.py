@@ -40,7 +40,8 @@ def tuned_parameters(settings: Settings) -> Settings:
     return {"shared_buffers": megabytes(memory // 4, 32), "effective_cache_size": megabytes(memory * 3 // 4, 64),
             "maintenance_work_mem": megabytes(memory // 16, 16, 1024), "work_mem": megabytes(memory // 1024, 4, 64),
             "max_wal_size": megabytes(disk // 10, 48, 4096), "min_wal_size": megabytes(disk // 40, 32, 512),
-            "max_slot_wal_keep_size": megabytes(disk // 4, 64)}
+            "max_slot_wal_keep_size": megabytes(disk // 4, 64),
+            **({"wal_keep_size": megabytes(disk // 20, 48, 1024)} if "is_archived" in settings else {})}
 
 
 def asked_parameters(settings: Settings) -> Settings:

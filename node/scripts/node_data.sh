@@ -178,6 +178,17 @@ receive() {
     flush
 }
 
+# fill [PATH] /PLACE COMMAND… - the command adds to what was received, in that directory of it
+fill() {
+    ! moves_as_one || shift
+    cd -P "$new"
+    { [ "$(pwd -P)" = "$here/${new#./}" ] && [ -O . ]; } || fail "a program changes $here/${new#./}"
+    cd -P ".$1"
+    shift
+    "$@" || drop
+    sync -f .
+}
+
 # A node starts no job while its data have $area/kept (node/updater/jobs.py). A whole directory gets an empty one.
 hold_jobs() {
     remove "$new/$area" # a backup may have a link there
@@ -271,7 +282,7 @@ set_aside() {
 case $step in
 await) systemctl start "${units}bootstrap.service" ;; # until the machine has become a node
 look) systemctl cat "${units}bootstrap.service" >/dev/null ;;
-pause | start | watch | receive | hold_jobs | mend | set_aside) $step "$@" ;;
+pause | start | watch | receive | fill | hold_jobs | mend | set_aside) $step "$@" ;;
 put | back)
     moves_as_one || hold
     moves_as_one || refuse_links

@@ -18,13 +18,13 @@ from .files import put_files
 from .gateway import drain, end_drain, hold, limit_log, prepare_certificates, prepare_control
 from .jobs import JobRecords, listen_for_runners
 from .launchers import listen_for_launchers
-from .layout import Layout
+from .layout import DATABASE, GATEWAY, Layout
 from .manifest import files_in
 from .node import Node
 from .overlap import Versions
 from .processes import COMMAND
 from .programs import files_of, programs_of
-from .release import data_lack_release, helpers_among
+from .release import data_await_release, data_lack_release, helpers_among
 from .sandbox import BUILD_HOME
 from .saved_build import saved_name
 from .settings import Occasion, checked, parse_settings
@@ -234,6 +234,8 @@ class Handler:
         link_app(node)
         try:  # Whatever fails here, the receiver has to go on: new settings may be the cure.
             wanted = programs_of(node, settings)
+            if data_await_release(node):
+                wanted = {name: program for name, program in wanted.items() if name in (DATABASE, GATEWAY)}
             node.processes.offer(helpers_among(wanted) if data_lack_release(node) else wanted)
             prepare_control(node)
             self.versions.prepare(settings)

@@ -25,6 +25,7 @@ from .settings import Occasion, Release, Settings
 from .trees import note_tree, tree_of
 
 RELEASED = ".memories-released"
+AWAITS_RELEASE = "/.memories-awaits-release"  # among data from an archive, whose own release is about to come
 RELEASED_MAX = 1000
 JOBS_WAIT_S = 240
 
@@ -45,10 +46,14 @@ def write_released(node: Node, keys: list[str]) -> None:
         state.data_tell = has_data
 
 
+def data_await_release(node: Node) -> bool:
+    return os.path.lexists(node.layout.data + AWAITS_RELEASE)
+
+
 def data_lack_release(node: Node) -> bool:
     """Whether the data are older than the settings that are in force."""
     key, in_data = node.state.settings.release_key, read_released(node.layout)
-    return bool(key) and in_data is not None and key not in in_data
+    return bool(key) and in_data is not None and key not in in_data and not data_await_release(node)
 
 
 def helpers_among(wanted: dict[str, Program]) -> dict[str, Program]:

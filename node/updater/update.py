@@ -20,7 +20,7 @@ from .node import Node
 from .overlap import Versions, needs_hold
 from .processes import Program
 from .programs import PlannedFile, files_of, programs_of
-from .release import run_release
+from .release import AWAITS_RELEASE, run_release
 from .saved_build import drop_saved_builds, pack_build, save_build
 from .settings import Occasion, Settings
 from .timetable import check_jobs
@@ -147,6 +147,7 @@ class Update:
                 run_tool(node, "sync", "-f", node.layout.trees)
                 state.former = state.settings.version
             state.settings = settings
+        remove(node.layout.data + AWAITS_RELEASE)
 
     def prepare(self) -> tuple[list[str], bool]:
         """All up to the storing of the settings. Returns the services that it has started, and whether one overlaps."""

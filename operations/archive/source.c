@@ -56,8 +56,7 @@ char *backup_private_directory(const char *parent, int *lock, memories_error **e
     return STEAL(directory);
 }
 
-/* Creates the copy, and returns its descriptor; or a negative code. */
-static int begin_copy(memories_backup_file *source, char **path, memories_error **error)
+int backup_source_begin_copy(memories_backup_file *source, char **path, memories_error **error)
 {
     source->directory = backup_private_directory(source->parent, &source->lock, error);
     if (!source->directory)
@@ -71,7 +70,7 @@ static int begin_copy(memories_backup_file *source, char **path, memories_error 
 
 static int copy_plain(memories_backup_file *source, char **path, memories_error **error)
 {
-    AUTO_FD int fd = begin_copy(source, path, error);
+    AUTO_FD int fd = backup_source_begin_copy(source, path, error);
     const char *bytes = backup_stream_line(source->stream);
     int failed = fd < 0 ? fd : 0;
     for (size_t count = strlen(bytes); !failed && count;)
@@ -82,7 +81,7 @@ static int copy_plain(memories_backup_file *source, char **path, memories_error 
 
 static int copy_unsealed(memories_backup_file *source, json_object *header, char **path, memories_error **error)
 {
-    AUTO_FD int fd = begin_copy(source, path, error);
+    AUTO_FD int fd = backup_source_begin_copy(source, path, error);
     struct backup_writer *writer = fd < 0 ? NULL : backup_writer_new(fd, *path, header, NULL, 0, error);
     const char *bytes = "";
     size_t count = 0;
@@ -103,7 +102,7 @@ static int copy_unsealed(memories_backup_file *source, json_object *header, char
 static char *describe(json_object *header)
 {
     static const char *const members[] = { "deployment_id", "name", "topology", "provider", "created_at", "memories" };
-    static const char *const optional[] = { "data", "losses", "health_host", NULL };
+    static const char *const optional[] = { "data", "losses", "health_host", "archive", NULL };
     AUTO_JSON json_object *description = json_object_new_object();
     for (size_t i = 0; i < ARRAY_COUNT(members); i++)
         if (json_set_string(description, members[i], json_get_string(header, members[i])))
@@ -111,8 +110,7 @@ static char *describe(json_object *header)
     return json_take_members(description, header, optional) ? NULL : json_text(description);
 }
 
-/* From now on the backup is read from this plain file. */
-static int settle(memories_backup_file *source, const char *path, memories_error **error)
+int backup_source_settle(memories_backup_file *source, const char *path, memories_error **error)
 {
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
     int failed = backup_file_open(&file, path, source->name, error);
@@ -151,7 +149,7 @@ static int take_plain(memories_backup_file *source, const char *lasting, memorie
     AUTO_FREE char *copy = NULL;
     int failed = lasting ? 0 : copy_plain(source, &copy, error);
     end_input(source);
-    return failed ? failed : settle(source, lasting ? lasting : copy, error);
+    return failed ? failed : backup_source_settle(source, lasting ? lasting : copy, error);
 }
 
 memories_backup_file *backup_source_open(const char *path, const char *parent, memories_error **error)
@@ -159,17 +157,23 @@ memories_backup_file *backup_source_open(const char *path, const char *parent, m
     return backup_source_open_as(path, strcmp(path, "-") ? path : "standard input", parent, error);
 }
 
-memories_backup_file *backup_source_open_as(const char *path, const char *name, const char *parent,
-                                            memories_error **error)
+memories_backup_file *backup_source_new(const char *name, const char *parent, memories_error **error)
 {
     AUTO_BACKUP_SOURCE memories_backup_file *source = malloc(sizeof *source);
-    bool is_lasting = false;
     if (source)
         *source = (memories_backup_file){
             .references = 1, .name = strdup(name), .parent = strdup(parent), .lock = -1, .input = -1
         };
-    if (!source || !source->name || !source->parent)
-        return error_null(error);
+    return source && source->name && source->parent ? STEAL(source) : error_null(error);
+}
+
+memories_backup_file *backup_source_open_as(const char *path, const char *name, const char *parent,
+                                            memories_error **error)
+{
+    AUTO_BACKUP_SOURCE memories_backup_file *source = backup_source_new(name, parent, error);
+    bool is_lasting = false;
+    if (!source)
+        return NULL;
     sweep(parent);
     int failed = open_input(source, path, &is_lasting, error);
     if (!failed && !backup_stream_is_sealed(source->stream))
@@ -193,7 +197,7 @@ int backup_source_unseal(memories_backup_file *source, const char *passphrase, b
     if (!failed)
         failed = copy_unsealed(source, header, &copy, error);
     end_input(source);
-    return failed ? failed : settle(source, copy, error);
+    return failed ? failed : backup_source_settle(source, copy, error);
 }
 
 memories_backup_file *backup_source_ref(memories_backup_file *source)

@@ -31,6 +31,11 @@ struct memories_backup_file {
 memories_backup_file *backup_source_open(const char *path, const char *parent, memories_error **error);
 memories_backup_file *backup_source_open_as(const char *path, const char *name, const char *parent,
                                             memories_error **error);
+/* For a caller who writes the plain file: a source without one; that file's descriptor, or a negative code, and its
+ * *path as a new string; and when it is complete. */
+memories_backup_file *backup_source_new(const char *name, const char *parent, memories_error **error);
+int backup_source_begin_copy(memories_backup_file *source, char **path, memories_error **error);
+int backup_source_settle(memories_backup_file *source, const char *path, memories_error **error);
 /* Makes such a private directory, which counts as in use while *lock is open. New string. */
 char *backup_private_directory(const char *parent, int *lock, memories_error **error);
 /* Another reference, for memories_backup_file_free. NULL for NULL. */

@@ -17,22 +17,28 @@
 #include "operations/bootstrap/shipment.h"
 #include "operations/shared/shared.h"
 
+int backup_output_put_header(struct session *session, json_object *header, memories_error **error)
+{
+    const char *host = json_get_string(json_get(record_spec(session->record), "health"), "host");
+    if (json_set_string(header, "deployment_id", session->id) ||
+        json_set_string(header, "name", record_name(session->record)) ||
+        json_set_string(header, "topology", session->topology->name) ||
+        json_set_string(header, "provider", session->provider->name) ||
+        (host && json_set_string(header, "health_host", host)))
+        return error_no_memory(error);
+    return backup_secrets_put(session, header, error);
+}
+
 static json_object *make_header(const struct backup_output *output, bool is_sealed, memories_error **error)
 {
-    struct session *session = output->session;
     AUTO_JSON json_object *header = json_object_new_object();
     char now[CLOCK_TEXT_BYTES];
     clock_format(clock_now_ms(), false, now);
     if (json_set_string(header, "memories", PACKAGE_VERSION) || json_set_string(header, "created_at", now) ||
-        json_set_string(header, "deployment_id", session->id) ||
-        json_set_string(header, "name", record_name(session->record)) ||
-        json_set_string(header, "topology", session->topology->name) ||
-        json_set_string(header, "provider", session->provider->name) || backup_lineage_put(&output->lineage, header))
+        backup_lineage_put(&output->lineage, header))
         return error_null(error);
-    const char *host = json_get_string(json_get(record_spec(session->record), "health"), "host");
-    if (host && json_set_string(header, "health_host", host))
-        return error_null(error);
-    if (backup_secrets_put(session, header, error) || (!is_sealed && backup_secrets_seal(session, header, error)))
+    if (backup_output_put_header(output->session, header, error) ||
+        (!is_sealed && backup_secrets_seal(output->session, header, error)))
         return NULL;
     return STEAL(header);
 }

@@ -29,6 +29,9 @@ struct backup_output {
     bool is_complete; /* the file is on disk under its name, or ready to be sent */
 };
 
+/* Adds to a header whose backup it is, with the configuration and its secrets in clear. */
+int backup_output_put_header(struct session *session, json_object *header, memories_error **error);
+
 /* Begins the file. The arguments are borrowed. The caller has to call backup_output_close in any case. */
 int backup_output_open(struct backup_output *output, struct session *session, const char *file,
                        const struct memories_backup_options *options, memories_error **error);

@@ -46,7 +46,7 @@ int backup_secrets_put(struct session *session, json_object *header, memories_er
     return failed ? error_no_memory(error) : 0;
 }
 
-static int seal_for_machine(memories_context *context, json_object *header, memories_error **error)
+int backup_secrets_seal_here(memories_context *context, json_object *header, memories_error **error)
 {
     json_object *whole = json_get_object(header, "whole");
     if (!whole)
@@ -69,14 +69,14 @@ int backup_secrets_seal(struct session *session, json_object *header, memories_e
         if (!sealed || json_set_string(header, "team_sealed", sealed))
             return error_no_memory(error);
     }
-    return seal_for_machine(session->context, header, error);
+    return backup_secrets_seal_here(session->context, header, error);
 }
 
 /* ---- Reading ---- */
 
 static int seal_again(json_object *header, void *context, memories_error **error)
 {
-    return seal_for_machine(context, header, error);
+    return backup_secrets_seal_here(context, header, error);
 }
 
 int backup_secrets_unseal(memories_context *context, memories_backup_file *file, const char *passphrase,
@@ -85,8 +85,7 @@ int backup_secrets_unseal(memories_context *context, memories_backup_file *file,
     return backup_source_unseal(file, passphrase, seal_again, context, error);
 }
 
-/* {"config", "secrets"}; NULL: they can't be read with this store's key or the team's. New reference. */
-static json_object *read_whole(memories_context *context, const struct backup_file *file)
+json_object *backup_secrets_read(memories_context *context, const struct backup_file *file)
 {
     const char *sealed = json_get_string(file->header, "sealed");
     if (!sealed)
@@ -126,7 +125,7 @@ static void explain_unreadable(const struct backup_file *file, memories_error **
 json_object *backup_secrets_config(memories_context *context, const struct backup_file *file, memories_error **error)
 {
     struct store *store = context_store(context, error);
-    AUTO_JSON json_object *whole = store ? read_whole(context, file) : NULL;
+    AUTO_JSON json_object *whole = store ? backup_secrets_read(context, file) : NULL;
     if (whole) {
         json_object *tree = json_get_object(whole, "config");
         json_object *copy = tree ? json_copy(tree) : json_object_new_object();
@@ -190,7 +189,7 @@ int backup_secrets_adopt(memories_context *context, const char *id, const memori
         failed = environment_require_same(config, json_get(file.header, "config"), file.name, copy, error);
     if (failed || !values)
         return failed;
-    AUTO_JSON json_object *whole = read_whole(context, &file), *missing = json_object_new_array();
+    AUTO_JSON json_object *whole = backup_secrets_read(context, &file), *missing = json_object_new_array();
     AUTO_JSON json_object *names = names_of(values);
     json_object *secrets = json_get_object(whole, "secrets");
     failed = !names;
@@ -220,7 +219,7 @@ void backup_secrets_compare(struct session *session, const struct backup_file *f
     json_object *values = record_secrets(session->record);
     if (!values)
         return;
-    AUTO_JSON json_object *whole = read_whole(session->context, file);
+    AUTO_JSON json_object *whole = backup_secrets_read(session->context, file);
     json_each_member(values, name, value) {
         json_object *saved = json_get(json_get_object(whole, "secrets"), name);
         if (!uses_is_own_secret(name))

@@ -20,6 +20,10 @@
 int backup_secrets_put(struct session *session, json_object *header, memories_error **error);
 /* Replaces "whole" by "sealed", for a plain file. */
 int backup_secrets_seal(struct session *session, json_object *header, memories_error **error);
+/* The same for this machine alone. */
+int backup_secrets_seal_here(memories_context *context, json_object *header, memories_error **error);
+/* "whole"; NULL: it can't be read with this store's key or the team's. New reference. */
+json_object *backup_secrets_read(memories_context *context, const struct backup_file *file);
 /* Decrypts a backup. The plain copy is what this state directory would have written: no secret is in clear in it. */
 int backup_secrets_unseal(memories_context *context, memories_backup_file *file, const char *passphrase,
                           memories_error **error);

@@ -8,12 +8,14 @@
 
 #include "common/base/child.h"
 #include "common/base/clock.h"
+#include "common/base/io.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/backup/restore_record.h"
+#include "operations/bootstrap/archive_service.h"
 #include "operations/node/node_command.h"
 #include "operations/node/units.h"
 
@@ -125,6 +127,7 @@ static const struct {
     { "start", "start its services" },
     { "watch", "keep its services running" },
     { "receive", "take the data" },
+    { "fill", "fetch the data from the archive" },
     { "hold_jobs", "hold its jobs" },
     { "clear", "take the data" },
     { "mend", "get its data directory back" },
@@ -165,28 +168,36 @@ static int add_start_period(struct session *session, json_object *words, json_ob
     return text ? json_add_string(words, text) : MEMORIES_NO_MEMORY;
 }
 
-static json_object *make_command(struct session *session, json_object *node, const char *step)
-{
-    AUTO_JSON json_object *words = json_object_new_array();
-    AUTO_FREE char *script = text_format("%s%s", strcmp(step, "pause") ? "" : script_way_back, script_node_data);
-    const char *units = units_prefix(session);
-    int failed = !script || json_add_string(words, "sh") || json_add_string(words, "-c") ||
-                 json_add_string(words, script) || json_add_string(words, "sh") || json_add_string(words, step) ||
-                 json_add_string(words, units) ||
-                 (strcmp(step, "watch") != 0 ? add_places(words, node) : add_start_period(session, words, node));
-    return failed ? NULL : STEAL(words);
-}
-
 struct step {
     const char *name;
     int file;              /* a file that the script reads, or 0 */
     int64_t timeout_ms;    /* 0: no limit */
     struct way_back **way; /* not NULL: the step goes on, as this way back */
+    const char *filled;    /* of "fill": the one place that it is for */
 };
+
+static int add_arguments(struct session *session, json_object *words, json_object *node, const struct step *step)
+{
+    if (!step->filled)
+        return strcmp(step->name, "watch") != 0 ? add_places(words, node) : add_start_period(session, words, node);
+    const char *const command[] = { step->filled + strlen("%d"), ARCHIVE_STEP_WORDS(true, "fetch"), NULL };
+    return login_add_words(words, false, command);
+}
+
+static json_object *make_command(struct session *session, json_object *node, const struct step *step)
+{
+    AUTO_JSON json_object *words = json_object_new_array();
+    AUTO_FREE char *script = text_format("%s%s", strcmp(step->name, "pause") ? "" : script_way_back, script_node_data);
+    const char *units = units_prefix(session);
+    int failed = !script || json_add_string(words, "sh") || json_add_string(words, "-c") ||
+                 json_add_string(words, script) || json_add_string(words, "sh") || json_add_string(words, step->name) ||
+                 json_add_string(words, units) || add_arguments(session, words, node, step);
+    return failed ? NULL : STEAL(words);
+}
 
 static int take_step_there(struct session *session, json_object *node, const struct step *step, memories_error **error)
 {
-    AUTO_JSON json_object *words = make_command(session, node, step->name);
+    AUTO_JSON json_object *words = make_command(session, node, step);
     AUTO_FREE const char **arguments = words ? child_arguments(words) : NULL;
     if (!arguments)
         return error_no_memory(error);
@@ -206,7 +217,16 @@ static int take_step_at(struct session *session, const char *node, const char *p
                         const struct step *step, memories_error **error)
 {
     AUTO_BUFFER struct buffer warning = { 0 };
-    const char *const words[] = { "sh", "-c", script_node_data, "sh", step->name, lock, path, NULL };
+    const char *const words[] = { "sh",
+                                  "-c",
+                                  script_node_data,
+                                  "sh",
+                                  step->name,
+                                  lock,
+                                  path,
+                                  step->filled ? "" : NULL,
+                                  ARCHIVE_STEP_WORDS(false, "fetch"),
+                                  NULL };
     const struct node_command command = { .node = node,
                                           .words = words,
                                           .is_here = true,
@@ -232,7 +252,7 @@ static int take_step(struct session *session, json_object *node, const struct st
     if (failed)
         return failed;
     json_each_member(json_get(paths, name), place, path) {
-        if (!failed)
+        if (!failed && (!step->filled || !strcmp(place, step->filled)))
             failed = take_step_at(session, name, json_object_get_string(path), lock, step, error);
     }
     return failed;
@@ -241,6 +261,19 @@ static int take_step(struct session *session, json_object *node, const struct st
 int node_data_receive(struct session *session, json_object *node, int file, memories_error **error)
 {
     return take_step(session, node, &(struct step){ .name = "receive", .file = file }, error);
+}
+
+int node_data_fetch(struct session *session, json_object *ticket, memories_error **error)
+{
+    const char *place = json_get_string(json_get(ticket, "layout"), "place");
+    json_object *node = json_at(record_nodes(session->record), 0);
+    if (!place || !json_has_string(json_get(node, "data"), place))
+        return error_set(error, MEMORIES_INVALID, "the archive's data have no place on the nodes of %s", session->id);
+    char *text = json_text(ticket);
+    AUTO_FD int file = text ? memory_file_new(text) : -1;
+    text_wipe(&text);
+    const struct step step = { .name = "fill", .file = file, .filled = place };
+    return file < 0 ? error_no_memory(error) : take_step(session, node, &step, error);
 }
 
 int node_data_pause(struct session *session, struct way_back **way, memories_error **error)

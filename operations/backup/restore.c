@@ -117,6 +117,7 @@ bool restore_undo(struct session *session, int failed, memories_error **error)
     if (!may_undo(session, failed))
         return false;
     session_say(session, MEMORIES_EVENT_PHASE, "undo", "the restored data do not work: putting back what was there");
+    session->has_undone_restore = true;
     if (!restore_method_of(session)->undo(session, &problem))
         return true;
     error_chain(error, STEAL(problem));

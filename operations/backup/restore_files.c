@@ -22,6 +22,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/archive/archive.h"
+#include "operations/backup/backup_secrets.h"
 #include "operations/backup/node_data.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
@@ -31,6 +32,8 @@
 #include "operations/node/watchdog.h"
 #include "operations/session/topology_request.h"
 
+#define EMPTY_TAR_BYTES 1024
+
 static bool is_here(const struct session *session)
 {
     return node_data_are_here(session->provider);
@@ -38,7 +41,8 @@ static bool is_here(const struct session *session)
 
 /* ---- Putting the new data beside the old ones ---- */
 
-/* Calls the topology's slot `restore`, which makes the data of each node. targets: as in the slot's request. */
+/* Calls the topology's slot `restore`, which makes the data of each node. targets: as in the slot's request.
+ * staged: NULL if the data come from an archive. */
 static int make_data(struct session *session, const char *staged, const char *token, json_object *targets,
                      memories_error **error)
 {
@@ -129,6 +133,25 @@ static int make_and_send(struct session *session, const char *staged, const char
     return failed ? failed : send_all(session, staged, directory, error);
 }
 
+/* For a moment of an archive, whose file has no data. The nodes get empty ones, which the first node fills. */
+static int fetch(struct session *session, const struct backup_file *file, const char *staged, const char *token,
+                 memories_error **error)
+{
+    AUTO_JSON json_object *whole = backup_secrets_read(session->context, file);
+    json_object *ticket = json_get_object(whole, "archive");
+    if (!ticket)
+        return error_set(error, MEMORIES_DENIED, "the archive was opened with another state directory");
+    bool is_shipped = shipment_of(json_at(record_nodes(session->record), 0));
+    if (json_set_bool(ticket, "awaits_release", is_shipped && restore_changes_release(session, whole)))
+        return error_no_memory(error);
+    if (truncate(staged, EMPTY_TAR_BYTES))
+        return error_set_errno(error, errno, "can't write %s", staged);
+    int failed = make_and_send(session, restore_has_files(session->topology) ? staged : NULL, token, error);
+    session_printf(session, MEMORIES_EVENT_PHASE, "restore", "fetching the data of %s from the archive",
+                   json_get_string(file->header, "created_at"));
+    return failed ? failed : node_data_fetch(session, ticket, error);
+}
+
 /* Removes the prepared data from the nodes, even if the caller has cancelled the work. If this fails, the staged file
  * stays, and the next work on the deployment tries again. */
 static void clean_up(struct session *session)
@@ -163,7 +186,8 @@ static int prepare(struct session *session, const struct backup_file *file, cons
     session_say(session, MEMORIES_EVENT_PHASE, "restore", "checking the backup and preparing its data");
     failed = restore_stage(session, file, staged, error);
     if (!failed)
-        failed = make_and_send(session, staged, token, error);
+        failed = json_get(file->header, "archive") ? fetch(session, file, staged, token, error)
+                                                   : make_and_send(session, staged, token, error);
     if (!failed && is_here(session))
         failed = complete_here(session, error);
     if (failed)

@@ -17,6 +17,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/archive/source.h"
+#include "operations/record/care.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"
 
@@ -44,12 +45,13 @@ static int note_origin(json_object *state, const memories_backup_file *source)
     return json_set_string(origin, "file", path) | json_set_string(origin, "at", at);
 }
 
-/* They tell a node which version the data have worked with. A file that can't be read is reported when it is used. */
-static int note_bundles(json_object *state, const memories_backup_file *source)
+/* They tell a node which version the data have worked with, and whose archive it may go on with. A file that can't be
+ * read is reported when it is used. */
+static int note_versions(json_object *state, const memories_backup_file *source)
 {
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
     json_object *bundles = backup_source_read(source, &file, NULL) ? NULL : json_get_array(file.header, "bundles");
-    int failed = 0;
+    int failed = json_take_members(state, file.header, (const char *const[]){ "archive_origin", NULL });
     json_each_while(bundles, bundle, !failed)
         failed = json_add(json_ensure_array(state, "bundles"), json_ref(json_get(bundle, "digest")));
     return failed;
@@ -74,7 +76,7 @@ json_object *restore_new_state(const struct session *session, const char *phase,
     int failed = json_set_string(state, "phase", phase) || json_set_string(state, "token", token) ||
                  (file && json_set_string(state, "file", file)) ||
                  (shared_is_configured(session->context) && note_machine(state, session->context)) ||
-                 (source && (note_origin(state, source) || note_bundles(state, source)));
+                 (source && (note_origin(state, source) || note_versions(state, source)));
     return failed ? NULL : STEAL(state);
 }
 
@@ -159,6 +161,14 @@ void restore_forget(struct session *session)
         unlink(former);
     if (staged)
         unlink(staged);
+}
+
+bool restore_changes_release(const struct session *session, json_object *whole)
+{
+    json_object *then = json_get(whole, "config"), *now = record_config(session->record);
+    return json_get(whole, "archive") && !pending_is_restoring(session->record, "wanted") &&
+           json_equal(json_get(care_archive_key(then), "to"), json_get(care_archive_key(now), "to")) &&
+           !json_equal(json_get(then, "workload"), json_get(now, "workload"));
 }
 
 bool restore_has_files(const struct plugin *topology)

@@ -37,6 +37,10 @@ int restore_stage(struct session *session, const struct backup_file *file, const
 /* Removes the restore's files, also those of a deployment that is deleted. */
 void restore_forget(struct session *session);
 
+/* Whether a backup is a moment of the deployment's own archive at which another workload ran, which comes back with
+ * the data. whole: as of backup_secrets_read. */
+bool restore_changes_release(const struct session *session, json_object *whole);
+
 /* Whether the data of this topology are files, which are copied while the nodes are off. */
 bool restore_has_files(const struct plugin *topology);
 

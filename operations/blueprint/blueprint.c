@@ -41,6 +41,7 @@
 #include "operations/pki/pki.h"
 #include "operations/pki/sites.h"
 #include "operations/record/record.h"
+#include "operations/bootstrap/archive_service.h"
 
 /* Moved ports stay below those that Linux gives to outgoing connections. */
 #define PORT_OFFSET_MAX 20000
@@ -408,7 +409,7 @@ static int lower(const struct plugin *provider, void *instance, const struct cal
                  struct blueprint *blueprint, json_object *settled, memories_error **error)
 {
     if (shipments_place_stand_ins(blueprint->spec, blueprint->choices) ||
-        gateways_place(blueprint->spec, blueprint->choices) ||
+        gateways_place(blueprint->spec, blueprint->choices) || archive_service_place(blueprint->spec) ||
         shipments_settle_addresses(blueprint->spec, blueprint->choices))
         return error_no_memory(error);
     json_object *resolved = bootstrap_resolve(blueprint->spec, blueprint->choices, error);

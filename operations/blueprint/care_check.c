@@ -10,6 +10,8 @@
 #include "core/base/secret.h"
 #include "operations/bootstrap/notes.h"
 #include "operations/config/care_keys.h"
+#include "operations/place/address.h"
+#include "operations/shared/state.h"
 
 /* The longest passphrase that memories(1) reads. */
 #define PASSPHRASE_BYTES_MAX 1024
@@ -29,6 +31,10 @@ static json_object *references_of(json_object *care)
     json_object *backup = json_get(care, "backup"), *copy = json_get_array(backup, "copy");
     int failed = add_reference(references, json_get(json_get(care, "notify"), "webhook"), "config.notify.webhook") ||
                  add_reference(references, json_get(backup, "passphrase"), "config.backup.passphrase");
+    json_object *archive = json_get(backup, "archive");
+    failed |= add_reference(references, json_get(archive, "passphrase"), "config.backup.archive.passphrase") ||
+              add_reference(references, json_get(archive, "keys"), "config.backup.archive.keys") ||
+              add_reference(references, json_get(archive, "heartbeat"), "config.backup.archive.heartbeat");
     for (size_t i = 1; !failed && i < json_count(copy); i++)
         failed = add_reference(references, json_object_array_get_idx(copy, i), "config.backup.copy");
     return failed ? NULL : STEAL(references);
@@ -99,22 +105,22 @@ static bool is_url(const char *text)
     return strcspn(host, "/?#:") > 0;
 }
 
-static int check_webhook(const char *url, memories_error **error)
+static int check_url(const char *url, const char *where, memories_error **error)
 {
     if (!url || is_url(url))
         return 0;
-    error_set(error, MEMORIES_INVALID, "the webhook is not a URL");
-    error_where(error, "config.notify.webhook");
+    error_set(error, MEMORIES_INVALID, "the %s is not a URL", strrchr(where, '.') + 1);
+    error_where(error, "%s", where);
     error_hint(error, "it is one line without spaces, such as https://chat.example.com/hooks/KEY");
     return MEMORIES_INVALID;
 }
 
-static int check_passphrase(const char *passphrase, memories_error **error)
+static int check_passphrase(const char *passphrase, const char *where, memories_error **error)
 {
     if (!passphrase || (strlen(passphrase) <= PASSPHRASE_BYTES_MAX && !strpbrk(passphrase, "\r\n")))
         return 0;
     error_set(error, MEMORIES_INVALID, "this passphrase could not be entered to restore a backup");
-    error_where(error, "config.backup.passphrase");
+    error_where(error, "%s", where);
     error_hint(error, "a passphrase is one line of at most %d bytes", PASSPHRASE_BYTES_MAX);
     return MEMORIES_INVALID;
 }
@@ -127,6 +133,43 @@ static int check_topology(const struct plugin *topology, json_object *backup, me
     error_where(error, "config.backup");
     error_hint(error, "leave `backup` out, and back up what its programs store with their own tools");
     return MEMORIES_INVALID;
+}
+
+/* Whether the nodes would get a key of this environment, which opens the shared state's bucket. */
+static bool has_keys_of_state(const memories_context *context, const char *keys)
+{
+    static const char *const names[][2] = { { "s3:", "AWS_SECRET_ACCESS_KEY" },
+                                            { "azblob:", "AZURE_STORAGE_KEY" },
+                                            { "azblob:", "AZURE_STORAGE_SAS_TOKEN" } };
+    AUTO_FREE char *address = NULL;
+    if (!keys || !context || state_address(context, &address, NULL) || !address || strstr(address, "profile="))
+        return false;
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++)
+        if (text_after(address, names[i][0]) && text_of_variable(names[i][1]) && strstr(keys, getenv(names[i][1])))
+            return true;
+    return false;
+}
+
+static int check_archive(const struct plugin *topology, const struct plugin *provider, json_object *archive,
+                         const struct blueprint *blueprint, memories_error **error)
+{
+    static const char instead[] = "have the agent make backups, by backup.every and backup.to";
+    json_object *secrets = blueprint->secrets;
+    if (!archive)
+        return 0;
+    if (!json_get_bool(topology->description, "archives", false))
+        error_with_hint(error, MEMORIES_INVALID, instead, "topology %s writes no archive", topology->name);
+    else if (!provider->ops.provider.enter)
+        error_with_hint(error, MEMORIES_INVALID, instead, "provider %s can't log in to its nodes", provider->name);
+    else if (has_keys_of_state(blueprint->context, value_of(archive, "keys", secrets)))
+        error_with_hint(error, MEMORIES_INVALID, "make keys for the archive alone",
+                        "the nodes would get the keys of the shared state");
+    else
+        free(place_normal_address(json_get_string(archive, "to"), error));
+    if (*error)
+        error_where(error, "config.backup.archive");
+    return *error || check_url(value_of(archive, "heartbeat", secrets), "config.backup.archive.heartbeat", error) ||
+           check_passphrase(value_of(archive, "passphrase", secrets), "config.backup.archive.passphrase", error);
 }
 
 static bool names_file(const char *word)
@@ -160,8 +203,10 @@ int care_check(const struct plugin *topology, const struct plugin *provider, con
     json_object *backup = json_get(care, "backup");
     memories_error *problem = NULL;
     if (!check_topology(topology, backup, &problem) && !take_back_random(care, config, recorded, blueprint, &problem) &&
-        !check_webhook(value_of(json_get(care, "notify"), "webhook", blueprint->secrets), &problem) &&
-        !check_passphrase(value_of(backup, "passphrase", blueprint->secrets), &problem) &&
+        !check_url(value_of(json_get(care, "notify"), "webhook", blueprint->secrets), "config.notify.webhook",
+                   &problem) &&
+        !check_passphrase(value_of(backup, "passphrase", blueprint->secrets), "config.backup.passphrase", &problem) &&
+        !check_archive(topology, provider, json_get(backup, "archive"), blueprint, &problem) &&
         !note_copy_without_file(json_get_array(backup, "copy"), blueprint, &problem))
         return 0;
     config_locate(config, problem);

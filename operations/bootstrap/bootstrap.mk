@@ -1,5 +1,6 @@
 operations_sources += \
 	%D%/architecture.c %D%/architecture.h \
+	%D%/archive_service.c %D%/archive_service.h \
 	%D%/bootstrap.c %D%/bootstrap.h \
 	%D%/explicit.c %D%/explicit.h \
 	%D%/gateway.c %D%/gateway.h \

@@ -10,6 +10,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/bootstrap/archive_service.h"
 
 #define PLACE "%c/shipping/"
 #define SCRIPT "python3", "-I", "-S", PLACE "receiver.py"
@@ -161,16 +162,22 @@ int shipment_add_stand_in(json_object *service)
     return become_launcher(service) || json_add_all(json_get_array(service, "command"), stand_in);
 }
 
-int shipment_add_service(json_object *node, json_object *service)
+int shipment_insert_service(json_object *node, json_object *service)
 {
     json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
-    size_t last = json_count(services) - 1; /* the receiver stays the last one */
-    if (json_add(services, json_ref(json_object_array_get_idx(services, last))) ||
-        json_object_array_put_idx(services, last, service)) {
+    size_t index = json_count(services) - (shipment_of(node) != NULL);
+    if (!service || (shipment_of(node) && json_add(services, json_ref(json_at(services, index)))) ||
+        json_object_array_put_idx(services, index, service)) {
         json_object_put(service);
         return MEMORIES_NO_MEMORY;
     }
-    return move_service(service, json_ensure_array(shipment_of(node), "services"));
+    return 0;
+}
+
+int shipment_add_service(json_object *node, json_object *service)
+{
+    int failed = shipment_insert_service(node, service);
+    return failed ? failed : move_service(service, json_ensure_array(shipment_of(node), "services"));
 }
 
 static bool has_source(json_object *node)
@@ -213,7 +220,7 @@ static int name_users(json_object *services)
         json_object *service = json_object_array_get_idx(services, i);
         const char *user = json_get_string(service, "user");
         AUTO_FREE char *word = text_format("%s=%s", json_get_string(service, "name"), user ? user : "root");
-        failed = !word || json_add_string(command, word);
+        failed = !word || (!json_says(service, "name", ARCHIVE_SERVICE) && json_add_string(command, word));
     }
     return failed;
 }

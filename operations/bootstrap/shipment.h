@@ -41,6 +41,8 @@ json_object *shipment_ensure(json_object *node, int64_t port);
 int shipment_add_stand_in(json_object *service);
 /* Takes a further service: its program joins the shipment, and its launcher the bootstrap. */
 int shipment_add_service(json_object *node, json_object *service);
+/* The same for a service that is not shipped, on any node. A receiver stays the last one. */
+int shipment_insert_service(json_object *node, json_object *service);
 
 /* For a spec as the topology has planned it: fills the shipments, and puts launchers and the receiver in their place.
  */

@@ -9,6 +9,7 @@
 #include "operations/config/care_keys.h"
 #include "operations/preview/config_changes.h"
 #include "operations/preview/plan_details.h"
+#include "operations/record/care.h"
 
 static json_object *other_keys(const struct session *session, json_object *config)
 {
@@ -21,6 +22,9 @@ int care_change_design(struct session *session, const struct update *update, str
     json_object *record = session->record, *recorded = record_config(record);
     bool has_same_keys = json_same_members(recorded, update->config);
     if (update->reason != FOR_UPDATE || !record_is_at_rest(record) || (has_same_keys && !update->secrets))
+        return 0;
+    json_object *archive = care_archive_key(update->config); /* that is the nodes' business */
+    if (!json_equal(archive, care_archive_key(recorded)) || (archive && update->secrets))
         return 0;
     AUTO_JSON json_object *before = other_keys(session, recorded), *after = other_keys(session, update->config);
     if (!before || !after)

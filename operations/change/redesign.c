@@ -6,6 +6,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/effect.h"
+#include "operations/archiver/archiver.h"
 #include "operations/backup/restore_record.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/blueprint/kept.h"
@@ -322,6 +323,8 @@ static int add_pending(const struct redesign *redesign, json_object *changes)
            pending_put(changes, record, PENDING_REPLACING, json_ref(update->replaced)) ||
            pending_put(changes, record, PENDING_FORGETTING, json_ref(redesign->session->forgetting)) ||
            pending_put(changes, record, PENDING_SURVIVOR, json_ref(survivor)) ||
+           (update->restoring && (pending_put(changes, record, PENDING_RESTORING, json_ref(update->restoring)) ||
+                                  record_set_goal(changes, "running"))) ||
            session_put_sources(redesign->session, changes);
 }
 
@@ -342,7 +345,10 @@ static int put_on_record(struct redesign *redesign, memories_error **error)
     int failed = lineages_give_up(session, redesign->risk.given_up, error);
     if (!failed)
         failed = last_good_replace(session, &redesign->update, &redesign->blueprint, changes, error);
-    return failed ? failed : session_update(session, STEAL(changes), error);
+    if (failed)
+        return failed;
+    archiver_withdraw(session, redesign->blueprint.spec);
+    return session_update(session, STEAL(changes), error);
 }
 
 /* Another key restarts the nodes, which only an update may do. */

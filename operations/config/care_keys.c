@@ -100,10 +100,21 @@ static int make_absolute(const memories_config *config, json_object *value, cons
     return whole && json_object_set_string(value, whole) ? 0 : error_no_memory(error);
 }
 
-int care_keys_settle_paths(const memories_config *config, json_object *topology, json_object *provider,
-                           memories_error **error)
+static int name_secrets(json_object *archive)
+{
+    const char *to = json_get_string(archive, "to");
+    bool needs_keys = to && path_is_url(to) && !text_after(to, "file:");
+    return (to && !json_get(archive, "passphrase") &&
+            json_set_string(archive, "passphrase", "secret:archive-passphrase")) ||
+           (needs_keys && !json_get(archive, "keys") && json_set_string(archive, "keys", "secret:archive-keys"));
+}
+
+int care_keys_settle(const memories_config *config, json_object *topology, json_object *provider,
+                     memories_error **error)
 {
     json_object *backup = is_care_key("backup", topology, provider) ? json_get(config->config, "backup") : NULL;
+    if (name_secrets(json_get(backup, "archive")))
+        return error_no_memory(error);
     json_object *copy = json_get_array(backup, "copy");
     json_object *program = json_count(copy) ? json_object_array_get_idx(copy, 0) : NULL;
     const char *to = json_get_string(backup, "to");

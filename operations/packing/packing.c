@@ -256,7 +256,7 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
 {
     const struct plugin *planner = context_topology(context, topology, config->config, error);
     const struct plugin *maker = planner ? context_provider(context, provider, config->config, error) : NULL;
-    if (!maker || care_keys_settle_paths(config, planner->description, maker->description, error))
+    if (!maker || care_keys_settle(config, planner->description, maker->description, error))
         return MEMORIES_FAILED;
     const struct schema *schema = config_schema(planner, maker, error);
     if (!schema)

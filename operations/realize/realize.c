@@ -8,6 +8,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/archiver/archiver.h"
 #include "operations/backup/hooks.h"
 #include "operations/backup/restore.h"
 #include "operations/context/unwell.h"
@@ -205,6 +206,7 @@ static const struct step to_running[] = {
     { ship_late, IF_WAITING },
     { traffic_await, IF_WAITING },
     { hooks_catch_up, IF_WAITING },
+    { archiver_supply, IF_WAITING },
     { restore_end, ALWAYS },
     { renew_finish_rotation, IF_WAITING },
     { session_drop_revoked_tokens, IF_WAITING },

@@ -17,6 +17,8 @@
 #define PROVE_EVERY_S 86400
 #define ALERT_DURATION_S 300
 #define COPY_TIMEOUT_S 3600
+#define ARCHIVE_EVERY_S 20
+#define ARCHIVE_KEEP_S (14 * 86400)
 
 /* A `duration` of the schema: a number of seconds, or a number with a unit. */
 static int64_t seconds_of(json_object *object, const char *key, int64_t otherwise)
@@ -76,7 +78,7 @@ static int put_copy(json_object *backup, json_object *wish, json_object *secrets
 static int put_backup(json_object *care, json_object *wish, json_object *secrets)
 {
     static const char *const copied[] = { "to", "prove_isolation", NULL };
-    if (!wish)
+    if (!json_get(wish, "every"))
         return 0;
     json_object *backup = json_set_new_object(care, "backup");
     return json_set_int(backup, "every_s", seconds_of(wish, "every", 0)) ||
@@ -85,6 +87,32 @@ static int put_backup(json_object *care, json_object *wish, json_object *secrets
             json_set_int(backup, "prove_every_s", seconds_of(wish, "prove_every", PROVE_EVERY_S))) ||
            json_take_members(backup, wish, copied) || put_copy(backup, wish, secrets) ||
            put_revealed(backup, wish, "passphrase", secrets);
+}
+
+static int put_archive(json_object *care, json_object *wish)
+{
+    if (!json_get(wish, "archive"))
+        return 0;
+    json_object *archive = json_set_new_object(care, "archive");
+    return json_set_string(archive, "to", json_get_string(json_get(wish, "archive"), "to")) ||
+           json_take_members(archive, wish, (const char *const[]){ "prove_isolation", NULL }) ||
+           (json_get_bool(wish, "prove_every", true) &&
+            json_set_int(archive, "prove_every_s", seconds_of(wish, "prove_every", PROVE_EVERY_S)));
+}
+
+json_object *care_archive_key(json_object *config)
+{
+    return json_get_object(json_get(config, "backup"), "archive");
+}
+
+int care_put_archive(json_object *request, json_object *record)
+{
+    json_object *wish = care_archive_key(record_config(record)), *secrets = record_secrets(record);
+    json_object *access = json_set_new_object(request, "access"), *settings = json_set_new_object(request, "settings");
+    return put_revealed(access, wish, "to", NULL) || put_revealed(access, wish, "passphrase", secrets) ||
+           put_revealed(access, wish, "keys", secrets) || put_revealed(settings, wish, "heartbeat", secrets) ||
+           json_set_int(settings, "every_s", seconds_of(wish, "every", ARCHIVE_EVERY_S)) ||
+           json_set_int(settings, "keep_s", seconds_of(wish, "keep", ARCHIVE_KEEP_S));
 }
 
 static int put_notify(json_object *care, json_object *wish, json_object *secrets)
@@ -143,6 +171,7 @@ json_object *care_of(json_object *record, json_object *topology, json_object *pr
     int failed = !keys || json_set_bool(care, "is_cheap", json_get_bool(provider, "cheap_read", false)) ||
                  put_healing(care, keys) || put_scaling(care, record_spec(record)) ||
                  put_backup(care, json_get_object(keys, "backup"), secrets) ||
+                 put_archive(care, json_get_object(keys, "backup")) ||
                  put_notify(care, json_get_object(keys, "notify"), secrets) ||
                  json_take_members(care, record_choices(record), (const char *const[]){ "abandoned", NULL }) ||
                  put_alerts(care, record_spec(record), provider) || put_log_keep(care, record_spec(record), provider);

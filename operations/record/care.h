@@ -10,4 +10,9 @@ json_object *care_of(json_object *record, json_object *topology, json_object *pr
 /* The alerts that a spec asks for: [{"type", "threshold", "duration_s", "notify"}]. New reference; NULL: no memory. */
 json_object *care_alerts(json_object *spec);
 
+/* backup.archive of a configuration; or NULL. */
+json_object *care_archive_key(json_object *config);
+/* Adds that key to a request for node/archiver, as "access" and "settings", with its secrets. Non-zero: no memory. */
+int care_put_archive(json_object *request, json_object *record);
+
 #endif

@@ -40,6 +40,7 @@ struct session {
     bool has_run_plans;        /* nodes may just have been started */
     struct way_back *watchdog; /* while the engine changes running nodes; or NULL */
     bool has_successors;       /* this command has created machines in the place of others */
+    bool has_undone_restore;   /* restored data did not work, and the former ones were to come back */
     bool has_leaving;          /* nodes left or were replaced in this run of the main path */
     bool passes_unseen;        /* the update, and so its way back, does not wait for nodes in an unknown state */
     bool reunites;             /* the nodes were just switched on, and may need a while to work together */

@@ -1,5 +1,6 @@
 # Scripts that use the programs as a person does, in folders by subject; each begins with `. "$srcdir/tests/env.sh"`.
 include %D%/agent/agent.mk
+include %D%/archive/archive.mk
 include %D%/aws/aws.mk
 include %D%/azure/azure.mk
 include %D%/backup/backup.mk

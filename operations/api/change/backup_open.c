@@ -1,4 +1,4 @@
-/* backup_open.c - opens a backup's file, and makes a configuration of it */
+/* backup_open.c - opens a backup's file or an archive, and makes a configuration of it */
 #include "common/base/path.h"
 #include "common/base/text.h"
 #include "core/base/argument.h"
@@ -7,6 +7,7 @@
 #include "core/base/json.h"
 #include "operations/archive/backup_file.h"
 #include "operations/archive/source.h"
+#include "operations/archiver/archiver.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/offsite.h"
 #include "operations/backup/restore_record.h"
@@ -38,6 +39,37 @@ int memories_backup_file_unseal(memories_context *context, memories_backup_file 
     failed = secret ? backup_secrets_unseal(context, file, secret, error) : MEMORIES_FAILED;
     text_wipe(&secret);
     return failed;
+}
+
+/* ---- Archives ---- */
+
+static int check_arguments(memories_context *context, const char *source,
+                           const struct memories_archive_options *options, struct memories_archive_options *known,
+                           memories_error **error)
+{
+    context_begin(context);
+    return context_check(context, error) || argument_given(source, "source", error) ||
+           argument_options(known, sizeof *known, ARGUMENT_BYTES(struct memories_archive_options, flags), options,
+                            "memories_archive_options", error) ||
+           argument_flags(known->flags, 0, error);
+}
+
+memories_backup_file *memories_archive_open(memories_context *context, const char *source, const char *at,
+                                            const struct memories_archive_options *options, memories_error **error)
+{
+    struct memories_archive_options known = MEMORIES_ARCHIVE_OPTIONS_INIT;
+    return check_arguments(context, source, options, &known, error) ? NULL
+                                                                    : archiver_open(context, source, at, &known, error);
+}
+
+char *memories_archive_describe(memories_context *context, const char *source,
+                                const struct memories_archive_options *options, memories_error **error)
+{
+    struct memories_archive_options known = MEMORIES_ARCHIVE_OPTIONS_INIT;
+    AUTO_JSON json_object *archive = check_arguments(context, source, options, &known, error)
+                                         ? NULL
+                                         : archiver_describe(context, source, &known, error);
+    return json_result(archive, error);
 }
 
 /* ---- Its configuration ---- */

@@ -11,7 +11,12 @@
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
+#include "operations/change/redesign.h"
+#include "operations/change/rollback.h"
+#include "operations/change/way_back.h"
+#include "operations/config/config.h"
 #include "operations/converge/admit.h"
+#include "operations/packing/packing.h"
 #include "operations/realize/realize.h"
 #include "operations/session/lineages.h"
 
@@ -53,6 +58,39 @@ static int put_on_record(struct session *session, json_object *state, memories_e
     return session_update(session, STEAL(changes), error);
 }
 
+/* One transaction records both, so that neither release meets the other's data. Secrets keep their present values. */
+static int put_on_record_with_release(struct session *session, json_object *state, memories_backup_file *source,
+                                      json_object *whole, memories_error **error)
+{
+    AUTO_JSON json_object *wanted = json_copy(record_config(session->record)), *secrets = json_object_new_object();
+    if (json_set(wanted, "workload", json_ref(json_get(json_get(whole, "config"), "workload"))) ||
+        json_set_all(secrets, json_get(whole, "secrets")) || json_set_all(secrets, record_secrets(session->record)))
+        return error_no_memory(error);
+    const memories_config config = { .file = source->name, .config = wanted, .backup_file = source };
+    const struct update update = {
+        .reason = FOR_UPDATE, .config = wanted, .former_secrets = secrets, .restoring = state
+    };
+    session->reason = FOR_UPDATE;
+    session_say(session, MEMORIES_EVENT_PHASE, "restore", "going back to the release that ran then");
+    int failed = packing_replace_paths(session->context, &config, session->topology->name, session->provider->name,
+                                       session->record, error);
+    if (!failed)
+        failed = session_use_config(session, wanted, error);
+    return failed ? failed : redesign_record(session, &update, 0, error);
+}
+
+/* After a failure: if the former data have come back, so does their release. */
+static void take_release_back(struct session *session, memories_error **error)
+{
+    memories_error *problem = NULL;
+    if (!session->has_undone_restore || pending_get(session->record, PENDING_RESTORING))
+        return;
+    bool is_locked = session->lease || !session_lock(session, &problem);
+    AUTO_JSON json_object *release = is_locked ? way_back_last_good(session, &problem) : NULL;
+    if (!release || rollback_run(session, release, 0, &problem))
+        error_chain(error, problem);
+}
+
 /* Says whose data come, and which are lost for them. */
 static void tell_origin(struct session *session, const struct backup_file *file)
 {
@@ -80,8 +118,7 @@ static int give_again(struct session *session, const memories_backup_file *sourc
     return failed || flags & MEMORIES_NO_WAIT ? failed : session_realize(session, true, error);
 }
 
-static int carry_out(struct session *session, const memories_backup_file *source, uint32_t flags,
-                     memories_error **error)
+static int carry_out(struct session *session, memories_backup_file *source, uint32_t flags, memories_error **error)
 {
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
     int failed = restore_open(session->topology, session->provider, source, &file, error);
@@ -105,14 +142,20 @@ static int carry_out(struct session *session, const memories_backup_file *source
         failed = method->prepare(session, &file, json_get_string(state, "token"), error);
     if (!failed && json_says(file.header, "deployment_id", session->id))
         failed = lineages_count_losses(session, json_get_int(file.header, "losses", 0), error);
+    AUTO_JSON json_object *whole = failed ? NULL : backup_secrets_read(session->context, &file);
+    bool has_release = restore_changes_release(session, whole);
     if (!failed)
-        failed = put_on_record(session, state, error);
+        failed = has_release ? put_on_record_with_release(session, state, source, whole, error)
+                             : put_on_record(session, state, error);
     if (failed)
         return failed;
     tell_origin(session, &file);
     backup_secrets_compare(session, &file);
     session_audit(session, "restore", json_parse(source->description, "the backup's description", NULL));
-    return flags & MEMORIES_NO_WAIT ? 0 : session_realize(session, true, error);
+    failed = flags & MEMORIES_NO_WAIT ? 0 : session_realize(session, true, error);
+    if (failed && has_release)
+        take_release_back(session, error);
+    return failed;
 }
 
 /* One of `path` and `given` is the backup. */
@@ -122,6 +165,7 @@ static memories_deployment *restore(memories_context *context, const char *id, c
 {
     struct memories_restore_options known = MEMORIES_RESTORE_OPTIONS_INIT;
     context_begin_writing(context);
+    PACKING(context, PACK_TO_KEEP);
     if ((!given && argument_given(path, "file", error)) ||
         argument_options(&known, sizeof known, ARGUMENT_BYTES(struct memories_restore_options, flags), options,
                          "memories_restore_options", error) ||

@@ -10,6 +10,7 @@
 #include "core/base/json.h"
 #include "operations/api/outcome.h"
 #include "operations/api/result.h"
+#include "operations/archiver/archiver.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/blueprint/given_secrets.h"
 #include "operations/blueprint/secret_values.h"
@@ -200,7 +201,8 @@ static json_object *gather_status(struct session *session, unsigned flags, memor
                  uses_report(session, status, error) || jobs_report(session, resources, status, error) ||
                  certificates_report(session->secrets, session->id, resources, status, error);
     if (!failed && (members_add_states(session, resources, status) || members_add_missing(session, resources, status) ||
-                    disk_space_report(session, resources, status) || outcome_put_work(status, session->record) ||
+                    disk_space_report(session, resources, status) || archiver_report(session, resources, status) ||
+                    outcome_put_work(status, session->record) ||
                     (pending_changes_programs(session->record) && json_set_bool(status, "untried", true)) ||
                     (record_is_interrupted(session->record) && json_set_bool(status, "interrupted", true))))
         failed = error_no_memory(error);

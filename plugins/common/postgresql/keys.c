@@ -29,6 +29,15 @@ static int32_t check_parameter(struct memories_call *call, const char *name, con
     return word ? MEMORIES_OK : plugin_no_memory(call);
 }
 
+void postgresql_plan_archive(struct spec *spec, const char *service, const char *directory, int port)
+{
+    if (!json_get(spec->document, "archive"))
+        return;
+    json_object *database = json_ensure_object(json_get(spec->document, "archive"), "database");
+    spec->failed |= json_set_string(database, "service", service) || json_set_int(database, "port", port) ||
+                    json_set_string(database, "directory", directory);
+}
+
 int32_t postgresql_plan(struct spec *spec)
 {
     static const char *const keys[] = { "version", "extensions", "locale", "parameters", "trust_backups", NULL };
@@ -37,6 +46,8 @@ int32_t postgresql_plan(struct spec *spec)
     spec->failed |= json_take_members(settings, config, keys);
     if (json_get_bool(spec->request, "on_this_machine", false))
         spec->failed |= json_set_int(settings, "memory_divisor", LOCAL_MEMORY_DIVISOR);
+    if (json_get(spec->document, "archive"))
+        spec->failed |= json_set_bool(settings, "is_archived", true);
     if (!parameters)
         return MEMORIES_OK;
     json_object_object_foreach(parameters, name, value) {

@@ -17,6 +17,8 @@
 
 /* Checks the keys that both have, and copies them to spec.postgres. */
 int32_t postgresql_plan(struct spec *spec);
+/* If the spec has an `archive`, tells it of the database. directory: of its data, from the node's data directory. */
+void postgresql_plan_archive(struct spec *spec, const char *service, const char *directory, int port);
 /* Adds the packages and the command that bring the version and the extensions to a bootstrap or a workload.
  * installs_late: the version comes by the command, while the services run. */
 void postgresql_plan_packages(struct spec *spec, json_object *holder, bool installs_late);

@@ -84,6 +84,9 @@ static const char *needed_outside(const struct preparation *preparation)
         return "the certificate authority";
     if (joins_need_process(preparation))
         return "the deployment that they use";
+    json_object *archive = json_get(json_get(preparation->local->config, "backup"), "archive");
+    if (json_get(archive, "keys") || json_get(archive, "heartbeat"))
+        return "the archive's bucket or heartbeat";
     return has_build(preparation) ? "the packages that the build downloads" : NULL;
 }
 

@@ -164,6 +164,17 @@ static void add_scaling(const struct plan *plan)
                   plan->count - 1);
 }
 
+/* Patroni would try to drop the slot that holds the log for it. */
+static void add_archive(const struct plan *plan)
+{
+    static const char archive[] = "{\"place\": \"%d/postgres\", \"database\": {\"seed\": \"" SEED "\"}}";
+    struct spec *spec = plan->spec;
+    spec->failed |= json_set_new(spec->document, "archive", json_tokener_parse(archive)) ||
+                    json_set_new(json_get(plan->settings, "shared"), "ignore_slots",
+                                 json_tokener_parse("[{\"name\": \"memories_archive\"}]"));
+    postgresql_plan_archive(spec, PATRONI_SERVICE, "postgres/data", postgres_port(plan->settings, PORT_POSTGRES));
+}
+
 int32_t postgres_plan(struct memories_call *call, const char *request)
 {
     AUTO_SPEC struct spec spec;
@@ -179,6 +190,8 @@ int32_t postgres_plan(struct memories_call *call, const char *request)
     if ((code = postgres_plan_settings(&spec, plan.count, is_revised)))
         return code;
     plan.settings = json_get_object(spec.document, "postgres");
+    if (json_get(json_get(spec.config, "backup"), "archive"))
+        add_archive(&plan);
     plan.ships_launcher = is_revised && json_get_bool(spec.request, "small_bootstraps", false);
     plan.receiver_port = find_receiver_port(&plan, SPEC_RECEIVER_PORT);
     if ((code = add_network(&plan)))

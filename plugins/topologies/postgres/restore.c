@@ -151,9 +151,9 @@ int32_t postgres_restore(struct memories_call *call, const char *text)
     if (!request)
         return MEMORIES_INTERNAL;
     struct restore restore = { .call = call, .dump = json_get_string(request, "file") };
-    if (!restore.dump || !json_get_string(request, "token"))
-        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request of restore has no file or token");
-    int32_t code = check_dump(call, restore.dump);
+    if (!json_get_string(request, "token"))
+        return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request of restore has no token");
+    int32_t code = restore.dump ? check_dump(call, restore.dump) : MEMORIES_OK; /* or an archive has the seed */
     if (!code)
         code = found_etcd(&restore, request);
     json_object *nodes = json_get_array(request, "nodes");

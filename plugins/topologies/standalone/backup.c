@@ -1,4 +1,4 @@
-/* backup.c - the workload's commands around a backup, see standalone.h */
+/* backup.c - the workload's commands around a backup, and what an archive takes; see standalone.h */
 #include "plugins/topologies/standalone/standalone.h"
 
 #include "common/base/cleanup.h"
@@ -23,5 +23,20 @@ int32_t backup_expand(struct spec *spec, json_object *workload)
                            "name one of workload.services, or else workload", "there is no service \"%s\"", name);
     for (size_t i = 0; name && i < ARRAY_COUNT(hooks) && json_get(backup, hooks[i]); i++)
         backup_wrap(spec, backup, hooks[i], plugin_format(spec->call, runner, name));
+    backup_plan_archive(spec, workload);
     return MEMORIES_OK;
+}
+
+/* An archive has a copy of the server's store, from which that starts as from a backup's. */
+void backup_plan_archive(struct spec *spec, json_object *workload)
+{
+    static const char of_server[] = "{\"left_out\": [\"notes/index\", \"notes.snapshot\"], \"replaced\": [\"notes\"],"
+                                    " \"moved\": {\"notes/notes.db\": \"notes.snapshot/notes.db\"}}";
+    static const char *const hooks[] = { "before", "after", "timeout_s", NULL };
+    if (!json_get(json_get(spec->config, "backup"), "archive"))
+        return;
+    json_object *archive = json_set_new_object(spec->document, "archive");
+    json_object *files = json_tokener_parse(workload ? "{\"left_out\": [\".database\"]}" : of_server);
+    spec->failed |= json_set_new(archive, "files", files) || json_set_string(archive, "place", "%d") ||
+                    json_take_members(files, json_get(workload, "backup"), hooks);
 }

@@ -72,6 +72,7 @@ static void add_backup(struct spec *spec, json_object *workload)
     backup_wrap(spec, backup, "after", "\"$@\"; code=$?; " RUN "tidy && exit $code");
     spec->failed |= json_set_string(backup, "service", SERVICE) || json_set_string(backup, "left_out", LIVE) ||
                     json_set_int(backup, "timeout_s", json_get_int(backup, "timeout_s", DUMP_TIMEOUT_S));
+    postgresql_plan_archive(spec, SERVICE, LIVE "/cluster", 5432);
 }
 
 /* ---- In a cluster ---- */

@@ -232,6 +232,7 @@ static void add_server(struct wish *wish, json_object *bootstrap)
     server_add_to_node(&wish->server, bootstrap, "standalone");
     spec_limit_certificate(wish->spec);
     add_snapshot(wish->spec);
+    backup_plan_archive(wish->spec, NULL);
 }
 
 static void add_workload(struct wish *wish, json_object *bootstrap)

@@ -55,6 +55,8 @@ const char *shell_line_exec_place(const char *line);
 
 /* After forms_expand: has the commands run under the account of `service`, if there is that key. */
 int32_t backup_expand(struct spec *spec, json_object *workload);
+/* With backup.archive, adds `archive` to the spec. workload: NULL for the server. */
+void backup_plan_archive(struct spec *spec, json_object *workload);
 /* Puts a line for sh around "before" or "after". The former command, if there is one, is its "$@". */
 void backup_wrap(struct spec *spec, json_object *backup, const char *which, const char *line);
 

@@ -35,7 +35,7 @@ START_TEST(a_plugin_keeps_a_key_of_the_same_name)
     ck_assert_int_eq(json_set(record, "config", config.config), 0);
     ck_assert_int_eq(config_check(&config, schema, NULL), 0);
     schema_free(schema);
-    ck_assert_int_eq(care_keys_settle_paths(&config, topology, NULL, NULL), 0);
+    ck_assert_int_eq(care_keys_settle(&config, topology, NULL, NULL), 0);
 
     AUTO_JSON json_object *others = care_keys_without(config.config, topology, NULL);
     AUTO_JSON json_object *care = care_of(record, topology, NULL);
@@ -71,7 +71,7 @@ START_TEST(a_relative_path_begins_at_the_file)
     snprintf(text, sizeof text, "{backup: {to: '%s'}}", paths[_i].written);
     memories_config config = config_of(text, paths[_i].directory);
     AUTO_JSON json_object *tree = config.config;
-    ck_assert_int_eq(care_keys_settle_paths(&config, NULL, NULL, NULL), 0);
+    ck_assert_int_eq(care_keys_settle(&config, NULL, NULL, NULL), 0);
     ck_assert_str_eq(json_get_string(json_get(tree, "backup"), "to"), paths[_i].settled);
 }
 END_TEST
@@ -89,7 +89,7 @@ START_TEST(other_values_stay_as_they_are)
 {
     memories_config config = config_of(left_alone[_i], "/srv");
     AUTO_JSON json_object *tree = config.config, *before = json_copy(tree);
-    ck_assert_int_eq(care_keys_settle_paths(&config, NULL, NULL, NULL), 0);
+    ck_assert_int_eq(care_keys_settle(&config, NULL, NULL, NULL), 0);
     ck_assert(json_equal(tree, before));
 }
 END_TEST

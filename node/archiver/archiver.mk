@@ -1,0 +1,6 @@
+archiver_modules = %D%/repository.py %D%/catalog.py %D%/files.py %D%/shipper.py %D%/releases.py %D%/replay.py \
+	%D%/service.py %D%/steps.py
+node/archiver_steps.py: $(postgresql_base) $(archiver_modules)
+	$(join_python)
+CLEANFILES += node/archiver_steps.py node/archiver_steps.py.c
+EXTRA_DIST += %D%/__init__.py $(archiver_modules)

@@ -1,0 +1,67 @@
+"""A release in an archive: the header and the bundles of a backup, as one file in a snapshot.
+
+The bundles are those that the receiver has, so an update sends nothing twice. A release waits in `queue`, by the name
+of its time. The last one stays there, for a new archive.
+"""
+import hashlib
+import json
+import os
+import shutil
+import time
+from pathlib import Path
+
+from postgresql.server import Settings, move_durably, say
+from .repository import Repository, require_space
+
+
+def header_of(path: Path) -> Settings:
+    with open(path, "rb") as file:
+        return dict(json.loads(file.readline()))
+
+
+def files_of_bundle(store: Path, digest: str) -> list[Path]:
+    with open(store / "manifests" / digest, "rb") as manifest:
+        objects = dict.fromkeys(entry[3] for entry in map(json.loads, manifest) if len(entry) == 4)
+    return [store / "manifests" / digest, *(store / "objects" / name for name in objects)]
+
+
+def queue_release(queue: Path, store: Path, header: Settings, bundles: list[str]) -> None:
+    queue.mkdir(exist_ok=True)
+    header["digest"] = hashlib.sha256(json.dumps(header, sort_keys=True).encode()).hexdigest()[:16]
+    last, files = max(queue.iterdir(), default=None), []
+    if last and header_of(last)["digest"] == header["digest"]:
+        return
+    for digest in bundles:
+        try:
+            sizes = {path: path.stat().st_size for path in files_of_bundle(store, digest)}
+        except FileNotFoundError:
+            say("the archive lacks files that the configuration names, since the node has not got them; keep them too")
+            continue
+        files += list(sizes)
+        header.setdefault("bundles", []).append({"digest": digest, "manifest_bytes": next(iter(sizes.values())),
+                                                 "bytes": sum(sizes.values())})
+    require_space(queue, sum(bundle["bytes"] for bundle in header.get("bundles", [])), "a copy of the release")
+    with open(queue.with_suffix(".tmp"), "wb") as release:
+        release.write(json.dumps(header).encode() + b"\n")
+        for path in files:
+            with open(path, "rb") as file:
+                shutil.copyfileobj(file, release)
+        release.flush()
+        os.fsync(release.fileno())
+    move_durably(queue.with_suffix(".tmp"), queue / f"{max(time.time(), float(last.name) + 0.01 if last else 0):.3f}")
+
+
+def send_releases(repository: Repository, queue: Path, catalog: Settings) -> None:
+    """Each node of a cluster has them all."""
+    paths = sorted(queue.iterdir())
+    for path in paths:
+        header, last = header_of(path), (catalog["releases"] or [{"at": 0, "digest": ""}])[-1]
+        if header["digest"] != last["digest"] and (float(path.name) > last["at"] or path == paths[-1]):
+            with open(path, "rb") as file:
+                summary = repository.snapshot("--host=releases", "--stdin", "--stdin-filename=release", stdin=file)
+            catalog["releases"].append({
+                "at": max(float(path.name), last["at"]), "number": header["release"], "digest": header["digest"],
+                "snapshot": summary["snapshot_id"],
+                **{f"has_{part}": part in header["layout"] for part in ("files", "database")}})
+        elif path != paths[-1]:
+            path.unlink()

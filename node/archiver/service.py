@@ -1,0 +1,246 @@
+"""The service memories-archive. In each round it sends what has changed, and then the catalog. What may take long goes
+on in a thread, over several rounds. It runs in the node's data directory; its own files are in `home`:
+
+    archiver.py, settings.json   from the last command; the service starts again when they change
+    releases/, copies/, held     see releases.py and files.py
+    claimed                      the address whose catalog it has written
+    wake                         begins a round at once
+    status.json                  {"until", "problem", "good_until"}; after that last time the archive lags
+"""
+import http.client
+import json
+import os
+import signal
+import sys
+import threading
+import time
+import urllib.request
+from contextlib import suppress
+from pathlib import Path
+from typing import Callable, Optional
+
+from postgresql.server import FAILURES, Failure, Settings, put_file, say
+from .catalog import Pending, claim, last_generation, read_catalog, safe_until, write_catalog
+from .files import Files, expire_snapshots
+from .releases import send_releases
+from .repository import ProgramFailure, Repository
+from .shipper import Shipper, Slot, expire_logs, find_primary
+
+LAG_ROUNDS, LAG_MIN_S, LAST_ROUND_S, EXPIRE_EVERY_S, TICK_S = 6, 30, 15, 6 * 3600, 0.2
+PROBLEMS = *FAILURES, ValueError, LookupError, http.client.HTTPException
+
+
+def read_document(path: Path) -> Settings:
+    with suppress(FileNotFoundError, ValueError):
+        return dict(json.loads(path.read_text()))
+    return {}
+
+
+class Task:
+    """Work in a thread of its own. It rests as long as it has worked; after a success, for at most a minute."""
+
+    def __init__(self) -> None:
+        self.thread, self.took_s, self.rests_until = threading.Thread(), 0.0, 0.0
+
+    def begin(self, work: Callable[[], bool], is_urgent: bool = False) -> None:
+        def run() -> None:
+            began, has_worked = time.monotonic(), work()
+            self.took_s = time.monotonic() - began
+            self.rests_until = time.monotonic() + min(self.took_s, 60 if has_worked else 300)
+
+        if not self.thread.is_alive() and (is_urgent or time.monotonic() > self.rests_until):
+            self.thread = threading.Thread(target=run, daemon=True)
+            self.thread.start()
+
+    def wait(self, timeout_s: float) -> None:
+        if self.thread.is_alive():
+            self.thread.join(timeout_s)
+
+
+class Archiver:
+    def __init__(self, home: Path) -> None:
+        self.home, self.settings, self.began = home, read_document(home / "settings.json"), time.monotonic()
+        self.repository, self.every_s = Repository(self.settings["access"], home), self.settings["every_s"]
+        self.files = Files(self.repository, self.settings, home) if "files" in self.settings["layout"] else None
+        self.database = self.settings["layout"].get("database")
+        self.slot = Slot(self.database)
+        self.shipper: Optional[Shipper] = None
+        self.catalog: Settings = {}  # empty while another node may write it
+        self.snapshots, self.backups, self.heartbeats = Task(), Task(), Task()
+        self.problems: dict[str, tuple[str, float]] = {}  # by what has failed: why, and since when
+        self.expired = {"files": 0.0, "database": 0.0}  # up to which horizon
+        self.status = read_document(home / "status.json")
+        self.is_unlocked = self.is_stopping = False
+
+    def attempt(self, what: str, work: Callable[[], object]) -> bool:
+        try:
+            work()
+        except PROBLEMS as error:
+            text, since = self.problems.get(what, ("", time.time()))
+            self.problems[what] = f"{what}: {error}".removeprefix("round: "), since
+            if self.problems[what][0] != text:
+                say(self.problems[what][0])
+            return False
+        if self.problems.pop(what, None):
+            say(f"{what}: it works again")
+        return True
+
+    def is_standby(self) -> bool:
+        return not self.files and not find_primary(self.database)
+
+    # ---- What takes long ----
+
+    def expire(self, what: str, horizon: float, work: Callable[[], object]) -> None:
+        """Only behind a horizon that readers know already. A bucket that forbids it loses nothing by that."""
+        if horizon > self.expired[what] and not self.is_stopping:
+            self.expired[what] = horizon
+            self.attempt(f"expiry of the {what}", work)
+
+    def take_snapshots(self, catalog: Settings, horizon: float) -> None:
+        """There is one writer, so any lock is left from a failure."""
+        was_unlocked, self.is_unlocked = self.is_unlocked, False
+        try:
+            if not was_unlocked:
+                self.repository.restic("unlock", "--remove-all")
+        except ProgramFailure:
+            if catalog["releases"]:
+                raise
+            self.repository.restic("init")
+        send_releases(self.repository, self.home / "releases", catalog)
+        if self.files:
+            self.files.save(catalog)
+        self.expire("files", horizon, lambda: expire_snapshots(self.repository, catalog, horizon))
+        self.is_unlocked = "expiry of the files" not in self.problems
+
+    def take_base_backup(self, shipper: Optional[Shipper], catalog: Settings, horizon: float) -> None:
+        def expire_database() -> None:
+            expire_logs(self.repository, catalog, horizon)
+            if shipper:
+                shipper.expire(horizon)
+
+        if shipper and (kind := shipper.due_backup(self.settings["keep_s"])):
+            shipper.back_up(kind)
+            (self.home / "wake").touch()
+        self.expire("database", horizon, expire_database)
+
+    def call_heartbeat(self) -> None:
+        """Some errors would repeat the URL."""
+        request = urllib.request.Request(self.settings["heartbeat"], headers={"User-Agent": "memories"})
+        try:
+            urllib.request.urlopen(request, timeout=10).close()
+        except (ValueError, http.client.HTTPException) as error:
+            raise Failure(type(error).__name__)
+
+    # ---- A round ----
+
+    def hold_catalog(self) -> None:
+        if self.catalog and last_generation(self.repository) == self.catalog["generation"]:
+            return
+        self.catalog, self.shipper = {}, None
+        found = read_catalog(self.repository)
+        if not found and read_document(self.home / "claimed").get("to") == self.repository.address:
+            self.status = {}
+            raise Failure("the archive is gone. Bring it back, or begin a new one with `memories update`")
+        try:
+            claimed = claim(found, self.settings, time.monotonic() - self.began)
+        except Failure:
+            self.status, self.slot.needed = {}, -1
+            raise
+        self.catalog, self.slot.needed = write_catalog(self.repository, claimed | {"is_stopped": False}), 0
+        put_file(self.home / "claimed", json.dumps({"to": self.repository.address}))
+
+    def mark_log(self) -> None:
+        if not (server := find_primary(self.database)):
+            raise Pending("it does not run")
+        if not (self.shipper and self.shipper.is_current()):
+            self.shipper, self.slot.needed = None, 0
+            self.shipper = Shipper(self.repository, server, self.catalog)
+        self.shipper.set_mark()
+
+    def advance_horizon(self) -> None:
+        """The catalog's clock runs at most twice as fast as ours should, so a wrong date does not expire the past."""
+        step_s = min(EXPIRE_EVERY_S, self.settings["keep_s"] / 4)
+        if abs(time.time() - self.catalog.get("advanced", self.catalog["clock"])) >= step_s:
+            clock = min(self.status["until"], self.catalog["clock"] + 2 * step_s)
+            horizon = max(self.catalog["horizon"], clock - self.settings["keep_s"])
+            self.catalog |= {"advanced": time.time(), "clock": clock, "horizon": horizon}
+
+    def send_changes(self, is_urgent: bool) -> None:
+        """The files are read behind the log's mark, so that rows find theirs."""
+        self.hold_catalog()
+        catalog, horizon, is_last = self.catalog, self.status.get("horizon", 0), self.is_stopping
+        shipper = self.shipper if self.database and self.attempt("database", self.mark_log) else None
+        self.snapshots.wait(self.every_s / 2 * is_urgent)
+        self.snapshots.begin(lambda: self.attempt("files", lambda: self.take_snapshots(catalog, horizon)), is_urgent)
+        self.backups.begin(lambda: self.attempt("base backup", lambda: self.take_base_backup(shipper, catalog, horizon)))
+        began = time.monotonic()
+        if shipper:
+            self.attempt("log", lambda: shipper.send(began + self.every_s))
+            self.slot.needed = shipper.sent
+        self.snapshots.wait(began + (10 if is_urgent else self.every_s / 2) - time.monotonic())
+        written = write_catalog(self.repository, catalog | {"is_stopped": is_last})
+        self.status = {"until": safe_until(written), "horizon": written["horizon"]}
+
+    def take_round(self, is_urgent: bool) -> None:
+        before = self.status.get("until", 0)
+        try:
+            self.send_changes(is_urgent)
+        except Pending as pending:
+            say(str(pending))
+        if self.status.get("until", 0) > before and self.good_until() > time.time():
+            self.advance_horizon()
+            if self.settings.get("heartbeat"):
+                self.heartbeats.begin(lambda: self.attempt("heartbeat", self.call_heartbeat))
+
+    def good_until(self) -> float:
+        """Large files take their time."""
+        times = [self.status.get("until") or self.status.get("standby_at", 0),
+                 *(since for what, (_, since) in list(self.problems.items()) if what in ("files", "base backup"))]
+        return float(min(times) + max(LAG_MIN_S, LAG_ROUNDS * self.every_s) + min(3 * self.snapshots.took_s, 900))
+
+    def report(self) -> None:
+        problems = [text for what, (text, _) in list(self.problems.items()) if what == "round" or "round" not in self.problems]
+        with suppress(OSError):
+            put_file(self.home / "status.json", json.dumps(self.status | {
+                "problem": "; ".join(problems) or None, "good_until": self.good_until(), "at": time.time()}))
+
+    def run(self) -> None:
+        if self.database:
+            self.slot.start()
+        if self.files:
+            self.attempt("files", self.files.let_go)
+        due, was_standby, is_last = 0.0, False, False
+        while not is_last:
+            is_last, is_standby, is_woken = self.is_stopping, self.is_standby(), (self.home / "wake").exists()
+            if is_last or is_woken or is_standby != was_standby or time.monotonic() >= due:
+                due, was_standby = time.monotonic() + self.every_s, is_standby
+                (self.home / "wake").unlink(missing_ok=True)
+                if is_standby:
+                    self.catalog, self.problems, self.status = {}, {}, {"standby_at": time.time()}
+                else:
+                    self.attempt("round", lambda: self.take_round(is_last or is_woken))
+                if "database" in self.problems:  # it may be starting
+                    due = min(due, time.monotonic() + max(1, time.time() - self.problems["database"][1]))
+                self.report()
+            time.sleep(TICK_S)
+
+
+def serve(home: Path) -> None:
+    def version() -> list[int]:
+        return [(home / name).stat().st_mtime_ns for name in ("archiver.py", "settings.json")]
+
+    first, archiver = version(), Archiver(home)
+    for path in home.glob("restic-temp-*"):
+        path.unlink()
+    os.setpriority(os.PRIO_PROCESS, 0, max(5, os.getpriority(os.PRIO_PROCESS, 0)))
+    signal.signal(signal.SIGTERM, lambda *_: setattr(archiver, "is_stopping", True))
+    rounds = threading.Thread(target=archiver.run, daemon=True)
+    rounds.start()
+    while rounds.is_alive() and not archiver.is_stopping:
+        if version() != first:
+            os.execv(sys.executable, [sys.executable, "-I", "-S", *sys.argv])
+        time.sleep(TICK_S)
+    rounds.join(0 if "round" in archiver.problems else LAST_ROUND_S)
+    if archiver.files:
+        archiver.files.let_go()
+    os._exit(not archiver.is_stopping)

@@ -1,0 +1,185 @@
+"""archiver.py STEP - with a request as JSON on standard input. Lines that begin with "memories: " are warnings.
+
+    supply     on a node: gives the service its program, its settings and the release, and waits for its next round
+    describe   prints what the archive can restore
+    open       prints the header and the bundles of a backup of a moment; "whole" has a *ticket* in place of data
+    fetch      fills the working directory by such a ticket
+    serve      the service, which takes no request; `copy` is its child
+
+The exit codes are those of sysexits.h; operations/archiver/step.c knows them.
+"""
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from postgresql.server import Failure, Server, Settings, put_file, run_program, say
+from .catalog import SILENT_ROUNDS, as_time, claim, data_bytes, last_moment, parts_at, read_catalog, safe_until
+from .catalog import shown_spans, spans_of
+from .files import AWAITS_RELEASE, copy_sqlite, restore_files
+from .releases import queue_release
+from .replay import restore_database
+from .repository import Refusal, Repository, keys_of_environment, require_space
+from .service import TICK_S, read_document, serve
+
+HOME = Path(os.getenv("MEMORIES_ARCHIVE", "/nonexistent")).resolve()
+FIRST_ROUND_S, NEXT_ROUND_S = 120, 30
+
+
+# ---- For the service ----
+
+def await_round(timeout_s: float) -> str:
+    """Returns what is wrong."""
+    began, deadline, woken = time.time(), time.monotonic() + timeout_s, 0.0
+    while time.monotonic() < deadline:
+        status = read_document(HOME / "status.json")
+        if status.get("at", 0) > began and "it does not run" not in (status["problem"] or "") and (
+                status["problem"] or "standby_at" in status or status.get("until", 0) > began):
+            return str(status["problem"] or "")
+        if time.monotonic() > woken + 3:
+            woken = time.monotonic()
+            (HOME / "wake").touch()
+        time.sleep(TICK_S)
+    return "its backup is still under way"
+
+
+def supply(repository: Repository, request: Settings) -> None:
+    """Settings that can't work don't replace those that do. A node with files of its own is a writer of its own."""
+    former = read_document(HOME / "settings.json")
+    settings = {**request["settings"], "access": request["access"], "as_root": request["as_root"],
+                **{name: request["header"][name] for name in ("deployment_id", "name", "topology", "layout")}}
+    writer = os.urandom(8).hex() if "files" in settings["layout"] else settings["deployment_id"]
+    settings |= {"writer": former.get("writer", writer), "origin": request.get("origin") or former.get("origin")}
+    is_new = settings["access"] != former.get("access")
+    if not repository.url.netloc and Path(repository.path).resolve().is_relative_to(Path.cwd()):
+        raise Refusal(os.EX_DATAERR, "the archive can't lie among the data that it protects")
+    if is_new and request["is_strict"]:
+        claim(read_catalog(repository), settings)
+    HOME.mkdir(exist_ok=True)
+    queue_release(HOME / "releases", HOME.parent / "shipping/private", request["header"], request["bundles"])
+    if request["is_strict"]:
+        (HOME / "claimed").unlink(missing_ok=True)
+    put_file(HOME / "settings.json", json.dumps(settings))
+    put_file(HOME / "archiver.py", request["program"])
+    subprocess.call(["sync", HOME / "settings.json", HOME / "archiver.py", HOME, HOME.parent])
+    problem = not is_new and read_document(HOME / "status.json").get("problem")
+    if problem := await_round(FIRST_ROUND_S if is_new else 5 if problem else NEXT_ROUND_S):
+        say(f"the archive at {repository.address}: {problem}")
+
+
+# ---- For restores ----
+
+def require_catalog(repository: Repository) -> Settings:
+    if not (catalog := read_catalog(repository)):
+        raise Refusal(os.EX_NOINPUT, f"there is no archive at {repository.address}")
+    return catalog
+
+
+def describe(repository: Repository, request: Settings) -> None:
+    catalog = require_catalog(repository)
+    print(json.dumps({
+        "address": repository.address, **{name: catalog[name] for name in ("deployment_id", "name", "topology")},
+        "spans": shown_spans(catalog),
+        "base_backups": [{"at": as_time(one["at"]), "type": one["type"].replace("incr", "incremental"),
+                          "bytes": one["bytes"]} for log in catalog["logs"] for one in log["backups"]],
+        "releases": [{"at": as_time(one["at"]), "number": one["number"]} for one in catalog["releases"]],
+        "data_bytes": data_bytes(parts_at(catalog, last_moment(catalog))) if spans_of(catalog) else 0}))
+
+
+def await_moment(repository: Repository, moment: float) -> Settings:
+    """That of a mistake which was just made may still be on its way."""
+    catalog, began = require_catalog(repository), time.time()
+    while safe_until(catalog) < moment and not catalog["is_stopped"] and \
+            time.time() < min(began, catalog["seen"]) + max(15, SILENT_ROUNDS * catalog["every_s"]):
+        if HOME.exists():
+            (HOME / "wake").touch()
+        time.sleep(1)
+        catalog = require_catalog(repository)
+    return catalog
+
+
+def read_release(repository: Repository, release: Settings, path: Path) -> Settings:
+    """Returns its header, and leaves the rest at the path."""
+    with open(path, "wb") as file, repository.restic_output("dump", "--no-lock", release["snapshot"], "release") as dump:
+        line = dump.readline()
+        shutil.copyfileobj(dump, file)
+    return dict(json.loads(line))
+
+
+def open_moment(repository: Repository, request: Settings) -> None:
+    """Keys may have been replaced since, so the last ones count. A node never gets those of the environment."""
+    moment, bundles = request.get("at_us", 0) / 1e6, Path(repository.variables["TMPDIR"], "bundles")
+    catalog = await_moment(repository, moment)
+    ticket = parts_at(catalog, moment or last_moment(catalog))
+    header = last = read_release(repository, catalog["releases"][-1], bundles)
+    if ticket["release"] != catalog["releases"][-1]:
+        header = read_release(repository, ticket["release"], bundles)
+    if ticket["files"] and ticket["files"]["until"] < ticket["moment"]:
+        say(f"the archive has the files only as they were at {as_time(ticket['files']['until'])}")
+    archive, secrets = last["whole"]["config"]["backup"]["archive"], last["whole"].get("secrets") or {}
+    header["whole"]["config"]["backup"]["archive"] = archive
+    header["whole"]["secrets"] = (header["whole"].get("secrets") or {}) | {
+        name: value for name, value in secrets.items() if value in last["whole"]["archive"].values()}
+    header["whole"]["archive"] = ticket | {
+        "access": last["whole"]["archive"] | request["access"], "written_to": archive["to"], "is_last": not moment,
+        "layout": header.pop("layout")}
+    header["archive_origin"] = {"writer": catalog["writer"], "seen": catalog["seen"]}
+    print(json.dumps(header | {"created_at": as_time(ticket["moment"]), "archive": repository.address}), flush=True)
+    with open(bundles, "rb") as file:
+        shutil.copyfileobj(file, sys.stdout.buffer)
+
+
+def fetch(repository: Repository, ticket: Settings) -> None:
+    if ticket["log"]:
+        version = ticket["log"]["version"]
+        try:
+            Server(Path("/nonexistent"), 0, "", {"version": version}).programs()
+        except Failure:
+            raise Failure(f"only PostgreSQL {version} can replay this log. Install it on the node, or deploy with "
+                          f"--set postgres.version={version} --set postgres.repository=pgdg")
+    require_space(Path(), data_bytes(ticket) * (1 if ticket["files"] else 2), "the restored data")
+    if ticket["files"]:
+        restore_files(repository, ticket)
+    if ticket["log"]:
+        restore_database(repository, ticket)
+    if ticket.get("awaits_release"):
+        Path(AWAITS_RELEASE).touch()
+
+
+def take_step(step: str, request: Settings) -> None:
+    """A share may be mounted elsewhere on the node than where its archive was opened."""
+    if not urlsplit(request["access"]["to"]).scheme:
+        request["access"]["to"] = os.path.abspath(request["access"]["to"])
+    access = dict(request["access"])
+    if step == "fetch" and access["to"].startswith("/") and not os.path.isdir(access["to"]):
+        access["to"] = request["written_to"]
+    if step in ("describe", "open") and "keys" not in access:
+        access["keys"] = keys_of_environment(access["to"])
+    with tempfile.TemporaryDirectory(prefix="memories-archive-") as scratch:
+        steps = {"supply": supply, "describe": describe, "open": open_moment, "fetch": fetch}
+        steps[step](Repository(access, Path(scratch)), request)
+
+
+def main(step: str, *arguments: str) -> None:
+    if step == "serve":
+        return serve(HOME)
+    if step == "copy":
+        return copy_sqlite(*arguments)
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    try:
+        take_step(step, json.load(sys.stdin))
+    except Refusal as refusal:
+        print(f"memories: {refusal}", file=sys.stderr)
+        sys.exit(refusal.code)
+    except subprocess.CalledProcessError as error:
+        raise Failure(f"{error.cmd[0]} has failed; the lines above say why")
+
+
+if __name__ == "__main__":
+    run_program(main, *sys.argv[1:])

@@ -1,0 +1,31 @@
+/*
+ * archiver.h - the archive that nodes write by themselves: the key backup.archive, and node/archiver
+ *
+ * A bootstrap has only the service. Its program, keys and releases come by a login, so they are in no user data, and a
+ * change of them restarts nothing. A moment of the archive is opened as a backup without data, whose header has a
+ * ticket by which a node fetches them (operations/backup/restore_files.c).
+ */
+#ifndef OPERATIONS_ARCHIVER_ARCHIVER_H
+#define OPERATIONS_ARCHIVER_ARCHIVER_H
+
+#include <memories/backups.h>
+
+#include "operations/session/session.h"
+
+/* ---- service.c ---- */
+
+/* A step of the main path. Only a new configuration fails if the archive can't be used; other work warns. */
+int archiver_supply(struct session *session, memories_error **error);
+/* Before a spec is recorded: if that has no archive any more, takes its keys off the nodes. A failure is a warning. */
+void archiver_withdraw(struct session *session, json_object *spec);
+/* Adds "archive" to a status, and lowers it if that lags. Non-zero: no memory. */
+int archiver_report(struct session *session, json_object *resources, json_object *status);
+
+/* ---- moment.c: memories_archive_open and memories_archive_describe, with checked arguments ---- */
+
+memories_backup_file *archiver_open(memories_context *context, const char *source, const char *at,
+                                    const struct memories_archive_options *options, memories_error **error);
+json_object *archiver_describe(memories_context *context, const char *source,
+                               const struct memories_archive_options *options, memories_error **error);
+
+#endif

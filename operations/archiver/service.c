@@ -1,0 +1,168 @@
+/* service.c - gives the nodes' service memories-archive what it needs, and asks how it does; see archiver.h */
+#include "operations/archiver/archiver.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "operations/archiver/step.h"
+#include "operations/backup/backup_output.h"
+#include "operations/bootstrap/archive_service.h"
+#include "operations/bundle/bundle.h"
+#include "operations/node/node_command.h"
+#include "operations/record/care.h"
+#include "operations/session/verdict.h"
+
+#define SHORT_LOGIN_MS 15000
+/* A new machine of a cloud may take its login key after its services have started. */
+#define LOGIN_TRIES 12
+#define AGAIN_MS 5000
+
+static json_object *layout_of(const struct session *session)
+{
+    return json_get_object(record_spec(session->record), "archive");
+}
+
+static void warn(struct session *session, const memories_error *problem)
+{
+    const char *cause = memories_error_cause(problem);
+    session_printf(session, MEMORIES_EVENT_WARNING, "archive", "backup.archive: %s%s%s",
+                   memories_error_message(problem), cause ? ": " : "", cause ? cause : "");
+}
+
+/* ---- Supplying it ---- */
+
+static int put_release(struct session *session, json_object *request, memories_error **error)
+{
+    json_object *header = json_set_new_object(request, "header"), *record = session->record;
+    int failed = backup_output_put_header(session, header, error);
+    if (failed)
+        return failed;
+    failed = json_set(json_get(header, "whole"), "archive", json_ref(json_get(request, "access"))) ||
+             json_set(header, "layout", json_ref(layout_of(session))) ||
+             json_set_int(header, "release", json_get_int(pending_get(record, PENDING_ORIGIN), "number", 1)) ||
+             bundle_collect(record_config(record), json_set_new_object(request, "bundles"));
+    return failed ? error_no_memory(error) : 0;
+}
+
+static json_object *make_request(struct session *session, bool is_strict, memories_error **error)
+{
+    json_object *origin = json_get(pending_get(session->record, PENDING_RESTORING), "archive_origin");
+    AUTO_JSON json_object *request = json_object_new_object();
+    if (care_put_archive(request, session->record) || json_set_bool(request, "is_strict", is_strict) ||
+        json_set(request, "origin", json_ref(origin)) || json_set_string(request, "as_root", script_as_root) ||
+        json_set_string(request, "program", script_archiver_steps))
+        return error_null(error);
+    return put_release(session, request, error) ? NULL : STEAL(request);
+}
+
+static int supply_node(struct archiver_step *step, memories_error **error)
+{
+    for (int tries = 1;; tries++) {
+        AUTO_ERROR memories_error *problem = NULL;
+        if (archiver_step_run(step, &problem) != MEMORIES_TRANSIENT || step->session->reason != FOR_DEPLOY ||
+            tries == LOGIN_TRIES)
+            return error_move(error, STEAL(problem));
+        session_wait(step->session, AGAIN_MS);
+    }
+}
+
+int archiver_supply(struct session *session, memories_error **error)
+{
+    if (!layout_of(session))
+        return 0;
+    bool is_strict = (session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE) &&
+                     !pending_get(session->record, PENDING_RESTORING);
+    AUTO_JSON json_object *request = make_request(session, is_strict, error);
+    AUTO_JSON json_object *resources = request ? session_refresh(session, error) : NULL;
+    session_say(session, MEMORIES_EVENT_PHASE, "archive", "waiting until the archive is up to date");
+    json_each_while(record_nodes(session->record), node, resources) {
+        struct archiver_step step = { "supply", request, session->context, session,
+                                      .login = { json_get_string(node, "name"), resources,
+                                                 .trust = EXEC_NEW_MACHINE } };
+        AUTO_ERROR memories_error *problem = NULL;
+        int failed = supply_node(&step, &problem);
+        json_object_put(step.answer);
+        if (failed == MEMORIES_CANCELLED || (failed && is_strict)) {
+            error_where(&problem, "config.backup.archive");
+            problem->is_unhealthy = failed != MEMORIES_TRANSIENT;
+            return error_move(error, STEAL(problem));
+        }
+        if (failed)
+            warn(session, problem);
+    }
+    return resources ? 0 : MEMORIES_FAILED;
+}
+
+static int run_line(struct session *session, struct node_command command, const char *line, memories_error **error)
+{
+    command.words = (const char *const[]){ "sh", "-c", line, NULL };
+    command.service = ARCHIVE_SERVICE;
+    command.timeout_ms = SHORT_LOGIN_MS;
+    command.is_optional = true;
+    return node_command_run(session, &command, error);
+}
+
+void archiver_withdraw(struct session *session, json_object *spec)
+{
+    json_each_while(record_nodes(session->record), node, layout_of(session) && !json_get(spec, "archive")) {
+        const struct node_command command = { json_get_string(node, "name"), .doing = "remove the archive's keys" };
+        AUTO_ERROR memories_error *problem = NULL;
+        if (run_line(session, command, "rm -rf \"${MEMORIES_ARCHIVE:?}\"", &problem))
+            warn(session, problem);
+    }
+}
+
+/* ---- Its status ---- */
+
+/* The service's status.json with "now", the node's time; or only a "problem". New reference. */
+static json_object *ask_writer(struct session *session, json_object *resources, json_object *status)
+{
+    static const char line[] = "sed \"s/^{/{\\\"now\\\": $(date +%s),/\" \"$MEMORIES_ARCHIVE/status.json\" || :";
+    AUTO_BUFFER struct buffer output = { 0 };
+    AUTO_ERROR memories_error *problem = NULL;
+    const struct node_command command = { json_get_string(status, "leader"), resources, .doing = "tell of it",
+                                          .output = &output };
+    const char *text =
+        run_line(session, command, line, &problem) || !output.data ? NULL : strstr(output.data, "{\"now\"");
+    json_object *told = text ? json_parse(text, "status.json", NULL) : NULL;
+    if (!told)
+        json_set_string(told = json_object_new_object(), "problem",
+                        problem ? memories_error_message(problem)
+                                : "the node lacks its settings: run `memories update`");
+    return told;
+}
+
+static int64_t seconds_at(json_object *told, const char *key)
+{
+    return json_object_get_int64(json_get(told, key)) & UINT32_MAX;
+}
+
+int archiver_report(struct session *session, json_object *resources, json_object *status)
+{
+    if (!layout_of(session) || !record_has_goal(session->record, "running") || json_says(status, "status", "stopped"))
+        return 0;
+    AUTO_JSON json_object *told = ask_writer(session, resources, status);
+    json_object *archive = json_set_new_object(status, "archive");
+    int64_t now_s = seconds_at(told, "now"), until_s = seconds_at(told, "until"), at_risk_s = MAX(0, now_s - until_s);
+    bool lags = now_s >= seconds_at(told, "good_until");
+    const char *why = json_get_string(told, "problem");
+    if (!why && lags)
+        why = until_s ? "see the log of the service " ARCHIVE_SERVICE : "its first backup is under way";
+    char until[CLOCK_TEXT_BYTES];
+    clock_format(until_s * 1000, false, until);
+    if (json_set_string(archive, "address", json_get_string(care_archive_key(record_config(session->record)), "to")) ||
+        json_set_bool(archive, "lags", lags) || (why && json_set_string(archive, "problem", why)) ||
+        (until_s && (json_set_string(archive, "until", until) || json_set_int(archive, "at_risk_s", at_risk_s))))
+        return MEMORIES_NO_MEMORY;
+    if (!why)
+        return 0;
+    AUTO_FREE char *text = !lags     ? text_format("the archive: %s", why)
+                           : until_s ? text_format("the archive lags, and has nothing since %s: %s", until, why)
+                                     : text_format("the archive is not known to have these data: %s", why);
+    return lags && json_says(status, "status", "running") ? verdict_lower(status, "degraded", text)
+                                                          : verdict_warn(status, text);
+}

@@ -1,0 +1,57 @@
+# shellcheck shell=sh disable=SC2016,SC2034,SC2154 # for the node's shell; for the test; what tests/env.sh defines
+# archive.sh - deployments with backup.archive; sourced
+#
+#     $secrets                       the options that give a deployment what its archive needs
+#     start_archive_bucket ADDRESS   after start_seaweedfs: s3://bucket/PATH is there by HTTPS too, and $secrets has its keys
+#     bucket_hangs, bucket_returns   it takes connections, and answers none
+#     write_shop VERSION ARCHIVE [KEYS]   shop.yaml: an application with a database. Version 2 renames a column
+
+for program in pgbackrest restic psql pg_ctlcluster jq; do
+    command -v $program >/dev/null || skip "$program is not installed"
+done
+[ "$(id -u)" != 0 ] || unshare --mount true || skip "root may not mount"
+export MEMORIES_PASSPHRASE='a passphrase with 100 % of "marks"'
+echo "$MEMORIES_PASSPHRASE" >"$test_dir/passphrase"
+secrets="--secret archive-passphrase=$test_dir/passphrase"
+
+# pgBackRest before 2.54 looks for an address among the names.
+start_archive_bucket() {
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bucket -days 2 \
+        -addext "subjectAltName=DNS:$1,IP:$1" -keyout "$test_dir/bucket.crt.key" -out "$test_dir/bucket.crt" 2>/dev/null
+    printf '%s\n' global 'maxconn 200' 'listen s3' "bind $1:9443 ssl crt $test_dir/bucket.crt" 'server s3 127.0.0.1:8333' \
+        'timeout connect 1m' 'timeout client 5m' 'timeout server 5m' >"$test_dir/bucket.cfg"
+    setpriv --pdeathsig KILL /usr/sbin/haproxy -db -f "$test_dir/bucket.cfg" 6>&- 7>&- &
+    bucket_pid=$!
+    at_exit bucket_returns
+    export AWS_ENDPOINT_URL_S3="https://$1:9443" AWS_CA_BUNDLE="$test_dir/bucket.crt"
+    wait_until 20 curl -so /dev/null --noproxy '*' --cacert "$AWS_CA_BUNDLE" "$AWS_ENDPOINT_URL_S3"
+    printf '%s\n' "AWS_ACCESS_KEY_ID=$AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY=$AWS_SECRET_ACCESS_KEY" \
+        "AWS_ENDPOINT_URL_S3=$AWS_ENDPOINT_URL_S3" | cat - "$AWS_CA_BUNDLE" >"$test_dir/keys"
+    secrets="$secrets --secret archive-keys=$test_dir/keys"
+}
+bucket_hangs() { kill -STOP "$bucket_pid"; }
+bucket_returns() { kill -CONT "$bucket_pid"; }
+
+write_shop() {
+    mkdir -p shop
+    echo "$1" >shop/version
+    echo 'CREATE TABLE IF NOT EXISTS orders (number serial, item text);' >shop/schema.sql
+    [ "$1" = 1 ] || echo 'ALTER TABLE orders RENAME item TO article;' >>shop/schema.sql
+    cat >shop.yaml <<END
+name: shop
+topology: standalone
+config: {backup: {archive: {$2}}, update: {watch_s: 0}, ${3:+$3,} workload: {
+  directory: shop, database: postgresql, release: "psql -f schema.sql",
+  command: "test ! -e %d/poison && cat %p/version >>%d/started && exec sleep infinity"}}
+END
+}
+
+sql_of() { memories run "$1" -- psql -XAtq -v ON_ERROR_STOP=1 -c "$2"; }
+among_data() { memories exec "$1" -- sh -ec "$2"; }
+now() { date -u +%FT%T.%6NZ; }
+
+# status_of ID FILTER - for jq
+status_of() { { memories status "$1" --json || :; } | jq -r "$2"; }
+status_says() { status_of "$1" '"\(.status): \(.message)"' | grep -- "$2" >/dev/null; }
+archive_has() { [ "$(status_of "$1" '.archive.until // "1970-01-01T00:00:00Z" | fromdate')" -gt "$2" ]; }
+await_archive() { wait_until 90 archive_has "$1" "$(date +%s)"; }
