@@ -8,8 +8,11 @@
 
 #include "cli/help.h"
 #include "cli/report.h"
+#include "cli/terminal/moment.h"
 #include "cli/terminal/when.h"
+#include "common/base/clock.h"
 #include "common/base/path.h"
+#include "common/product/names.h"
 
 enum { GO_ON = -1, DEFAULT_LINES = 100 };
 
@@ -170,6 +173,15 @@ static int set_option(struct program *program, enum option_id id, const char *va
                                 "--%s takes a file on this machine, but this is an address; if it is a path, "
                                 "write ./ before it",
                                 name);
+        break;
+    case OPTION_AT: {
+        const char *problem = moment_parse(value, clock_now_ms() * 1000, &settings->at_us);
+        return problem ? report_usage(program, "--at: \"%s\" %s", value, problem) : GO_ON;
+    }
+    case OPTION_ARCHIVE_SECRET:
+        if (!text_begins_with(value, ARCHIVE_KEYS_SECRET "=") &&
+            !text_begins_with(value, ARCHIVE_PASSPHRASE_SECRET "="))
+            return report_usage(program, "--secret takes only archive-keys=FILE and archive-passphrase=FILE here");
         break;
     case OPTION_START:
         return set_time(program, &settings->start_time, name, value);

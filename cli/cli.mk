@@ -11,6 +11,7 @@ cli_libcli_la_SOURCES = \
 	cli/interrupt.c cli/interrupt.h \
 	cli/main.c \
 	cli/options.c \
+	cli/origin.c cli/origin.h \
 	cli/passphrase.c cli/passphrase.h \
 	cli/progress.c cli/progress.h \
 	cli/report.c cli/report.h \
@@ -47,6 +48,7 @@ cli_libcli_la_SOURCES = \
 	cli/init/project.c cli/init/project.h \
 	cli/init/rules.c \
 	cli/init/variables.c \
+	cli/terminal/moment.c cli/terminal/moment.h \
 	cli/terminal/option_table.c cli/terminal/option_table.h \
 	cli/terminal/plot.c cli/terminal/plot.h \
 	cli/terminal/screen.c cli/terminal/screen.h \

@@ -64,6 +64,7 @@ enum option_id {
     OPTION_SET,
     OPTION_SECRET,
     OPTION_SECRET_ARGUMENT,
+    OPTION_ARCHIVE_SECRET,
     OPTION_REVEAL,
     OPTION_REVEAL_VALUES,
     OPTION_KEEP_ON_FAILURE,
@@ -115,6 +116,7 @@ enum option_id {
     OPTION_PASSWORDS,
     OPTION_CUT_OFF,
     OPTION_FROM,
+    OPTION_AT,
     OPTION_SEAL,
     OPTION_PASSPHRASE_FILE,
     OPTION_STATE_PASSPHRASE_FILE,
@@ -214,6 +216,7 @@ struct settings {
     struct memories_group_size *sizes; /* of scale; names are owned */
     size_t size_count;
     char *start_time, *end_time; /* of metrics and logs: RFC 3339, or NULL */
+    int64_t at_us;               /* since 1970 */
     uint32_t period_seconds, interval_seconds, timeout_seconds, lines, last;
     bool json_seen; /* --json is somewhere on the command line. So an error before it is printed as JSON too. */
     char **arguments;
@@ -260,6 +263,7 @@ int run_resume(struct program *program);
 int run_action(struct program *program);
 int run_defragment(struct program *program);
 int run_backup(struct program *program);
+int run_backups(struct program *program);
 int run_restore(struct program *program);
 int run_agent(struct program *program);
 int run_state(struct program *program);

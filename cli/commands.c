@@ -15,8 +15,8 @@ const struct command commands[] = {
         .summary = "Deploy what a configuration file describes",
         .details =
             "FILE is YAML or JSON, - for standard input. When a deployment fails, what was made is removed again.",
-        .options = { CONFIG_OPTIONS, OPTION(NAME), OPTION(FROM), OPTION(PASSPHRASE_FILE), OPTION(KEEP_ON_FAILURE),
-                     WORK_OPTIONS },
+        .options = { CONFIG_OPTIONS, OPTION(NAME), OPTION(FROM), OPTION(AT), OPTION(PASSPHRASE_FILE),
+                     OPTION(KEEP_ON_FAILURE), WORK_OPTIONS },
         .words = { WORDS_FILE },
         .reads_config = true,
         .run = run_deploy,
@@ -318,12 +318,21 @@ const struct command commands[] = {
         .run = run_backup,
     },
     {
+        .name = "backups",
+        .arguments = "ID|ADDRESS",
+        .summary = "List the backups and the moments that can be restored",
+        .details = "ADDRESS is the URL or the directory of an archive, or of backups.",
+        .options = { OPTION(ARCHIVE_SECRET), OPTION(PASSPHRASE_FILE) },
+        .words = { WORDS_DEPLOYMENT_OR_FILE },
+        .run = run_backups,
+    },
+    {
         .name = "restore",
-        .arguments = "ID FILE",
-        .summary = "Replace a deployment's data by those of a backup",
-        .details =
-            "If it does not work with them, its own data come back. `deploy --from FILE` makes a new deployment.",
-        .options = { OPTION(PASSPHRASE_FILE), OPTION(YES), WORK_OPTIONS },
+        .arguments = "ID [FILE|ADDRESS]",
+        .summary = "Replace a deployment's data by those of a backup, or of a moment",
+        .details = "--at chooses from the archive or the backups at ADDRESS, or else from its own. If it does not work "
+                   "with the data, its own come back. `deploy --from FILE` makes a new deployment.",
+        .options = { OPTION(AT), OPTION(ARCHIVE_SECRET), OPTION(PASSPHRASE_FILE), OPTION(YES), WORK_OPTIONS },
         .words = { WORDS_DEPLOYMENT, WORDS_FILE },
         .run = run_restore,
     },

@@ -9,11 +9,12 @@
 
 #include <memories/environments.h>
 
-#include "cli/passphrase.h"
+#include "cli/origin.h"
 #include "cli/report.h"
 #include "common/base/cleanup.h"
 #include "common/base/path.h"
 #include "common/base/text.h"
+#include "common/product/names.h"
 
 static int set_region(memories_config *config, const char *region, memories_error **error)
 {
@@ -77,16 +78,21 @@ int configuration_read_secret(struct program *program, const char *name, const c
 }
 
 /* Handles NAME=FILE, NAME=- or NAME. The name is set first, so that no message shows what is not one. */
-static int apply_secret(struct program *program, memories_config *config, const char *option)
+static int apply_secret(struct program *program, memories_config *config, const struct origin *origin,
+                        const char *option)
 {
     size_t length = strcspn(option, "="), count = 0;
     AUTO_FREE char *name = strndup(option, length), *bytes = NULL;
     memories_error *error = NULL;
     if (!name)
         return report_no_memory(program);
-    if (memories_config_set_secret(config, name, NULL, &error))
+    const char *known = !origin                                    ? NULL
+                        : !strcmp(name, ARCHIVE_KEYS_SECRET)       ? origin->keys
+                        : !strcmp(name, ARCHIVE_PASSPHRASE_SECRET) ? origin->passphrase
+                                                                   : NULL;
+    if (memories_config_set_secret(config, name, known, &error))
         return report_error(program, error);
-    if (!option[length])
+    if (known || !option[length])
         return EXIT_OK;
     int code = configuration_read_secret(program, name, option + length + 1, &bytes, &count);
     if (code == EXIT_OK && memories_config_set_secret_bytes(config, name, bytes, count, &error))
@@ -94,20 +100,21 @@ static int apply_secret(struct program *program, memories_config *config, const 
     return code;
 }
 
-static int apply_secrets(struct program *program, memories_config *config)
+static int apply_secrets(struct program *program, memories_config *config, const struct origin *origin)
 {
     int code = EXIT_OK;
     for (const char *const *secret = program_values(program, OPTION_SECRET); code == EXIT_OK && secret && *secret;
          secret++)
-        code = apply_secret(program, config, *secret);
+        code = apply_secret(program, config, origin, *secret);
     return code;
 }
 
 /* Applies the command line to the configuration. Takes it over, or the error if there is none. */
-static int finish(struct program *program, memories_config *loaded, memories_error *error, memories_config **config)
+static int finish(struct program *program, memories_config *loaded, const struct origin *origin, memories_error *error,
+                  memories_config **config)
 {
     if (loaded && apply_options(program, loaded, &error) == 0) {
-        int code = apply_secrets(program, loaded);
+        int code = apply_secrets(program, loaded, origin);
         if (code == EXIT_OK)
             *config = loaded;
         else
@@ -124,16 +131,16 @@ int configuration_open(struct program *program, const char *path, memories_confi
     memories_context *context = program->context;
     const char *from = program_value(program, OPTION_FROM);
     *config = NULL;
-    memories_backup_file *backup = NULL;
-    int code = from ? passphrase_open_backup(program, from, &backup) : EXIT_OK;
+    AUTO_ORIGIN struct origin origin = { 0 };
+    int code = from ? origin_open(program, from, &origin) : EXIT_OK;
     if (code != EXIT_OK)
         return code;
-    memories_config *loaded =
-        path ? memories_config_load(context, path, &error) : memories_config_load_backup_file(context, backup, &error);
-    if (loaded && path && backup && memories_config_set_backup_file(loaded, backup, &error))
+    origin_tell(program, &origin);
+    memories_config *loaded = path ? memories_config_load(context, path, &error)
+                                   : memories_config_load_backup_file(context, origin.file, &error);
+    if (loaded && path && from && memories_config_set_backup_file(loaded, origin.file, &error))
         memories_config_free(STEAL(loaded));
-    memories_backup_file_free(backup);
-    return finish(program, loaded, error, config);
+    return finish(program, loaded, &origin, error, config);
 }
 
 int configuration_recorded(struct program *program, memories_config **config)
@@ -141,7 +148,7 @@ int configuration_recorded(struct program *program, memories_config **config)
     memories_error *error = NULL;
     *config = NULL;
     memories_config *recorded = memories_config_recorded(&error);
-    return finish(program, recorded, error, config);
+    return finish(program, recorded, NULL, error, config);
 }
 
 int configuration_parse(struct program *program, const char *text, memories_config **config)
@@ -149,7 +156,7 @@ int configuration_parse(struct program *program, const char *text, memories_conf
     memories_error *error = NULL;
     *config = NULL;
     memories_config *made = memories_config_parse(program->context, text, strlen(text), "the command line", &error);
-    return finish(program, made, error, config);
+    return finish(program, made, NULL, error, config);
 }
 
 int configuration_empty(struct program *program, memories_config **config)

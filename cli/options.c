@@ -12,6 +12,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
                         0 },
     [OPTION_SECRET_ARGUMENT] = { "secret", "KEY=FILE", "read an argument from a file (- is standard input; repeatable)",
                                  WORDS_SECRET, 0 },
+    [OPTION_ARCHIVE_SECRET] = { "secret", "NAME=FILE", "read archive-keys or archive-passphrase from a file",
+                                WORDS_SECRET, 0 },
     [OPTION_REVEAL] = { "reveal", "NAME", "print the value of this secret, and nothing else", WORDS_NONE, 0 },
     [OPTION_REVEAL_VALUES] = { "reveal", NULL, "show arguments, variables and files, but never a secret:NAME",
                                WORDS_NONE, 0 },
@@ -74,7 +76,10 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
     [OPTION_FORCE_NEW_CLUSTER] = { "force-new-cluster", "NODE",
                                    "start a new cluster with this node's data; all other data are lost", WORDS_NODE,
                                    0 },
-    [OPTION_FROM] = { "from", "BACKUP", "begin with the data of this backup; FILE may be left out", WORDS_FILE, 0 },
+    [OPTION_FROM] = { "from", "BACKUP", "begin with the data of this backup or archive; FILE may be left out",
+                      WORDS_FILE, 0 },
+    [OPTION_AT] = { "at", "TIME", "the data of this moment, like 14:05, \"yesterday 2pm\" or \"10m ago\"", WORDS_NONE,
+                    0 },
     [OPTION_SEAL] = { "seal", NULL, "encrypt the backup with a passphrase, which is asked for", WORDS_NONE, 0 },
     [OPTION_PASSPHRASE_FILE] = { "passphrase-file", "FILE", "the backup's passphrase is the first line of this file",
                                  WORDS_FILE, 0 },
@@ -138,7 +143,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
 #define COMMON_OPTIONS BASIC_OPTIONS, OPTION(JSON), OPTION(QUIET), OPTION(VERBOSE), AUTHOR_OPTIONS
 const struct option_set author_options = { AUTHOR_OPTIONS };
 const struct option_set program_options = { COMMON_OPTIONS, OPTION(VERSION) };
-const struct option_set added_options[] = { { OPTION(FROM_CACHE), OPTION(PASSWORDS), OPTION(CUT_OFF) },
+const struct option_set added_options[] = { { OPTION(AT), OPTION(ARCHIVE_SECRET) },
+                                            { OPTION(FROM_CACHE), OPTION(PASSWORDS), OPTION(CUT_OFF) },
                                             { OPTION(STAGE), OPTION(HEARTBEAT_FILE), OPTION(FORGET), OPTION(VERIFY),
                                               OPTION(CONSOLE), OPTION(ENV) },
                                             { OPTION(REVEAL_VALUES) },

@@ -244,62 +244,28 @@ int passphrase_for_writing(struct program *program, char **passphrase)
     return ask_twice(program, &backup, passphrase);
 }
 
-static int unseal_by_asking(struct program *program, memories_backup_file *file)
+bool passphrase_is_given(const struct program *program)
 {
-    for (int tries = 1;; tries++) {
+    return program_has(program, OPTION_PASSPHRASE_FILE) || inherited(&backup);
+}
+
+int passphrase_try(struct program *program, const char *path, bool is_archive, passphrase_fn *attempt, void *user_data)
+{
+    bool asks = !passphrase_is_given(program);
+    if (asks && !has_terminal())
+        return report_problem(program, EXIT_FAILED,
+                              path_is_url(path) && !is_archive ? HOW_TO_GIVE TEAMS_TOO : HOW_TO_GIVE,
+                              "%s is encrypted with a passphrase", strcmp(path, "-") ? path : "the backup");
+    const char *prompt = is_archive ? "passphrase of the archive" : "passphrase of the backup";
+    for (int tries = 1;; tries++, prompt = "that was wrong; once more") {
         char *passphrase = NULL;
         memories_error *error = NULL;
-        int code = ask(program, tries == 1 ? "passphrase of the backup" : "that was wrong; once more", &passphrase);
-        int failed = code == EXIT_OK ? memories_backup_file_unseal(program->context, file, passphrase, &error) : 0;
+        int code = asks ? ask(program, prompt, &passphrase) : take_given(program, &backup, false, &passphrase);
+        if (code == EXIT_OK)
+            attempt(program, passphrase, user_data, &error);
         text_wipe(&passphrase);
-        if (failed != MEMORIES_DENIED || tries == TRIES)
-            return failed ? report_error(program, error) : code;
+        if (!error || memories_error_code(error) != MEMORIES_DENIED || !asks || tries == TRIES)
+            return error ? report_error(program, error) : code;
         memories_error_free(error);
     }
-}
-
-static int unseal(struct program *program, const char *path, memories_backup_file *file)
-{
-    char *passphrase;
-    memories_error *error = NULL;
-    int code = take_given(program, &backup, false, &passphrase);
-    if (code != EXIT_OK)
-        return code;
-    if (!passphrase && has_terminal())
-        return unseal_by_asking(program, file);
-    if (!passphrase)
-        return report_problem(program, EXIT_FAILED, path_is_url(path) ? HOW_TO_GIVE TEAMS_TOO : HOW_TO_GIVE,
-                              "%s is encrypted with a passphrase", strcmp(path, "-") ? path : "the backup");
-    int failed = memories_backup_file_unseal(program->context, file, passphrase, &error);
-    text_wipe(&passphrase);
-    return failed ? report_error(program, error) : EXIT_OK;
-}
-
-/* Whether something beside the backup is to be read from standard input. */
-static bool is_input_taken(const struct program *program, const char *path)
-{
-    const struct settings *settings = &program->settings;
-    bool is_taken = text_equals(program_value(program, OPTION_PASSPHRASE_FILE), "-");
-    for (unsigned i = 0; i < settings->argument_count; i++)
-        is_taken = is_taken || (settings->arguments[i] != path && !strcmp(settings->arguments[i], "-"));
-    for (const char *const *secret = program_values(program, OPTION_SECRET); secret && *secret; secret++)
-        is_taken = is_taken || !strcmp(strchrnul(*secret, '='), "=-");
-    return is_taken;
-}
-
-int passphrase_open_backup(struct program *program, const char *path, memories_backup_file **file)
-{
-    memories_error *error = NULL;
-    *file = NULL;
-    if (!strcmp(path, "-") && is_input_taken(program, path))
-        return report_usage(program, "standard input is the backup, and nothing else can be read from it");
-    memories_backup_file *opened = memories_backup_file_open(program->context, path, &error);
-    if (!opened)
-        return report_error(program, error);
-    int code = memories_backup_file_json(opened) ? EXIT_OK : unseal(program, path, opened);
-    if (code == EXIT_OK)
-        *file = opened;
-    else
-        memories_backup_file_free(opened);
-    return code;
 }

@@ -22,8 +22,10 @@ int passphrase_for_rekey(struct program *program, char **passphrase);
  * have been printed. */
 int passphrase_for_writing(struct program *program, char **passphrase);
 
-/* Opens a backup, and unseals it if it is sealed. The caller gets *file. Returns the exit code; errors have been
- * printed. */
-int passphrase_open_backup(struct program *program, const char *path, memories_backup_file **file);
+/* Whether the option or the variable has that of a backup or an archive. */
+bool passphrase_is_given(const struct program *program);
+/* Makes an attempt with that one, or a few with what is typed. Returns the exit code; errors have been printed. */
+typedef void passphrase_fn(struct program *program, const char *passphrase, void *user_data, memories_error **error);
+int passphrase_try(struct program *program, const char *path, bool is_archive, passphrase_fn *attempt, void *user_data);
 
 #endif

@@ -16,13 +16,9 @@
 #include "common/base/entries.h"
 #include "common/base/json.h"
 #include "common/base/path.h"
+#include "common/product/backup_name.h"
 #include "common/product/own_files.h"
 
-#define DIGITS "0123456789"
-#define NUMBER_DIGITS_LEAST 6
-#define NUMBER_DIGITS_MAX 15
-/* What follows the number; a 9 stands for any digit. */
-#define TIME_FORM ".99999999T999999Z"
 #define EMPTY_ENDING BACKUP_MARK_EMPTY BACKUP_ENDING
 
 static char *prefix_of(json_object *record)
@@ -35,41 +31,17 @@ char *series_path(const char *directory, json_object *record, int64_t number, in
                   int64_t losses)
 {
     AUTO_FREE char *prefix = prefix_of(record);
-    char stamp[sizeof TIME_FORM];
+    char stamp[CLOCK_TEXT_BYTES];
     time_t seconds = (time_t)(time_ms / SECOND_MS);
     struct tm parts;
-    if (!prefix || !gmtime_r(&seconds, &parts) || !strftime(stamp, sizeof stamp, ".%Y%m%dT%H%M%SZ", &parts))
+    if (!prefix || !gmtime_r(&seconds, &parts) || !strftime(stamp, sizeof stamp, BACKUP_TIME_FORM, &parts))
         return NULL;
     AUTO_FREE char *after = losses && !is_empty ? text_format(BACKUP_MARK_LOSS "%" PRId64, losses) : strdup("");
     if (!after)
         return NULL;
-    AUTO_FREE char *name = text_format("%s%0*" PRId64 "%s%s%s", prefix, NUMBER_DIGITS_LEAST, number, stamp, after,
+    AUTO_FREE char *name = text_format("%s%0*" PRId64 "%s%s%s", prefix, BACKUP_NUMBER_DIGITS, number, stamp, after,
                                        is_empty ? EMPTY_ENDING : BACKUP_ENDING);
     return name ? path_below(directory, name) : NULL;
-}
-
-/* Sets what the name tells. false: it is not the name of a backup with this prefix. */
-static bool parse_name(const char *name, const char *prefix, struct series_file *file)
-{
-    if (strncmp(name, prefix, strlen(prefix)) != 0)
-        return false;
-    const char *at = name + strlen(prefix);
-    size_t digits = strspn(at, DIGITS);
-    if (digits < NUMBER_DIGITS_LEAST || digits > NUMBER_DIGITS_MAX)
-        return false;
-    file->number = strtoll(at, NULL, 10);
-    at += digits;
-    for (const char *form = TIME_FORM; *form; form++, at++)
-        if (*form == '9' ? *at < '0' || *at > '9' : *at != *form)
-            return false;
-    file->is_empty = strcmp(at, EMPTY_ENDING) == 0;
-    const char *losses = text_after(at, BACKUP_MARK_LOSS);
-    digits = losses ? strspn(losses, DIGITS) : 0;
-    if (digits && digits <= NUMBER_DIGITS_MAX) {
-        file->losses = strtoll(losses, NULL, 10);
-        at = losses + digits;
-    }
-    return file->is_empty || strcmp(at, BACKUP_ENDING) == 0;
 }
 
 struct reading {
@@ -82,9 +54,11 @@ struct reading {
 static bool add_file(struct reading *reading, const char *name, int64_t bytes)
 {
     struct series *series = reading->series;
-    struct series_file file = { .bytes = bytes };
-    if (!parse_name(name, reading->prefix, &file))
+    struct backup_name told;
+    if (!text_begins_with(name, reading->prefix) || !backup_name_parse(name, &told) ||
+        told.prefix_length != strlen(reading->prefix))
         return true;
+    struct series_file file = { NULL, told.number, told.is_empty, told.losses, bytes, told.time_s };
     if (!ARRAY_RESERVE(series->files, reading->room, series->count + 1))
         return false;
     if (!(file.path = path_below(reading->directory, name)))

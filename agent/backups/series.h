@@ -23,6 +23,7 @@ struct series_file {
     bool is_empty;
     int64_t losses; /* as in the result of memories_backup; 0 for an empty one */
     int64_t bytes;  /* in a directory: for the caller to fill in */
+    int64_t time_s;
 };
 
 struct series {

@@ -1,4 +1,4 @@
-/* backup.c - the command backup: writes a deployment's data to a file */
+/* backup.c - the commands backup, which writes a deployment's data to a file, and backups, which lists them */
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -6,8 +6,10 @@
 
 #include "cli/command.h"
 #include "cli/confirm.h"
+#include "cli/origin.h"
 #include "cli/passphrase.h"
 #include "cli/report.h"
+#include "cli/terminal/moment.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/when.h"
 #include "cli/work.h"
@@ -76,4 +78,75 @@ int run_backup(struct program *program)
         code = back_up(program, passphrase);
     text_wipe(&passphrase);
     return code;
+}
+
+/* ---- backups ---- */
+
+enum { SIZE_TEXT_BYTES = 32 };
+
+/* NULL if it is not known. */
+static const char *size_of(json_object *entry, const char *key, char text[SIZE_TEXT_BYTES])
+{
+    const char *unit = "KMGT";
+    double size = json_get_double(entry, key) / 1024;
+    for (; size >= 1024 && unit[1]; unit++)
+        size /= 1024;
+    snprintf(text, SIZE_TEXT_BYTES, "%.1f %ciB", size, *unit);
+    return json_get(entry, key) ? text : NULL;
+}
+
+/* Of files, base backups or releases; columns that stay empty are left out. key: of the last column. */
+static int print_entries(const struct program *program, json_object *entries, const char *heading, const char *key)
+{
+    if (!json_count(entries))
+        return EXIT_OK;
+    const char *const headings[] = { "TIME", "SIZE", "MARK", "RESTORE TEST PASSED", heading, NULL };
+    struct table *table = table_new(headings);
+    json_each(entries, entry) {
+        const char *tested = json_get_string(entry, "tested_at");
+        table_add(table, moment_local(json_get_string(entry, "at")).text);
+        table_add(table, size_of(entry, "bytes", (char[SIZE_TEXT_BYTES]){ 0 }));
+        table_add(table, json_get_bool(entry, "empty", false) ? "empty"
+                         : json_get_int(entry, "losses", 0)   ? "after loss"
+                                                              : NULL);
+        table_add(table, tested ? moment_local(tested).text : NULL);
+        table_add(table, json_object_get_string(json_get(entry, key)));
+    }
+    table_may_fold(table);
+    putchar('\n');
+    return print_table(program, table, -1);
+}
+
+static int print_archive(const struct program *program, json_object *archive)
+{
+    print_field("Archive", json_get_string(archive, "address"));
+    print_field("Deployment ID", json_get_string(archive, "deployment_id"));
+    print_field("Restorable", json_count(json_get(archive, "spans")) ? NULL : "nothing yet");
+    json_each(json_get_array(archive, "spans"), span)
+        text_format_line(stdout, "Restorable: ", "%s to %s", moment_local(json_get_string(span, "from")).text,
+                         moment_local(json_get_string(span, "until")).text);
+    print_field("Data", size_of(archive, "data_bytes", (char[SIZE_TEXT_BYTES]){ 0 }));
+    const char *tested = json_get_string(archive, "tested_at");
+    print_field("Restore Test Passed", tested ? moment_local(tested).text : "none is known");
+    int code = print_entries(program, json_get(archive, "base_backups"), "BASE BACKUP", "type");
+    return code == EXIT_OK ? print_entries(program, json_get(archive, "releases"), "RELEASE", "number") : code;
+}
+
+int run_backups(struct program *program)
+{
+    AUTO_ORIGIN struct origin origin = { 0 };
+    int code = origin_list(program, program->settings.arguments[0], &origin);
+    if (code != EXIT_OK || program_has(program, OPTION_JSON))
+        return code == EXIT_OK ? print_json_object(program, origin.listing) : code;
+    json_object *archive = json_get(origin.listing, "archive"), *files = json_get(origin.listing, "backups");
+    const char *folder = json_get_string(origin.listing, "folder");
+    json_each_string(json_get_array(origin.listing, "warnings"), warning)
+        text_put_line(stderr, "memories: warning: ", warning);
+    code = archive ? print_archive(program, archive) : EXIT_OK;
+    if (json_count(files))
+        text_put_line(stdout, archive ? "\nBackups: " : "Backups: ", folder);
+    else if (!archive)
+        text_put_line(stdout, folder ? "No backups in " : "No backups: ",
+                      folder ? folder : "its configuration lacks the key `backup`");
+    return code == EXIT_OK ? print_entries(program, files, "FILE", "name") : code;
 }

@@ -7,6 +7,7 @@
 
 #include "cli/command.h"
 #include "cli/report.h"
+#include "cli/terminal/moment.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/when.h"
@@ -391,6 +392,17 @@ static void print_alerts(json_object *alerts)
         printf("Alert: and %zu more\n", count - shown_max);
 }
 
+static void print_archive(json_object *archive)
+{
+    const char *address = json_get_string(archive, "address");
+    if (address && json_get(archive, "at_risk_s"))
+        text_format_line(stdout, "Archive: ", "%s; the last %s would be lost now", address,
+                         moment_duration((int64_t)json_get_double(archive, "at_risk_s")).text);
+    else if (address)
+        text_format_line(stdout, "Archive: ", "%s; nothing can be restored from it yet", address);
+    print_field("Archive Problem", json_get_string(archive, "problem"));
+}
+
 static int print_status(struct program *program, const memories_cluster_status *status)
 {
     static const char *const known[] = {
@@ -425,6 +437,7 @@ static int print_status(struct program *program, const memories_cluster_status *
         "purge",
         "space",
         "host_changes",
+        "archive",
         NULL,
     };
     AUTO_JSON json_object *json = document_read(program, memories_cluster_status_json(status));
@@ -450,6 +463,7 @@ static int print_status(struct program *program, const memories_cluster_status *
     print_warnings(json);
     print_alerts(json_get_array(json, "alerts"));
     print_field("Address", json_get_string(json, "address"));
+    print_archive(json_get(json, "archive"));
     json_object *balancer = json_object_object_get(json, "load_balancer");
     print_balancer(balancer);
     print_unchecked_addresses(json);

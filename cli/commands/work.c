@@ -9,9 +9,11 @@
 #include "cli/configuration.h"
 #include "cli/confirm.h"
 #include "cli/interrupt.h"
-#include "cli/passphrase.h"
+#include "cli/origin.h"
 #include "cli/report.h"
+#include "cli/terminal/moment.h"
 #include "cli/work.h"
+#include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/product/wrap.h"
 
@@ -159,6 +161,8 @@ int run_deploy(struct program *program)
     memories_config *config;
     if (!settings->argument_count && !program_has(program, OPTION_FROM))
         return report_usage(program, "deploy needs FILE, or --from BACKUP");
+    if (program_has(program, OPTION_AT) && !program_has(program, OPTION_FROM))
+        return report_usage(program, "--at needs --from ADDRESS");
     int code = configuration_open(program, settings->argument_count ? settings->arguments[0] : NULL, &config);
     if (code != EXIT_OK)
         return code;
@@ -237,26 +241,28 @@ int run_heal(struct program *program)
 }
 
 /* Asks, on a terminal, whether this backup is the one that is meant. Returns the exit code. */
-static int confirm_restore(struct program *program, const memories_backup_file *file)
+static int confirm_restore(struct program *program, const char *path, const struct origin *origin)
 {
     memories_error *error = NULL;
-    const char *path = program->settings.arguments[1];
-    if (!strcmp(path, "-") || !strcmp(path, "/dev/stdin"))
+    if (text_equals(path, "-") || text_equals(path, "/dev/stdin"))
         confirm_bypass_input();
-    if (!confirm_can_ask(program))
+    if (!confirm_can_ask(program)) {
+        origin_tell(program, origin);
         return EXIT_OK;
+    }
     memories_deployment *deployment = memories_show(program->context, program->settings.arguments[0], &error);
     if (!deployment)
         return report_error(program, error);
-    json_object *backup = json_tokener_parse(memories_backup_file_json(file));
+    AUTO_JSON json_object *backup = json_tokener_parse(memories_backup_file_json(origin->file));
     const char *id = memories_deployment_id(deployment), *name = memories_deployment_name(deployment);
     const char *saved_id = json_get_string(backup, "deployment_id"), *saved_name = json_get_string(backup, "name");
     const char *date = json_get_string(backup, "created_at");
-    const char *whose = saved_id && !strcmp(saved_id, id) ? "its own backup" : "the backup of another deployment";
+    bool is_own = text_equals(saved_id, id), is_archive = json_get(backup, "archive");
     bool confirmed =
-        confirm_ask("replace all data of %s by %s (%s%s%s, made at %s)?", name ? name : id, whose,
-                    saved_name ? saved_name : "", saved_name ? ", " : "", saved_id ? saved_id : "?", date ? date : "?");
-    json_object_put(backup);
+        confirm_ask("replace all data of %s by %s %s%s (%s%s%s), %s %s?", name ? name : id, is_own ? "its own" : "the",
+                    is_archive ? "archive" : "backup", is_own ? "" : " of another deployment",
+                    saved_name ? saved_name : "", saved_name ? ", " : "", saved_id ? saved_id : "?",
+                    is_archive ? "as of" : "made at", moment_in_full(date, clock_now_ms() * 1000).text);
     memories_deployment_free(deployment);
     return confirmed ? EXIT_OK
                      : report_problem(program, EXIT_FAILED,
@@ -269,19 +275,19 @@ int run_restore(struct program *program)
     const struct settings *settings = &program->settings;
     struct memories_restore_options options = MEMORIES_RESTORE_OPTIONS_INIT;
     memories_error *error = NULL;
-    memories_backup_file *file = NULL;
-    int code = passphrase_open_backup(program, settings->arguments[1], &file);
+    const char *path = settings->argument_count > 1 ? settings->arguments[1] : NULL;
+    if (!path && !program_has(program, OPTION_AT))
+        return report_usage(program, "restore needs ID FILE, or ID --at TIME");
+    AUTO_ORIGIN struct origin origin = { 0 };
+    int code = origin_open(program, path, &origin);
     if (code == EXIT_OK)
-        code = confirm_restore(program, file);
-    if (code != EXIT_OK) {
-        memories_backup_file_free(file);
+        code = confirm_restore(program, path, &origin);
+    if (code != EXIT_OK)
         return code;
-    }
     options.flags = work_flags(program);
     work_begin(program);
     memories_deployment *deployment =
-        memories_restore_file(program->context, settings->arguments[0], file, &options, &error);
-    memories_backup_file_free(file);
+        memories_restore_file(program->context, settings->arguments[0], origin.file, &options, &error);
     return work_finish(program, deployment, "Restored", error);
 }
 

@@ -80,3 +80,12 @@ char *encoding_read_lines(const char *bytes, size_t *count)
         *count = encoding_use_lf(text, *count);
     return text;
 }
+
+void encoding_drop_line_end(char *text, size_t length)
+{
+    size_t first = strcspn(text, "\r\n");
+    if (first + strspn(text + first, "\r\n") == length)
+        text[first] = '\0';
+    else if (strchr("\r\n", text[length - 1]))
+        text[length - 1] = '\0';
+}

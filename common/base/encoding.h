@@ -30,4 +30,8 @@ char *encoding_read(const char *bytes, size_t *count);
 /* The same with LF in place of each CR LF. */
 char *encoding_read_lines(const char *bytes, size_t *count);
 
+/* A single line loses all line ends behind it. Several lines lose only the last one, so that a value can still end with
+ * one. */
+void encoding_drop_line_end(char *text, size_t length);
+
 #endif

@@ -8,10 +8,17 @@
 
 #define STATE_PASSPHRASE_VARIABLE "MEMORIES_STATE_PASSPHRASE"
 
+/* The secrets that backup.archive implies. They also open the archive from which a deployment begins. */
+#define ARCHIVE_PASSPHRASE_SECRET "archive-passphrase"
+#define ARCHIVE_KEYS_SECRET "archive-keys"
+
+/* The agent's remark on a backup or an archive that has passed a restore test begins so. */
+#define TESTED_REMARK "tested %s: "
+
 /* The verbs that the library has a function for, each between spaces. */
-#define LIBRARY_VERBS                                                                                                 \
-    " action autoscale backup defragment delete deploy doctor env events exec export heal import interrupt list logs" \
-    " metrics plan plugins recover releases restart restore resume rollback rotate run scale schema services show"    \
-    " start state status stop update validate wait "
+#define LIBRARY_VERBS                                                                                               \
+    " action autoscale backup backups defragment delete deploy doctor env events exec export heal import interrupt" \
+    " list logs metrics plan plugins recover releases restart restore resume rollback rotate run scale schema"      \
+    " services show start state status stop update validate wait "
 
 #endif

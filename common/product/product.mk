@@ -4,7 +4,7 @@ noinst_HEADERS = %D%/gateway.h %D%/gunicorn.h %D%/log_header.h %D%/majority.h %D
 
 # Every program wraps its messages, so this is compiled with the base.
 base_sources += %D%/wrap.c %D%/wrap.h
-base_sources += %D%/packages.c %D%/packages.h
+base_sources += %D%/backup_name.c %D%/backup_name.h %D%/packages.c %D%/packages.h
 
 # The only code that knows the configured directories. Each program, library and plugin that asks for them has a copy.
 noinst_LTLIBRARIES += common/product/libinstallation.la

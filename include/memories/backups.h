@@ -67,6 +67,22 @@ MEMORIES_API memories_backup_file *memories_archive_open(memories_context *conte
 MEMORIES_API char *memories_archive_describe(memories_context *context, const char *source,
                                              const struct memories_archive_options *options, memories_error **error);
 
+/* ---- Both kinds. Arguments and errors are those of memories_archive_open. ---- */
+
+/* What can be restored of a deployment, or from an address: {"folder", "backups": [{"name", "path", "bytes", "at",
+ * "deployment_id", "number", "empty", "losses", "tested_at"}], "archive", "warnings", "needs_passphrase"}, the oldest
+ * first, and without what is not known. Only the agent's backups have a "number". "archive" is the document of
+ * memories_archive_describe, with "tested_at". If one kind can't be read and there is something of the other, that is
+ * a warning. The caller frees it with memories_free. Since 1.4. */
+MEMORIES_API char *memories_backups_describe(memories_context *context, const char *source,
+                                             const struct memories_archive_options *options, memories_error **error);
+
+/* memories_archive_open. Where there is no archive, it opens the newest of the agent's backups that was not begun after
+ * `at`, which may still be sealed. MEMORIES_CONFLICT: the folder has those of several deployments. Since 1.4. */
+MEMORIES_API memories_backup_file *memories_backups_open(memories_context *context, const char *source, const char *at,
+                                                         const struct memories_archive_options *options,
+                                                         memories_error **error);
+
 #ifdef __cplusplus
 }
 #endif

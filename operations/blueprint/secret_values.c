@@ -8,6 +8,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/json_walk.h"
+#include "common/product/names.h"
 #include "common/product/specifiers.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -61,7 +62,8 @@ static int settle_one(json_object *values, const char *name, json_object *given,
 static int refuse_unused(json_object *used, json_object *given, memories_error **error)
 {
     json_each_member(given, name, value) {
-        if (!secret_is_name(name) || json_object_object_get_ex(used, name, NULL))
+        if (!secret_is_name(name) || json_object_object_get_ex(used, name, NULL) ||
+            !strcmp(name, ARCHIVE_PASSPHRASE_SECRET) || !strcmp(name, ARCHIVE_KEYS_SECRET))
             continue;
         error_set(error, MEMORIES_INVALID, "the configuration does not refer to the secret %s", name);
         error_hint(error, "write secret:%s in its place, as in environment: {PASSWORD: \"secret:%s\"}", name, name);

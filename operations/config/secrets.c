@@ -36,17 +36,6 @@ static int check_text(const char *name, const char *text, size_t length, memorie
     return text[strspn(text, "\r\n")] ? 0 : error_set(error, MEMORIES_INVALID, "the secret %s is empty", name);
 }
 
-/* A single line loses all line ends behind it. Several lines lose only the last one, so that a value can still end with
- * one. */
-static void drop_line_end(char *text, size_t length)
-{
-    size_t first = strcspn(text, "\r\n");
-    if (first + strspn(text + first, "\r\n") == length)
-        text[first] = '\0';
-    else if (strchr("\r\n", text[length - 1]))
-        text[length - 1] = '\0';
-}
-
 /* Sets the value for variables and arguments, which serves for files too. NULL: a new random one is wanted. */
 static int set_text(memories_config *config, const char *name, const char *text)
 {
@@ -76,7 +65,7 @@ int memories_config_set_secret_bytes(memories_config *config, const char *name, 
     int failed = text ? check_text(name, text, length, error) : error_no_memory(error);
     if (failed)
         return failed;
-    drop_line_end(text, length);
+    encoding_drop_line_end(text, length);
     bool differs = strlen(text) != count || memcmp(text, bytes, count) != 0;
     failed = set_text(config, name, text) || (differs && set_content(config, name, bytes, count));
     return failed ? error_no_memory(error) : 0;

@@ -11,6 +11,7 @@ sanitized_tests += tests/cli/background.sh
 sanitized_tests += tests/cli/completion.sh
 sanitized_tests += tests/cli/dumps.sh
 sanitized_tests += tests/cli/manuals.sh
+sanitized_tests += tests/cli/moments.sh
 sanitized_tests += tests/cli/output.sh
 sanitized_tests += tests/cli/streams.sh
 sanitized_tests += tests/cli/terminal.sh

@@ -27,6 +27,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include <memories/backups.h>
 #include <memories/care.h>
 #include <memories/environments.h>
 #include <memories/state.h>
@@ -307,8 +308,49 @@ char *memories_config_json(const memories_config *config)
 /* A backup that is open is its path. */
 memories_backup_file *memories_backup_file_open(memories_context *context, const char *path, memories_error **error)
 {
-    (void)context, (void)error;
+    (void)context;
+    if (!strncmp(path, "s3://", 5) && error_set(error, MEMORIES_NOT_FOUND, "there is no backup %s", path))
+        return NULL;
     return (memories_backup_file *)strdup(path);
+}
+
+/* An address needs the passphrase "sesame", and one with "private" in it the keys "KEY=1". */
+static int unlock_archive(const char *source, const struct memories_archive_options *options, memories_error **error)
+{
+    if (strstr(source, "missing"))
+        return error_set(error, MEMORIES_NOT_FOUND, "there is no archive %s", source);
+    if (strstr(source, "private") && !text_equals(options->keys, "KEY=1"))
+        return error_set(error, MEMORIES_FAILED, "the bucket refuses");
+    if (strchr(source, '/') && !text_equals(options->passphrase, "sesame"))
+        return error_set(error, MEMORIES_DENIED, "the passphrase is wrong");
+    return 0;
+}
+
+/* A moment that is open is its description. */
+memories_backup_file *memories_backups_open(memories_context *context, const char *source, const char *at,
+                                            const struct memories_archive_options *options, memories_error **error)
+{
+    (void)context;
+    if (unlock_archive(source, options, error))
+        return NULL;
+    return (memories_backup_file *)text_format("{\"deployment_id\":\"saved\",\"archive\":\"%s\",\"created_at\":\"%s\"}",
+                                               source, at ? at : "2026-02-25T12:34:56Z");
+}
+
+char *memories_backups_describe(memories_context *context, const char *source,
+                                const struct memories_archive_options *options, memories_error **error)
+{
+    (void)context;
+    if (unlock_archive(source, options, error))
+        return NULL;
+    return text_format(
+        "{\"folder\":\"/vault\",\"warnings\":[\"half of it is away\"],"
+        "\"backups\":[{\"name\":\"a.backup\",\"bytes\":2048,\"at\":\"2026-02-25T10:00:00Z\",\"losses\":1}],"
+        "\"archive\":{\"address\":\"%s\",\"data_bytes\":3221225472,\"tested_at\":\"2026-02-25T03:00:00Z\","
+        "\"spans\":[{\"from\":\"2026-02-20T00:00:00.25Z\",\"until\":\"2026-02-25T12:34:56Z\"}],"
+        "\"base_backups\":[{\"at\":\"2026-02-20T00:00:00Z\",\"type\":\"full\",\"bytes\":1048576}],"
+        "\"releases\":[{\"at\":\"2026-02-19T00:00:00Z\",\"number\":4}]}}",
+        source);
 }
 
 int memories_backup_file_unseal(memories_context *context, memories_backup_file *file, const char *passphrase,
@@ -320,7 +362,8 @@ int memories_backup_file_unseal(memories_context *context, memories_backup_file 
 
 const char *memories_backup_file_json(const memories_backup_file *file)
 {
-    (void)file;
+    if (*(const char *)file == '{')
+        return (const char *)file;
     return "{\"deployment_id\":\"saved\",\"created_at\":\"2026-02-25T12:34:56Z\"}";
 }
 

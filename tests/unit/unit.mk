@@ -21,7 +21,8 @@ include %D%/sdk/sdk.mk
 include %D%/server/server.mk
 include %D%/server/worker/worker.mk
 
-check_PROGRAMS += %D%/cli/test_cli
+check_PROGRAMS += %D%/cli/test_cli %D%/cli/test_moment
+%C%_cli_test_moment_LDADD = cli/libcli.la $(CHECK_LIBS) -lm
 %C%_cli_test_cli_LDADD = cli/libcli.la $(CHECK_LIBS) -lm
 
 endif

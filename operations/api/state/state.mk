@@ -6,4 +6,5 @@ operations_sources += \
 	%D%/join.c \
 	%D%/move.c \
 	%D%/rekey.c \
+	%D%/restorable.c \
 	%D%/verb.c %D%/verb.h
