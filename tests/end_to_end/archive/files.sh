@@ -12,7 +12,7 @@ deploy() {
 }
 
 echo "{topology: consensus, config: {backup: {archive: {to: /srv/archive}}}}" >etcd.yaml
-expect 1 memories validate etcd.yaml
+expect 3 memories validate etcd.yaml
 contains "$err" 'topology consensus writes no archive'
 
 # Each transaction changes all pages, so a copy of the files would mix two.
@@ -33,7 +33,7 @@ before=$(among_data ledger "$listing")
 # Of the first snapshots only the release's stays.
 has_expired() { [ "$(find ledger/files/snapshots -type f | matching -cF "$first_snapshots")" = 1 ]; }
 wait_until 120 has_expired
-expect 1 memories restore ledger --at "$first" --yes
+expect 3 memories restore ledger --at "$first" --yes
 contains "$err" 'the archive does not have'
 expect 0 memories update ledger --set backup.archive.keep=1d
 expect 0 memories deploy --from "$test_dir/ledger" --name copy --set backup=null --set 'workload.command=[sleep, infinity]'

@@ -8,7 +8,7 @@ archive=$test_dir/archive
 write_shop 1 "to: $archive, every: 3s"
 
 # Nobody would know a random passphrase.
-expect 1 memories deploy shop.yaml
+expect 3 memories deploy shop.yaml
 contains "$err" '--secret archive-passphrase=FILE'
 expect 0 memories deploy shop.yaml $secrets
 equal "$(status_of shop '[.status, .archive.lags, .archive.problem] | @csv')" '"running",false,'
@@ -26,7 +26,7 @@ sql_of shop "INSERT INTO orders (article) VALUES ('coffee')"
 migrated=$(now)
 lacks -r -e plain-old-upload -e plain-tea -e schema.sql "$archive"
 
-expect 1 memories restore shop --at '2001-01-01 12:00 UTC' --yes
+expect 3 memories restore shop --at '2001-01-01 12:00 UTC' --yes
 contains "$err" 'it reaches from'
 expect 0 memories restore shop --at "$moment" --yes
 equal "$(sql_of shop 'SELECT count(item) FROM orders')" 1000

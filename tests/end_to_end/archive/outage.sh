@@ -20,7 +20,7 @@ beats() { matching -c 'GET /?ping' heartbeats; }
 has_beaten() { [ "$(beats)" -gt "$1" ]; }
 write_shop 1 'to: "s3://bucket/shop", every: 2s, heartbeat: "http://127.0.0.1:8000/?ping"'
 
-expect 1 env MEMORIES_STATE=s3://bucket/team memories validate shop.yaml $secrets
+expect 3 env MEMORIES_STATE=s3://bucket/team memories validate shop.yaml $secrets
 contains "$err" 'the keys of the shared state'
 expect 0 memories deploy shop.yaml $secrets
 sed 's/simulated secret/wrong secret/' keys >wrong
@@ -46,7 +46,7 @@ await_archive shop
 wait_until 30 has_beaten "$silent"
 wait_until 30 status_says shop running
 after=$(now)
-expect 1 memories restore shop --at "$in_gap" --yes
+expect 3 memories restore shop --at "$in_gap" --yes
 contains "$err" 'the archive does not have'
 expect 0 memories restore shop --at "$before" --yes
 equal "$(sql_of shop 'SELECT count(*) FROM orders')" 1
