@@ -54,7 +54,7 @@ static int explain(const struct archiver_step *step, struct child_result *result
                                     { EX_NOINPUT, MEMORIES_NOT_FOUND },
                                     { EX_UNAVAILABLE, MEMORIES_UNSUPPORTED },
                                     { EX_NOPERM, MEMORIES_DENIED } };
-    char *said = strstr(filter_text(step->session, result->words), SAID);
+    char *said = strstr(step->session ? filter_text(step->session, result->words) : result->words, SAID);
     if (said) {
         said += strlen(SAID);
         said[strcspn(said, "\n")] = '\0';

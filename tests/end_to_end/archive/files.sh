@@ -33,7 +33,7 @@ before=$(among_data ledger "$listing")
 # Of the first snapshots only the release's stays.
 has_expired() { [ "$(find ledger/files/snapshots -type f | matching -cF "$first_snapshots")" = 1 ]; }
 wait_until 120 has_expired
-expect 3 memories restore ledger --at "$first" --yes
+expect 2 memories restore ledger --at "$first" --yes
 contains "$err" 'the archive does not have'
 expect 0 memories update ledger --set backup.archive.keep=1d
 expect 0 memories deploy --from "$test_dir/ledger" --name copy --set backup=null --set 'workload.command=[sleep, infinity]'
@@ -57,13 +57,13 @@ equal "$(among_data copy 'cat dump')" whole
 expect 0 memories delete held copy --yes
 
 deploy notes '' ''
-ask() (eval "$(memories env notes)" && curl -sSf --noproxy '*' --cacert "$MEMORIES_CA_FILE" -H "Authorization: Bearer $MEMORIES_TOKEN" \
-    "$MEMORIES_URL/v1/spaces/default/notes" "$@")
+ask() (eval "$(memories env notes)" && curl -sSf --noproxy '*' --cacert "$MEMORIES_CA_CERTIFICATE" -H "Authorization: Bearer $MEMORIES_SERVER_TOKEN" \
+    "$MEMORIES_SERVER_URL/v1/memories" "$@")
 ask --json '{"text": "before"}'
 await_archive notes
 await_archive notes
 moment=$(now)
 ask --json '{"text": "after"}'
 expect 0 memories restore notes --at "$moment" --yes
-equal "$(ask | jq -c '[.notes[].text]')" '["before"]'
+equal "$(ask | jq -c '[.memories[].text]')" '["before"]'
 status_says notes running

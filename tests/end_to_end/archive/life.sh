@@ -26,7 +26,7 @@ sql_of shop "INSERT INTO orders (article) VALUES ('coffee')"
 migrated=$(now)
 lacks -r -e plain-old-upload -e plain-tea -e schema.sql "$archive"
 
-expect 3 memories restore shop --at '2001-01-01 12:00 UTC' --yes
+expect 2 memories restore shop --at '2001-01-01 12:00 UTC' --yes
 contains "$err" 'it reaches from'
 expect 0 memories restore shop --at "$moment" --yes
 equal "$(sql_of shop 'SELECT count(item) FROM orders')" 1000

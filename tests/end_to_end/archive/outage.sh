@@ -46,7 +46,7 @@ await_archive shop
 wait_until 30 has_beaten "$silent"
 wait_until 30 status_says shop running
 after=$(now)
-expect 3 memories restore shop --at "$in_gap" --yes
+expect 2 memories restore shop --at "$in_gap" --yes
 contains "$err" 'the archive does not have'
 expect 0 memories restore shop --at "$before" --yes
 equal "$(sql_of shop 'SELECT count(*) FROM orders')" 1
