@@ -77,7 +77,8 @@ def claim(catalog: Settings, settings: Settings, watched_s: float = 0) -> Settin
         if catalog["name"] != own["name"] or catalog["seen"] != origin["seen"]:
             raise Failure(f"this is a copy of {holder}, and writes nothing into its archive. Give it another "
                           "backup.archive.to, or set backup.archive to null")
-        if not catalog["is_stopped"] and max(watched_s, time.time() - origin["seen"]) < SILENT_ROUNDS * catalog["every_s"]:
+        silent_s = max(watched_s, time.time() - origin["seen"])
+        if not catalog["is_stopped"] and silent_s < SILENT_ROUNDS * catalog["every_s"]:
             raise Pending(f"waiting whether {holder} still writes")
     retired = [*catalog["retired"], catalog["writer"] if holder == own["deployment_id"] else holder]
     return catalog | own | {"generation": catalog["generation"] + 1, "retired": retired}
@@ -112,7 +113,7 @@ def safe_until(catalog: Settings) -> float:
     """Up to when the archive has all data; 0 if it has none."""
     if not (spans := spans_of(catalog)):
         return 0
-    return min([spans[-1][1], *(part["until"] for part in catalog["files"][-1:])])
+    return min([spans[-1][1], *(float(part["until"]) for part in catalog["files"][-1:])])
 
 
 def last_moment(catalog: Settings) -> float:

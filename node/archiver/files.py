@@ -11,6 +11,7 @@ import subprocess
 import sys
 import time
 from contextlib import contextmanager, suppress
+from operator import itemgetter
 from pathlib import Path
 from typing import Iterator
 
@@ -117,7 +118,7 @@ class Files:
             require_space(self.copies, sum(size for size, _ in version), f"a copy of {path}")
             child = subprocess.run([sys.executable, "-IS", sys.argv[0], "copy", path, copy], capture_output=True)
             if child.returncode:
-                raise Failure(f"SQLite can't copy {path}: {child.stderr.decode(errors='replace').split(': ')[-1].strip()}")
+                raise Failure(f"can't copy {path}: {child.stderr.decode(errors='replace').split(': ')[-1].strip()}")
             self.databases[path] = version
 
     def is_backup_at_work(self) -> bool:
@@ -151,7 +152,7 @@ class Files:
 
     def save(self, catalog: Settings) -> None:
         began, host, digest = time.time(), f"files-{catalog['generation']}", self.scan()
-        part = next((part for part in catalog["files"] if part["host"] == host), {"host": host, "from": began})
+        part: Settings = next((one for one in catalog["files"] if one["host"] == host), {"host": host, "from": began})
         if digest != self.digest or "snapshot" not in part or self.layout.get("before", ["true"]) != ["true"]:
             if self.is_backup_at_work():
                 return
@@ -176,7 +177,7 @@ def list_snapshots(repository: Repository) -> list[Settings]:
     found = json.loads(repository.restic("snapshots", "--no-lock")) or []
     ends = dict(tag.split("=") for one in found for tag in one.get("tags") or [] if tag.count("=") == 1)
     return sorted(({"id": one["id"], "host": one["hostname"], "at": (at := seconds_of(one["time"])),
-                    "ended": float(ends.get(one["id"][:8], at + 60))} for one in found), key=lambda one: one["at"])
+                    "ended": float(ends.get(one["id"][:8], at + 60))} for one in found), key=itemgetter("at"))
 
 
 def expire_snapshots(repository: Repository, catalog: Settings, horizon: float) -> None:

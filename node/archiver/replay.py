@@ -78,11 +78,12 @@ def as_replayer(data: Path) -> list[str]:
 
 def replay_options(server: Server, data: str, ticket: Settings) -> list[str]:
     moment, log = ticket["moment"], ticket["log"]
-    options = {"config_file": f"{data}/alone.conf", "hba_file": f"{data}/alone.hba", "listen_addresses": "", "hot_standby": "off",
-               "unix_socket_directories": WORKING_DIRECTORY, "fsync": "off", "autovacuum": "off", "max_wal_size": "256MB",
-               "max_logical_replication_workers": 0, "restore_command": ASK_FOR_FILE, "log_min_messages": "fatal",
-               "max_prepared_transactions": server.control("max_prepared_xacts setting"), "shared_buffers": "64MB",
-               "recovery_target_timeline": log["timeline"], "recovery_target_action": "promote"}
+    options = {"config_file": f"{data}/alone.conf", "hba_file": f"{data}/alone.hba", "listen_addresses": "",
+               "unix_socket_directories": WORKING_DIRECTORY, "log_min_messages": "fatal", "shared_buffers": "64MB",
+               "hot_standby": "off", "fsync": "off", "autovacuum": "off", "max_logical_replication_workers": 0,
+               "max_prepared_transactions": server.control("max_prepared_xacts setting"), "max_wal_size": "256MB",
+               "restore_command": ASK_FOR_FILE, "recovery_target_timeline": log["timeline"],
+               "recovery_target_action": "promote"}
     if moment < log["marked"]:
         options["recovery_target_time"] = f"{as_time(moment)[:-1]}.{min(round(moment % 1 * 1e6), 999999):06}+00"
     return ["-D", data, *(f"--{name}={value}" for name, value in options.items())]
@@ -106,7 +107,7 @@ def replay(repository: Repository, server: Server, ticket: Settings) -> None:
     data = os.open(server.data, os.O_RDONLY)
     command = [*as_replayer(server.data), "setpriv", "--pdeathsig=QUIT", "postgres",
                *replay_options(server, f"/proc/self/fd/{data}", ticket)]
-    with ThreadPoolExecutor(SEGMENTS_AHEAD + 1) as pool, open(os.memfd_create("messages"), errors="replace") as messages:
+    with ThreadPoolExecutor(SEGMENTS_AHEAD + 1) as pool, open(os.memfd_create("log"), errors="replace") as messages:
         reader = LogReader(repository, ticket["log"], server.data.absolute(), pool)
         process = subprocess.Popen(command, cwd="/", pass_fds=[data], env={"PATH": server.variables()["PATH"]},
                                    stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=messages)

@@ -8,12 +8,13 @@ import shutil
 import subprocess
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any, Iterator, Optional
+from typing import Any, Callable, Iterator, Optional
 from urllib.parse import parse_qsl, urlsplit
 
 from postgresql.server import Failure, Settings
 
 SMALL_REQUEST_S = 30
+TIMED_OUT = 124  # the exit code of timeout(1)
 CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
 ASSIGNMENT = re.compile(r"""(?m)^[ \t]*(?:export )?(\w+)[ \t]*=[ \t]*["']?(.*?)["']?\s*$""")
 
@@ -43,7 +44,7 @@ def keys_of_environment(address: str) -> str:
     """In the form of the secret. Of several assignments the last one counts."""
     lines = [f"{name}={value}" for name, value in os.environ.items() if name.startswith(("AWS_", "AZURE_")) and value]
     named, profiles = dict(parse_qsl(urlsplit(address).query)).get("profile"), configparser.RawConfigParser()
-    profile = named or os.getenv("AWS_PROFILE", "default")
+    profile = named or os.getenv("AWS_PROFILE") or "default"
     with suppress(configparser.Error):
         profiles.read([os.getenv(f"AWS_{kind}_FILE") or os.path.expanduser(f"~/.aws/{name}")
                        for kind, name in (("CONFIG", "config"), ("SHARED_CREDENTIALS", "credentials"))])
@@ -68,7 +69,7 @@ class Repository:
         """access: {"to", "passphrase", "keys"}. scratch: for locks, caches and temporary files."""
         self.address, self.url, text = access["to"], urlsplit(access["to"]), access.get("keys") or ""
         self.keys = {name.upper(): value for name, value in ASSIGNMENT.findall(text) + parse_qsl(self.url.query)}
-        self.path = os.path.normpath("/" + self.url.path.lstrip("/") if self.url.scheme else os.path.abspath(self.address))
+        self.path = os.path.normpath("/" + self.url.path.lstrip("/") if self.url.scheme else self.address)
         passphrase = access.get("passphrase") or ""
         # pgBackRest would make its key with a single hash.
         cipher = hashlib.scrypt(passphrase.encode(), salt=b"memories archive", n=1 << 16, r=8, p=1, maxmem=1 << 27,
@@ -82,8 +83,8 @@ class Repository:
         if authorities := CERTIFICATE.findall(text):
             self.restic_options = ["--cacert", in_memory("\n".join(authorities) + "\n")]
             self.configure(repo1_storage_ca_file=self.restic_options[1])
-        kinds = {"s3": self.use_s3, "gs": lambda: self.use_cloud_storage(text), "azblob": self.use_azure,
-                 "": str, "file": str}
+        kinds: dict[str, Callable[[], str]] = {"s3": self.use_s3, "gs": lambda: self.use_cloud_storage(text),
+                                               "azblob": self.use_azure, "": str, "file": str}
         if self.url.scheme not in kinds:
             raise Refusal(os.EX_NOINPUT, "an archive is at s3://, gs://, azblob:// or in a directory")
         self.variables["RESTIC_REPOSITORY"] = kinds[self.url.scheme]() + os.path.join(self.path, "files")
@@ -132,7 +133,7 @@ class Repository:
         self.refuse_endpoint()
         account, is_shared = self.key("STORAGE_ACCOUNT", "AZURE_STORAGE_ACCOUNT"), self.keys.get("AZURE_STORAGE_KEY")
         key = self.key("AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN").lstrip("?")
-        self.variables |= {"AZURE_ACCOUNT_NAME": account, "AZURE_ACCOUNT_KEY" if is_shared else "AZURE_ACCOUNT_SAS": key}
+        self.variables |= {"AZURE_ACCOUNT_NAME": account, f"AZURE_ACCOUNT_{'KEY' if is_shared else 'SAS'}": key}
         self.configure(repo1_type="azure", repo1_azure_container=self.url.netloc, repo1_azure_account=account,
                        repo1_azure_key=key, repo1_azure_key_type="shared" if is_shared else "sas")
         return f"azure:{self.url.netloc}:"
@@ -143,8 +144,8 @@ class Repository:
         """An answer's dump may have a signature."""
         said = messages[max(0, messages.find("ERROR: "), messages.rfind("Fatal: ")):].partition("***")[0]
         said += " ".join(re.findall(r"<(?:Code|Region)>([\w-]+)<", messages)[:2])
-        said = " ".join(re.sub(r"(?i)(sig\w*=)[^&\s]+", r"\1…", said).split())[:500]
-        return ProgramFailure(code, f"{program}: " + ("it gets no answer" if code == 124 else said or f"exit code {code}"))
+        said = " ".join(re.sub(r"(?i)(sig\w*=)[^&\s]+", r"\1…", said).split())[:500].rstrip(":") or f"exit code {code}"
+        return ProgramFailure(code, f"{program}: {'it gets no answer' if code == TIMED_OUT else said}")
 
     @contextmanager
     def started(self, program: str, *arguments: object, stdin: Any = subprocess.DEVNULL,

@@ -16,6 +16,7 @@ import threading
 import time
 import urllib.request
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import Callable, Optional
 
@@ -28,6 +29,7 @@ from .shipper import Shipper, Slot, expire_logs, find_primary
 
 LAG_ROUNDS, LAG_MIN_S, LAST_ROUND_S, EXPIRE_EVERY_S, TICK_S = 6, 30, 15, 6 * 3600, 0.2
 PROBLEMS = *FAILURES, ValueError, LookupError, http.client.HTTPException
+Work = Callable[[], object]
 
 
 def read_document(path: Path) -> Settings:
@@ -39,12 +41,12 @@ def read_document(path: Path) -> Settings:
 class Task:
     """Work in a thread of its own. It rests as long as it has worked; after a success, for at most a minute."""
 
-    def __init__(self) -> None:
-        self.thread, self.took_s, self.rests_until = threading.Thread(), 0.0, 0.0
+    def __init__(self, attempt: Callable[[Work], bool]) -> None:
+        self.attempt, self.thread, self.took_s, self.rests_until = attempt, threading.Thread(), 0.0, 0.0
 
-    def begin(self, work: Callable[[], bool], is_urgent: bool = False) -> None:
+    def begin(self, work: Work, is_urgent: bool = False) -> None:
         def run() -> None:
-            began, has_worked = time.monotonic(), work()
+            began, has_worked = time.monotonic(), self.attempt(work)
             self.took_s = time.monotonic() - began
             self.rests_until = time.monotonic() + min(self.took_s, 60 if has_worked else 300)
 
@@ -66,13 +68,14 @@ class Archiver:
         self.slot = Slot(self.database)
         self.shipper: Optional[Shipper] = None
         self.catalog: Settings = {}  # empty while another node may write it
-        self.snapshots, self.backups, self.heartbeats = Task(), Task(), Task()
+        self.snapshots, self.backups, self.heartbeats = (
+            Task(partial(self.attempt, what)) for what in ("files", "base backup", "heartbeat"))
         self.problems: dict[str, tuple[str, float]] = {}  # by what has failed: why, and since when
         self.expired = {"files": 0.0, "database": 0.0}  # up to which horizon
         self.status = read_document(home / "status.json")
         self.is_unlocked = self.is_stopping = False
 
-    def attempt(self, what: str, work: Callable[[], object]) -> bool:
+    def attempt(self, what: str, work: Work) -> bool:
         try:
             work()
         except PROBLEMS as error:
@@ -90,7 +93,7 @@ class Archiver:
 
     # ---- What takes long ----
 
-    def expire(self, what: str, horizon: float, work: Callable[[], object]) -> None:
+    def expire(self, what: str, horizon: float, work: Work) -> None:
         """Only behind a horizon that readers know already. A bucket that forbids it loses nothing by that."""
         if horizon > self.expired[what] and not self.is_stopping:
             self.expired[what] = horizon
@@ -171,11 +174,11 @@ class Archiver:
         catalog, horizon, is_last = self.catalog, self.status.get("horizon", 0), self.is_stopping
         shipper = self.shipper if self.database and self.attempt("database", self.mark_log) else None
         self.snapshots.wait(self.every_s / 2 * is_urgent)
-        self.snapshots.begin(lambda: self.attempt("files", lambda: self.take_snapshots(catalog, horizon)), is_urgent)
-        self.backups.begin(lambda: self.attempt("base backup", lambda: self.take_base_backup(shipper, catalog, horizon)))
+        self.snapshots.begin(partial(self.take_snapshots, catalog, horizon), is_urgent)
+        self.backups.begin(partial(self.take_base_backup, shipper, catalog, horizon))
         began = time.monotonic()
         if shipper:
-            self.attempt("log", lambda: shipper.send(began + self.every_s))
+            self.attempt("log", partial(shipper.send, began + self.every_s))
             self.slot.needed = shipper.sent
         self.snapshots.wait(began + (10 if is_urgent else self.every_s / 2) - time.monotonic())
         written = write_catalog(self.repository, catalog | {"is_stopped": is_last})
@@ -190,19 +193,20 @@ class Archiver:
         if self.status.get("until", 0) > before and self.good_until() > time.time():
             self.advance_horizon()
             if self.settings.get("heartbeat"):
-                self.heartbeats.begin(lambda: self.attempt("heartbeat", self.call_heartbeat))
+                self.heartbeats.begin(self.call_heartbeat)
 
     def good_until(self) -> float:
         """Large files take their time."""
-        times = [self.status.get("until") or self.status.get("standby_at", 0),
+        times = [self.status.get("until", 0) or self.status.get("standby_at", 0),
                  *(since for what, (_, since) in list(self.problems.items()) if what in ("files", "base backup"))]
         return float(min(times) + max(LAG_MIN_S, LAG_ROUNDS * self.every_s) + min(3 * self.snapshots.took_s, 900))
 
     def report(self) -> None:
-        problems = [text for what, (text, _) in list(self.problems.items()) if what == "round" or "round" not in self.problems]
+        problems = [self.problems["round"]] if "round" in self.problems else list(self.problems.values())
         with suppress(OSError):
             put_file(self.home / "status.json", json.dumps(self.status | {
-                "problem": "; ".join(problems) or None, "good_until": self.good_until(), "at": time.time()}))
+                "problem": "; ".join(text for text, _ in problems) or None, "good_until": self.good_until(),
+                "at": time.time()}))
 
     def run(self) -> None:
         if self.database:

@@ -187,7 +187,7 @@ class Shipper:
         if time.time() - full["at"] > min(FULL_EVERY_S, keep_s) and self.sent > full["end"] // SEGMENT_BYTES + 2:
             return "full"
         segments = self.sent - last["end"] // SEGMENT_BYTES
-        return "incr" * (segments > max(SEGMENTS_BETWEEN_BACKUPS, 4 * last["data_bytes"] // SEGMENT_BYTES))
+        return "incr" if segments > max(SEGMENTS_BETWEEN_BACKUPS, 4 * last["data_bytes"] // SEGMENT_BYTES) else ""
 
     def list_backups(self) -> Any:
         stanza = json.loads(self.repository.stanza(self.log, "info", "--output=json"))[0]

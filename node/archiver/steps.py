@@ -106,9 +106,9 @@ def await_moment(repository: Repository, moment: float) -> Settings:
 
 def read_release(repository: Repository, release: Settings, path: Path) -> Settings:
     """Returns its header, and leaves the rest at the path."""
-    with open(path, "wb") as file, repository.restic_output("dump", "--no-lock", release["snapshot"], "release") as dump:
-        line = dump.readline()
-        shutil.copyfileobj(dump, file)
+    with open(path, "wb") as file, repository.restic_output("dump", "--no-lock", release["snapshot"], "release") as out:
+        line = out.readline()
+        shutil.copyfileobj(out, file)
     return dict(json.loads(line))
 
 

@@ -81,7 +81,8 @@ int archiver_step_run(struct archiver_step *step, memories_error **error)
     command.service = ARCHIVE_SERVICE;
     AUTO_LOGIN struct login login = { 0 };
     int failed = step->session ? login_open(&login, step->session, &command, error) : 0;
-    char *request = failed ? NULL : json_text(step->request);
+    char *request =
+        failed || json_set_string(step->request, "program", script_archiver_steps) ? NULL : json_text(step->request);
     if (!request)
         return failed ? failed : error_no_memory(error);
     struct reading reading = { .step = step };

@@ -42,7 +42,7 @@ equal "$(memories exec copy -- python3 -c 'import sqlite3
 print(*sqlite3.connect("ledger.db").execute("SELECT count(*), count(DISTINCT round), min(round) > 1 FROM rows"))')" '(2000, 1, 1)'
 
 # Settings that can't work are refused, and an archive that is gone is not begun again in silence.
-echo another >another
+echo forgotten >another
 expect 1 memories update ledger --secret archive-passphrase=another
 contains "$err" 'encrypted with another passphrase'
 status_says ledger running
@@ -58,12 +58,12 @@ expect 0 memories delete held copy --yes
 
 deploy notes '' ''
 ask() (eval "$(memories env notes)" && curl -sSf --noproxy '*' --cacert "$MEMORIES_CA_CERTIFICATE" -H "Authorization: Bearer $MEMORIES_SERVER_TOKEN" \
-    "$MEMORIES_SERVER_URL/v1/memories" "$@")
-ask --json '{"text": "before"}'
+    "$MEMORIES_SERVER_URL/v1/memories$1" ${2:+-X PUT --json "$2"})
+ask /1 '{"text": "before"}'
 await_archive notes
 await_archive notes
 moment=$(now)
-ask --json '{"text": "after"}'
+ask /1 '{"text": "after"}'
 expect 0 memories restore notes --at "$moment" --yes
-equal "$(ask | jq -c '[.memories[].text]')" '["before"]'
+equal "$(ask /1 | jq -r .text)" before
 status_says notes running

@@ -4,20 +4,27 @@
 # With MEMORIES_TEST_PACKAGES=DIRECTORY, memories is that of the Debian packages there.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/django_site.sh"
-. "$srcdir/tests/end_to_end/lib/agent.sh"
+. "$srcdir/tests/end_to_end/lib/archive.sh"
 . "$srcdir/tests/end_to_end/lib/bucket.sh"
 . "$srcdir/tests/end_to_end/lib/seaweedfs.sh"
 . "$srcdir/tests/end_to_end/lib/guide.sh"
 . "$srcdir/tests/end_to_end/examples/production_setup.sh"
 
 prepare_world
+start_archive_bucket 10.0.0.1
+unset MEMORIES_PASSPHRASE
 open_guide docs/production.md
 passphrase="what only Ann and Bob know"
 
-has_backed_up() { grep -q "made the backup s3://bucket/backups/shop.*\.00000$1\." "$agent_log"; }
+# The servers' keys are not those of the state.
+copy_secrets() {
+    sed 's/AKIASIMULATOR/AKIANODES/; s/simulated secret/secret of nodes/' "$test_dir/keys" >~/archive-keys
+    cp "$test_dir/passphrase" ~/archive-passphrase
+}
 
 echo "Ann deploys"
 become ann 2
+copy_secrets
 start_project
 export MEMORIES_STATE_PASSPHRASE="$passphrase" # in place of a terminal
 follow_to 'state init'
@@ -31,11 +38,10 @@ visit /static/admin/css/base.css | finds body
 token=$(visit /admin/login/ -c ~/cookies | sed -n 's/.*"csrfmiddlewaretoken" value="\([^"]*\)".*/\1/p')
 visit /admin/login/ -b ~/cookies -e https://shop.example.org/ -d "csrfmiddlewaretoken=$token&username=a&password=b" |
     finds 'Please enter the correct username'
-agent_start
-wait_until 30 has_backed_up 1
 
 echo "Bob ships a migration, under load"
 become bob 3
+copy_secrets
 cp -R "$test_dir/ann/shop/." .
 add_column
 begin_orders tea
@@ -45,17 +51,9 @@ has_orders tea
 equal "$(memories run shop -- psql -Atc 'SELECT count(note) FROM shop_order')" 0
 secret=$(memories show shop --reveal SECRET_KEY)
 
-echo "an hour later Ann's agent makes a backup; then her machine and the server are lost"
+echo "Ann's machine and the server are lost"
 saved=$(orders)
-agent_stop
-agent_clock_ahead 3600
-# shellcheck disable=SC2034 # for agent_start
-agent_env=HOME=$test_dir/ann
-agent_start
-wait_until 30 has_backed_up 2
-agent_kill
-visit /orders -o /dev/null -d 'too late'
-expect 0 memories backup shop "$test_dir/ann/lost.backup" # does not hide the last one in the bucket
+await_archive shop
 rm -r "$test_dir/ann"
 host_cut_power 1
 follow_to --forget

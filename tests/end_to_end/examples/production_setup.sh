@@ -44,7 +44,7 @@ is_as_before() {
     lacks 'memories[_.]' "$test_dir/after"
     equal "$(sort "$test_dir/before$1" | comm -3 - "$test_dir/after" |
         awk 'NR == FNR { packaged[$0]; next } !($1 in packaged || $3 in packaged)' "$test_dir/packaged" - |
-        matching -vE -e '/(etc|var/lib|var/log)/(apt|dpkg|ucf|alternatives|postgresql|etcd)' -e '/etc/(ssl/|rc.\.d/K)' \
+        matching -vE -e '/(etc|var/lib|var/log)/(apt|dpkg|ucf|alternatives|postgresql|pgbackrest|etcd)' -e '/etc/(ssl/|rc.\.d/K)' \
             -e '/etc/(passwd|group|g?shadow)$' -e '^.(postgres|ssl-cert|haproxy|etcd):')" ""
 }
 

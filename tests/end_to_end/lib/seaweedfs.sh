@@ -12,7 +12,8 @@ start_seaweedfs() {
     use_s3 http://127.0.0.1:8333
     weed=$test_dir/weed
     mkdir "$weed"
-    printf '{"identities": [{"name": "tests", "actions": ["Admin"], "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}' \
+    printf '{"identities": [{"name": "tests", "actions": ["Admin"], "credentials": [{"accessKey": "%s", "secretKey": "%s"},
+        {"accessKey": "AKIANODES", "secretKey": "secret of nodes"}]}]}' \
         "$AWS_ACCESS_KEY_ID" "$AWS_SECRET_ACCESS_KEY" >"$weed/s3.json"
     # It ends with this shell, when all that was deployed has been deleted. Its sockets have fixed names in /tmp, so it gets a /tmp
     # of its own, which may hide the program.
