@@ -23,11 +23,16 @@ LEFT_OUT = ".memories-restore", AWAITS_RELEASE, "lost+found"
 SQLITE_LOGS = "-wal", "-journal"
 # Each snapshot is kept for a day, and then one in ten minutes: restic reads them all to find one.
 DENSE_S, SPARSE_S = 86400, 600
-ARGUMENTS_MAX = 500
+ARGUMENTS_MAX, GAPS_MAX = 500, 100
 
 
 def as_pattern(path: object) -> str:
     return re.sub(r"[\\*?\[]", r"\\\g<0>", str(path))
+
+
+def is_held(layout: Settings) -> bool:
+    """Whether a command of the user's holds the files still, or writes some."""
+    return layout.get("before") not in (None, ["true"])
 
 
 def seconds_of(text: str) -> float:
@@ -70,7 +75,7 @@ def copy_sqlite(source: str, target: str) -> None:
             if sqlite_version(source) == before:
                 return
             file.truncate(0)
-        database = sqlite3.connect(Path(source).absolute().as_uri() + "?mode=ro", uri=True, timeout=20)
+        database = sqlite3.connect(Path(source).absolute().as_uri() + "?mode=ro", uri=True, timeout=5)
         database.execute("BEGIN").execute("SELECT count(*) FROM sqlite_master").fetchall()
         database.backup(copy)
 
@@ -83,7 +88,7 @@ class Files:
         self.copies, self.held = home / "copies", home / "held"
         self.left_out = {*LEFT_OUT, *self.layout.get("left_out", [])}
         self.databases: dict[str, object] = {}  # those of SQLite, each with the version of its copy
-        self.digest, self.scanned = "", 0.0
+        self.scanned, self.doubt = 0.0, ""
 
     def scan(self) -> str:
         """A digest that changes with any file. That is cheaper than a run of restic, and asks the bucket nothing."""
@@ -108,18 +113,31 @@ class Files:
         self.databases, self.scanned = databases, began
         return digest.hexdigest()
 
-    def copy_databases(self) -> None:
-        for path, copied in self.databases.items():
-            version, copy = sqlite_version(path), self.copies / self.layout.get("moved", {}).get(path, path)
-            if version == copied:
-                continue
+    def copy_database(self, path: str, copy: Path) -> None:
+        if (version := sqlite_version(path)) == self.databases[path]:
+            return
+        self.databases[path] = None
+        copy.unlink(missing_ok=True)
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        require_space(self.copies, sum(size for size, _ in version), "a copy")
+        child = subprocess.run([sys.executable, "-IS", sys.argv[0], "copy", path, copy], capture_output=True)
+        if child.returncode:
             copy.unlink(missing_ok=True)
-            copy.parent.mkdir(parents=True, exist_ok=True)
-            require_space(self.copies, sum(size for size, _ in version), f"a copy of {path}")
-            child = subprocess.run([sys.executable, "-IS", sys.argv[0], "copy", path, copy], capture_output=True)
-            if child.returncode:
-                raise Failure(f"can't copy {path}: {child.stderr.decode(errors='replace').split(': ')[-1].strip()}")
-            self.databases[path] = version
+            raise Failure(child.stderr.decode(errors="replace").strip().rpartition("\n")[2])
+        self.databases[path] = version
+
+    def copy_databases(self) -> list[str]:
+        """Returns the files that the copies replace. One that can't be copied does not hold up all other files."""
+        moved, self.doubt = self.layout.get("moved", {}), ""
+        for path in self.databases:
+            try:
+                self.copy_database(path, self.copies / moved.get(path, path))
+            except Failure as failure:
+                self.doubt = f"SQLite's {path} can't be copied, and so may not be whole in the archive: {failure}"
+                if path in moved:
+                    raise Failure(f"{path}: {failure}")
+        return [path + suffix for path, copied in self.databases.items() if copied
+                for suffix in ("", "-shm", *SQLITE_LOGS)]
 
     def is_backup_at_work(self) -> bool:
         """`memories backup` runs the same commands, and its `after` waits in a shell: operations/backup/hooks.c."""
@@ -153,21 +171,25 @@ class Files:
     def save(self, catalog: Settings) -> None:
         began, host, digest = time.time(), f"files-{catalog['generation']}", self.scan()
         part: Settings = next((one for one in catalog["files"] if one["host"] == host), {"host": host, "from": began})
-        if digest != self.digest or "snapshot" not in part or self.layout.get("before", ["true"]) != ["true"]:
+        if digest != part.get("digest") or is_held(self.layout):
             if self.is_backup_at_work():
                 return
-            skipped = [*self.left_out, *self.layout.get("replaced", []),
-                       *(path + suffix for path in self.databases for suffix in ("", "-shm", *SQLITE_LOGS))]
             parent = [f"--parent={part['snapshot']}", f"--tag={part['snapshot'][:8]}={part['ended']}"] \
                 if "snapshot" in part else []
             with self.held_still():
-                self.copy_databases()
+                skipped = [*self.left_out, *self.layout.get("replaced", []), *self.copy_databases()]
                 summary = self.repository.snapshot(f"--host={host}", *parent, Path.cwd(), self.copies,
                                                    *(f"--exclude={as_pattern(Path.cwd() / path)}" for path in skipped))
+            if summary["unread"]:
+                self.doubt = f"restic can't read {summary['unread'][0]}"
+            if began - part.get("until", began) > max(60, 3 * self.settings["every_s"]):
+                part["gaps"] = [*part.get("gaps", []), [int(part["until"]), int(time.time())]][-GAPS_MAX:]
             part |= {"snapshot": summary["snapshot_id"], "ended": time.time(), "root": os.getcwd(),
                      "copies": str(self.copies), "data_bytes": summary["total_bytes_processed"]}
-        self.digest, part["until"] = digest, began
+        part |= {"digest": "" if self.doubt else digest, "until": began}
         catalog["files"] += [part] * (part not in catalog["files"])
+        if self.doubt:
+            raise Failure(self.doubt)
 
 
 # ---- Using them ----
@@ -224,7 +246,7 @@ def restore_files(repository: Repository, ticket: Settings) -> None:
         del snapshots[0]
     repository.restic("restore", "--no-lock", snapshots[0]["id"], f"--target={side}/base")
     for before, later in zip(snapshots, snapshots[1:]):
-        if before["at"] <= moment and ticket["layout"]["files"].get("before", ["true"]) == ["true"]:
+        if before["at"] <= moment and not is_held(ticket["layout"]["files"]):
             add_changes(repository, part, later["id"], (before["at"] - 1, moment), side)
     root, copies = (Path(f"{side}/base{part[name]}") for name in ("root", "copies"))
     for copy in [path for path in copies.rglob("*") if path.is_file()]:

@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import subprocess
+import tempfile
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any, Callable, Iterator, Optional
@@ -14,23 +15,28 @@ from urllib.parse import parse_qsl, urlsplit
 from postgresql.server import Failure, Settings
 
 SMALL_REQUEST_S = 30
-TIMED_OUT = 124  # the exit code of timeout(1)
+INCOMPLETE, TIMED_OUT = 3, 124  # exit codes of restic, and of timeout(1)
 CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----", re.DOTALL)
 ASSIGNMENT = re.compile(r"""(?m)^[ \t]*(?:export )?(\w+)[ \t]*=[ \t]*["']?(.*?)["']?\s*$""")
 
 
-class Exit(Failure):
+class Refusal(Failure):
+    """A step exits with its code."""
+
     def __init__(self, code: int, message: str) -> None:
         super().__init__(message)
         self.code = code
 
 
-class Refusal(Exit):
-    """The step exits with its code."""
+class ProgramFailure(Failure):
+    """Of pgBackRest or restic. Their messages may have a request with its signature."""
 
-
-class ProgramFailure(Exit):
-    """pgBackRest or restic has exited with its code."""
+    def __init__(self, program: str, code: int, messages: str) -> None:
+        said = messages[max(0, messages.find("ERROR: "), messages.rfind("Fatal: ")):].partition("***")[0]
+        said += " ".join(re.findall(r"<(?:Code|Region)>([\w-]+)<", messages)[:2])
+        said = " ".join(re.sub(r"(?i)(sig\w*=)[^&\s]+", r"\1…", said).split())[:500].rstrip(":") or f"exit code {code}"
+        super().__init__(f"{program}: {'it gets no answer' if code == TIMED_OUT else said}")
+        self.code, self.messages = code, messages
 
 
 def in_memory(text: str) -> str:
@@ -67,7 +73,8 @@ def require_space(directory: Path, needed: int, what: str) -> None:
 class Repository:
     def __init__(self, access: Settings, scratch: Path) -> None:
         """access: {"to", "passphrase", "keys"}. scratch: for locks, caches and temporary files."""
-        self.address, self.url, text = access["to"], urlsplit(access["to"]), access.get("keys") or ""
+        self.address, self.url = access["to"], urlsplit(access["to"])
+        text = access.get("keys", "").lstrip("\ufeff")
         self.keys = {name.upper(): value for name, value in ASSIGNMENT.findall(text) + parse_qsl(self.url.query)}
         self.path = os.path.normpath("/" + self.url.path.lstrip("/") if self.url.scheme else self.address)
         passphrase = access.get("passphrase") or ""
@@ -78,7 +85,8 @@ class Repository:
                           "GOMAXPROCS": "1", "RESTIC_CACHE_DIR": f"{scratch}/cache", "RESTIC_PASSWORD": passphrase}
         self.configure(repo1_cipher_type="aes-256-cbc", repo1_cipher_pass=cipher, cipher_pass=cipher, io_timeout=20,
                        lock_path=scratch, spool_path=scratch, log_level_file="off", log_level_console="off",
-                       log_level_stderr="warn", compress_type="zst", neutral_umask="n")
+                       log_level_stderr="warn", compress_type="zst", neutral_umask="n", repo1_bundle="y",
+                       allow_root="y")
         self.restic_options = []
         if authorities := CERTIFICATE.findall(text):
             self.restic_options = ["--cacert", in_memory("\n".join(authorities) + "\n")]
@@ -92,6 +100,7 @@ class Repository:
     # ---- The kinds of places; each returns how restic's address begins ----
 
     def configure(self, **options: object) -> None:
+        """A version that does not know a variable only warns of it."""
         self.variables |= {f"PGBACKREST_{name.upper()}": str(value) for name, value in options.items() if value}
 
     def key(self, *names: str, default: Optional[str] = None) -> str:
@@ -140,13 +149,6 @@ class Repository:
 
     # ---- The programs ----
 
-    def explain(self, program: str, code: int, messages: str) -> ProgramFailure:
-        """An answer's dump may have a signature."""
-        said = messages[max(0, messages.find("ERROR: "), messages.rfind("Fatal: ")):].partition("***")[0]
-        said += " ".join(re.findall(r"<(?:Code|Region)>([\w-]+)<", messages)[:2])
-        said = " ".join(re.sub(r"(?i)(sig\w*=)[^&\s]+", r"\1…", said).split())[:500].rstrip(":") or f"exit code {code}"
-        return ProgramFailure(code, f"{program}: {'it gets no answer' if code == TIMED_OUT else said}")
-
     @contextmanager
     def started(self, program: str, *arguments: object, stdin: Any = subprocess.DEVNULL,
                 timeout_s: int = 0) -> Iterator[Any]:
@@ -158,7 +160,7 @@ class Repository:
                 yield process.stdout
             if process.returncode:
                 messages.seek(max(0, messages.seek(0, os.SEEK_END) - 8192))
-                raise self.explain(program, process.returncode, messages.read())
+                raise ProgramFailure(program, process.returncode, messages.read())
 
     def pgbackrest(self, folder: str, *arguments: object, **options: Any) -> bytes:
         with self.started("pgbackrest", "--no-config", f"--repo1-path={os.path.join(self.path, folder)}", *arguments,
@@ -175,12 +177,24 @@ class Repository:
         with self.restic_output(*arguments, **options) as output:
             return bytes(output.read())
 
+    def create_files(self) -> None:
+        """In a bucket, `restic init` needs rights to the bucket itself. So its two objects are made here."""
+        if b"config" in self.pgbackrest("files", "repo-ls", timeout_s=SMALL_REQUEST_S).split():
+            return
+        with tempfile.TemporaryDirectory(dir=self.variables["TMPDIR"]) as made:
+            self.restic("init", *[f"--repo={made}"] * bool(self.url.netloc))
+            for path in *Path(made).glob("keys/*"), *Path(made).glob("config"):
+                with open(path, "rb") as file:
+                    self.pgbackrest("files", "repo-put", "--raw", path.relative_to(made), stdin=file)
+
     def snapshot(self, *arguments: object, **options: Any) -> Settings:
-        """Returns restic's summary. It exits with 3 also for files that have vanished meanwhile."""
+        """Returns restic's summary; with "unread", if files are missing that have not just vanished."""
+        unread = []
         try:
             with self.restic_output("backup", *arguments, **options) as output:
                 summaries = [line for line in output if b'"snapshot_id"' in line]
         except ProgramFailure as failure:
-            if failure.code != 3 or not summaries:
+            if failure.code != INCOMPLETE or not summaries:
                 raise
-        return dict(json.loads(summaries[-1]))
+            unread = re.findall(r'(?m)^{(?!.*(?:"Err":2\b|no such file)).*"item":"(.*)"}', failure.messages)
+        return dict(json.loads(summaries[-1]), unread=unread)

@@ -3,7 +3,7 @@ on in a thread, over several rounds. It runs in the node's data directory; its o
 
     archiver.py, settings.json   from the last command; the service starts again when they change
     releases/, copies/, held     see releases.py and files.py
-    claimed                      the address whose catalog it has written
+    claimed                      {"to", "at"}: the address whose catalog it has written, and when
     wake                         begins a round at once
     status.json                  {"until", "problem", "good_until"}; after that last time the archive lags
 """
@@ -21,13 +21,14 @@ from pathlib import Path
 from typing import Callable, Optional
 
 from postgresql.server import FAILURES, Failure, Settings, put_file, say
-from .catalog import Pending, claim, last_generation, read_catalog, safe_until, write_catalog
+from .catalog import SILENT_ROUNDS, Pending, claim, read_catalog, safe_until, write_catalog
 from .files import Files, expire_snapshots
 from .releases import send_releases
-from .repository import ProgramFailure, Repository
-from .shipper import Shipper, Slot, expire_logs, find_primary
+from .repository import Repository
+from .shipper import TABLESPACES, Shipper, Slot, expire_logs, find_primary
 
-LAG_ROUNDS, LAG_MIN_S, LAST_ROUND_S, EXPIRE_EVERY_S, TICK_S = 6, 30, 15, 6 * 3600, 0.2
+LAG_ROUNDS, LAG_MIN_S, LAG_MORE_S = 6, 30, 900
+LAST_ROUND_S, EXPIRE_EVERY_S, TICK_S = 15, 6 * 3600, 0.2
 PROBLEMS = *FAILURES, ValueError, LookupError, http.client.HTTPException
 Work = Callable[[], object]
 
@@ -71,9 +72,9 @@ class Archiver:
         self.snapshots, self.backups, self.heartbeats = (
             Task(partial(self.attempt, what)) for what in ("files", "base backup", "heartbeat"))
         self.problems: dict[str, tuple[str, float]] = {}  # by what has failed: why, and since when
-        self.expired = {"files": 0.0, "database": 0.0}  # up to which horizon
+        self.expiring = {"files": False, "database": False}
         self.status = read_document(home / "status.json")
-        self.is_unlocked = self.is_stopping = False
+        self.is_unlocked, self.stops_since = False, 0.0
 
     def attempt(self, what: str, work: Work) -> bool:
         try:
@@ -93,38 +94,36 @@ class Archiver:
 
     # ---- What takes long ----
 
-    def expire(self, what: str, horizon: float, work: Work) -> None:
+    def expire(self, what: str, catalog: Settings, horizon: float, work: Work) -> None:
         """Only behind a horizon that readers know already. A bucket that forbids it loses nothing by that."""
-        if horizon > self.expired[what] and not self.is_stopping:
-            self.expired[what] = horizon
+        if horizon > catalog.get(f"expired_{what}", 0) and not self.stops_since:
+            catalog[f"expired_{what}"], self.expiring[what] = horizon, True
             self.attempt(f"expiry of the {what}", work)
+            self.expiring[what] = False
 
     def take_snapshots(self, catalog: Settings, horizon: float) -> None:
         """There is one writer, so any lock is left from a failure."""
         was_unlocked, self.is_unlocked = self.is_unlocked, False
-        try:
-            if not was_unlocked:
-                self.repository.restic("unlock", "--remove-all")
-        except ProgramFailure:
-            if catalog["releases"]:
-                raise
-            self.repository.restic("init")
+        if not catalog["releases"]:
+            self.repository.create_files()
+        if not was_unlocked:
+            self.repository.restic("unlock", "--remove-all")
         send_releases(self.repository, self.home / "releases", catalog)
         if self.files:
             self.files.save(catalog)
-        self.expire("files", horizon, lambda: expire_snapshots(self.repository, catalog, horizon))
+        self.expire("files", catalog, horizon, lambda: expire_snapshots(self.repository, catalog, horizon))
         self.is_unlocked = "expiry of the files" not in self.problems
 
     def take_base_backup(self, shipper: Optional[Shipper], catalog: Settings, horizon: float) -> None:
         def expire_database() -> None:
-            expire_logs(self.repository, catalog, horizon)
+            expire_logs(self.repository, catalog, horizon, bool(self.database))
             if shipper:
                 shipper.expire(horizon)
 
         if shipper and (kind := shipper.due_backup(self.settings["keep_s"])):
             shipper.back_up(kind)
             (self.home / "wake").touch()
-        self.expire("database", horizon, expire_database)
+        self.expire("database", catalog, horizon, expire_database)
 
     def call_heartbeat(self) -> None:
         """Some errors would repeat the URL."""
@@ -136,21 +135,35 @@ class Archiver:
 
     # ---- A round ----
 
-    def hold_catalog(self) -> None:
-        if self.catalog and last_generation(self.repository) == self.catalog["generation"]:
+    def publish(self, catalog: Settings, is_stopped: bool = False) -> Settings:
+        written = write_catalog(self.repository, catalog | {"is_stopped": is_stopped})
+        with suppress(OSError):
+            put_file(self.home / "claimed", json.dumps({"to": self.repository.address, "at": written["seen"]}))
+        return written
+
+    def check_found(self, found: Settings) -> None:
+        """A machine that was made from a snapshot of this one's disk would pass for the same writer."""
+        claimed = read_document(self.home / "claimed")
+        if claimed.get("to") != self.repository.address:
             return
-        self.catalog, self.shipper = {}, None
+        if not found:
+            raise Failure("the archive is gone. Bring it back, or give backup.archive.to another address")
+        if self.files and found["writer"] == self.settings["writer"] and found["seen"] > max(
+                claimed["at"] + 2 * self.every_s * (not self.catalog), time.time() - SILENT_ROUNDS * self.every_s):
+            raise Failure("another machine with a copy of this node's disk writes the archive")
+
+    def hold_catalog(self) -> None:
         found = read_catalog(self.repository)
-        if not found and read_document(self.home / "claimed").get("to") == self.repository.address:
-            self.status = {}
-            raise Failure("the archive is gone. Bring it back, or begin a new one with `memories update`")
+        if self.catalog and found.get("claim") == self.catalog["claim"]:
+            return
         try:
+            self.check_found(found)
             claimed = claim(found, self.settings, time.monotonic() - self.began)
         except Failure:
             self.status, self.slot.needed = {}, -1
             raise
-        self.catalog, self.slot.needed = write_catalog(self.repository, claimed | {"is_stopped": False}), 0
-        put_file(self.home / "claimed", json.dumps({"to": self.repository.address}))
+        self.catalog, self.shipper, self.slot.needed = claimed | {"claim": os.urandom(8).hex()}, None, 0
+        self.publish(self.catalog)
 
     def mark_log(self) -> None:
         if not (server := find_primary(self.database)):
@@ -171,17 +184,16 @@ class Archiver:
     def send_changes(self, is_urgent: bool) -> None:
         """The files are read behind the log's mark, so that rows find theirs."""
         self.hold_catalog()
-        catalog, horizon, is_last = self.catalog, self.status.get("horizon", 0), self.is_stopping
+        catalog, horizon = self.catalog, self.status.get("horizon", 0)
         shipper = self.shipper if self.database and self.attempt("database", self.mark_log) else None
-        self.snapshots.wait(self.every_s / 2 * is_urgent)
         self.snapshots.begin(partial(self.take_snapshots, catalog, horizon), is_urgent)
         self.backups.begin(partial(self.take_base_backup, shipper, catalog, horizon))
         began = time.monotonic()
         if shipper:
             self.attempt("log", partial(shipper.send, began + self.every_s))
             self.slot.needed = shipper.sent
-        self.snapshots.wait(began + (10 if is_urgent else self.every_s / 2) - time.monotonic())
-        written = write_catalog(self.repository, catalog | {"is_stopped": is_last})
+        self.snapshots.wait(began + (3 if is_urgent else self.every_s / 2) - time.monotonic())
+        written = self.publish(catalog, is_stopped=0 < self.stops_since <= safe_until(catalog))
         self.status = {"until": safe_until(written), "horizon": written["horizon"]}
 
     def take_round(self, is_urgent: bool) -> None:
@@ -196,37 +208,43 @@ class Archiver:
                 self.heartbeats.begin(self.call_heartbeat)
 
     def good_until(self) -> float:
-        """Large files take their time."""
+        """Large files take their time, and none are sent during their expiry."""
         times = [self.status.get("until", 0) or self.status.get("standby_at", 0),
                  *(since for what, (_, since) in list(self.problems.items()) if what in ("files", "base backup"))]
-        return float(min(times) + max(LAG_MIN_S, LAG_ROUNDS * self.every_s) + min(3 * self.snapshots.took_s, 900))
+        more_s = LAG_MORE_S if self.expiring["files"] else min(3 * self.snapshots.took_s, LAG_MORE_S)
+        return float(min(times) + max(LAG_MIN_S, LAG_ROUNDS * self.every_s) + more_s)
 
     def report(self) -> None:
         problems = [self.problems["round"]] if "round" in self.problems else list(self.problems.values())
+        problems += [(TABLESPACES, 0)] * bool(self.shipper and "tablespaces_after" in self.shipper.log)
         with suppress(OSError):
             put_file(self.home / "status.json", json.dumps(self.status | {
                 "problem": "; ".join(text for text, _ in problems) or None, "good_until": self.good_until(),
                 "at": time.time()}))
 
     def run(self) -> None:
+        """Before it stops, it sends the last changes."""
         if self.database:
             self.slot.start()
         if self.files:
             self.attempt("files", self.files.let_go)
-        due, was_standby, is_last = 0.0, False, False
-        while not is_last:
-            is_last, is_standby, is_woken = self.is_stopping, self.is_standby(), (self.home / "wake").exists()
-            if is_last or is_woken or is_standby != was_standby or time.monotonic() >= due:
+        due, was_standby = 0.0, False
+        while not self.stops_since:
+            is_standby, is_woken = self.is_standby(), (self.home / "wake").exists()
+            if is_woken or is_standby != was_standby or time.monotonic() >= due:
                 due, was_standby = time.monotonic() + self.every_s, is_standby
                 (self.home / "wake").unlink(missing_ok=True)
-                if is_standby:
-                    self.catalog, self.problems, self.status = {}, {}, {"standby_at": time.time()}
-                else:
-                    self.attempt("round", lambda: self.take_round(is_last or is_woken))
+                if not is_standby:
+                    self.attempt("round", partial(self.take_round, is_woken))
+                elif Path(self.database["directory"], "standby.signal").exists():
+                    self.problems, self.status = {}, {"standby_at": time.time()}
                 if "database" in self.problems:  # it may be starting
                     due = min(due, time.monotonic() + max(1, time.time() - self.problems["database"][1]))
                 self.report()
             time.sleep(TICK_S)
+        while not self.is_standby() and self.attempt("round", partial(self.send_changes, True)):
+            if self.status["until"] >= self.stops_since or self.problems.keys() & {"database", "log", "files"}:
+                break
 
 
 def serve(home: Path) -> None:
@@ -237,14 +255,14 @@ def serve(home: Path) -> None:
     for path in home.glob("restic-temp-*"):
         path.unlink()
     os.setpriority(os.PRIO_PROCESS, 0, max(5, os.getpriority(os.PRIO_PROCESS, 0)))
-    signal.signal(signal.SIGTERM, lambda *_: setattr(archiver, "is_stopping", True))
+    signal.signal(signal.SIGTERM, lambda *_: setattr(archiver, "stops_since", time.time()))
     rounds = threading.Thread(target=archiver.run, daemon=True)
     rounds.start()
-    while rounds.is_alive() and not archiver.is_stopping:
+    while rounds.is_alive() and not archiver.stops_since:
         if version() != first:
             os.execv(sys.executable, [sys.executable, "-I", "-S", *sys.argv])
         time.sleep(TICK_S)
     rounds.join(0 if "round" in archiver.problems else LAST_ROUND_S)
     if archiver.files:
         archiver.files.let_go()
-    os._exit(not archiver.is_stopping)
+    os._exit(not archiver.stops_since)

@@ -24,6 +24,7 @@ from .repository import SMALL_REQUEST_S, ProgramFailure, Repository
 SEGMENT_BYTES, SEGMENT_S, SEGMENTS_AT_ONCE = 16 * MIB, 600, 3
 RESTORED = "memories.restored"  # among restored data: a random text, which tells them from those that they come from
 DUPLICATE = 45  # pgBackRest has a segment of that name with another content
+TABLESPACES = "the database has tablespaces, so it can be restored only by hand: see docs/formats.md"
 # A base backup saves a restore the replay of the segments before it.
 FULL_EVERY_S, SEGMENTS_BETWEEN_BACKUPS = 7 * 86400, 360
 
@@ -135,7 +136,7 @@ class Shipper:
         fork = min(begin for timeline, begin in self.timelines.items() if timeline > self.log["timeline"])
         self.sent = min(self.sent, fork // SEGMENT_BYTES - 1)
         self.backups = [backup for backup in self.backups if backup["end"] <= fork]
-        return bool(self.digest_of(self.sent + 1))
+        return bool(self.backups and self.digest_of(self.sent + 1))
 
     # ---- The log ----
 
@@ -155,7 +156,12 @@ class Shipper:
         if self.mark:
             return
         backups, now = self.backups, time.time()
-        transactions, lsn = self.server.query("SELECT pg_current_snapshot(), pg_current_wal_lsn()").split("|")
+        transactions, lsn, has_tablespaces = self.server.query(
+            "SELECT pg_current_snapshot(), pg_current_wal_lsn(), count(*) > 2 FROM pg_tablespace").split("|")
+        if has_tablespaces == "t":
+            self.log.setdefault("tablespaces_after", self.log.get("until", 0))
+        elif "tablespaces_after" in self.log:
+            self.log.pop("identity", None)
         if (transactions, backups) == (self.transactions, self.log["backups"]) and \
                 position_of(lsn) // SEGMENT_BYTES <= self.sent + 1:
             self.log["until"] = now
@@ -198,10 +204,10 @@ class Shipper:
     def back_up(self, kind: str) -> None:
         say(f"taking a base backup ({kind})")
         self.repository.stanza(self.log, "backup", f"--type={kind}", "--no-archive-check", "--no-expire-auto",
-                               "--start-fast", "--repo1-bundle", *self.options)
-        made = self.list_backups()[-1]
+                               "--start-fast", *self.options)
+        end, made = self.server.query("SELECT pg_current_wal_lsn()"), self.list_backups()[-1]
         self.backups = [*self.backups, {"label": made["label"], "type": made["type"], "at": time.time(),
-                                        "end": position_of(made["lsn"]["stop"]), "data_bytes": made["info"]["size"],
+                                        "end": position_of(end), "data_bytes": made["info"]["size"],
                                         "bytes": made["info"]["repository"]["delta"]}]
 
     def expire(self, horizon: float) -> None:
@@ -214,9 +220,9 @@ class Shipper:
             self.backups = self.backups[first:]
 
 
-def expire_logs(repository: Repository, catalog: Settings, horizon: float) -> None:
+def expire_logs(repository: Repository, catalog: Settings, horizon: float, goes_on: bool) -> None:
     """Those that have ended."""
-    for log in catalog["logs"][:-1 if catalog["releases"][-1]["has_database"] else None]:
+    for log in catalog["logs"][:-1 if goes_on else None]:
         if not log["backups"] or log["until"] < horizon:
             repository.pgbackrest("database", "repo-rm", "--recurse", log["id"])
             catalog["logs"].remove(log)

@@ -16,11 +16,12 @@ import subprocess
 import sys
 import tempfile
 import time
+from math import inf
 from pathlib import Path
 from urllib.parse import urlsplit
 
 from postgresql.server import Failure, Server, Settings, put_file, run_program, say
-from .catalog import SILENT_ROUNDS, as_time, claim, data_bytes, last_moment, parts_at, read_catalog, safe_until
+from .catalog import as_time, claim, data_bytes, last_moment, parts_at, read_catalog, safe_until
 from .catalog import shown_spans, spans_of
 from .files import AWAITS_RELEASE, copy_sqlite, restore_files
 from .releases import queue_release
@@ -63,8 +64,6 @@ def supply(repository: Repository, request: Settings) -> None:
         claim(read_catalog(repository), settings)
     HOME.mkdir(exist_ok=True)
     queue_release(HOME / "releases", HOME.parent / "shipping/private", request["header"], request["bundles"])
-    if request["is_strict"]:
-        (HOME / "claimed").unlink(missing_ok=True)
     put_file(HOME / "settings.json", json.dumps(settings))
     put_file(HOME / "archiver.py", request["program"])
     subprocess.call(["sync", HOME / "settings.json", HOME / "archiver.py", HOME, HOME.parent])
@@ -96,7 +95,7 @@ def await_moment(repository: Repository, moment: float) -> Settings:
     """That of a mistake which was just made may still be on its way."""
     catalog, began = require_catalog(repository), time.time()
     while safe_until(catalog) < moment and not catalog["is_stopped"] and \
-            time.time() < min(began, catalog["seen"]) + max(15, SILENT_ROUNDS * catalog["every_s"]):
+            time.time() < min(began + FIRST_ROUND_S, catalog["seen"] + NEXT_ROUND_S + 2 * catalog["every_s"]):
         if HOME.exists():
             (HOME / "wake").touch()
         time.sleep(1)
@@ -120,8 +119,9 @@ def open_moment(repository: Repository, request: Settings) -> None:
     header = last = read_release(repository, catalog["releases"][-1], bundles)
     if ticket["release"] != catalog["releases"][-1]:
         header = read_release(repository, ticket["release"], bundles)
-    if ticket["files"] and ticket["files"]["until"] < ticket["moment"]:
-        say(f"the archive has the files only as they were at {as_time(ticket['files']['until'])}")
+    for begin, end in [*ticket["files"].get("gaps", []), (ticket["files"]["until"], inf)] if ticket["files"] else []:
+        if begin + 1 < ticket["moment"] < end:
+            say(f"no files were sent for a while, so they may be as they were at {as_time(begin)}")
     archive, secrets = last["whole"]["config"]["backup"]["archive"], last["whole"].get("secrets") or {}
     header["whole"]["config"]["backup"]["archive"] = archive
     header["whole"]["secrets"] = (header["whole"].get("secrets") or {}) | {

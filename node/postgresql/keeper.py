@@ -13,11 +13,10 @@ from .creation import is_outdated, require_trust, upgrade_data
 from .databases import close_databases, end_sessions, extend_all, marks_of_roles, set_logins
 from .member import AUTHORITY, MEMBER, ORDERS, PATRONI, SETTINGS, UPGRADE, Etcd, first_passwords
 from .patroni import configure, configure_server
-from .server import FAILURES, Settings, move_durably, put_file, say, size_of
+from .server import FAILURES, Failure, Settings, move_durably, put_file, say, size_of
 from .tuning import DiskGuard, all_parameters, disk_bytes, megabytes
 from .wal import renew_slots, last_record, log_start, segment_at
 
-LINEAGE = "memories.lineage"  # among upgraded data: {their system identifier: the one that they had at first}
 TICK_S, SLOTS_TICKS, SELDOM_TICKS = 0.5, 5, 30
 
 
@@ -47,8 +46,9 @@ class Keeper(threading.Thread):
         tags = {"orders": self.done, "generation": self.orders().get("generation", 0), "slots": self.slots,
                 "disk_is_full": self.guard.is_full, "wal_keep_size": megabytes(disk_bytes() // 20, 32, 1024),
                 "version": SETTINGS.get("version"), "lost_slots": self.lost_slots}
-        with suppress(FileNotFoundError, ValueError):
-            tags["lineages"] = json.loads((MEMBER.data / LINEAGE).read_text())
+        with suppress(ValueError):  # a clone may be bringing the file
+            if lineages := MEMBER.lineages():
+                tags["lineages"] = lineages
         server = configure_server(self.etcd.address, self.passwords(), self.guard.parameters())
         return put_file(Path("patroni.yml"),
                         json.dumps(configure(self.node, self.etcd.address, server, tags), ensure_ascii=False))
@@ -166,7 +166,12 @@ class Keeper(threading.Thread):
             self.watch_slots()
 
     def run(self) -> None:
-        ticks = count(1)
+        """A failure is told only if it comes again and again: the server may be starting or stopping."""
+        ticks, last, repeats = count(1), "", 0
         while not self.wish and not self.is_over.wait(TICK_S):
-            with suppress(*FAILURES, ValueError, LookupError):  # the server may be starting or stopping
+            try:
                 self.look_after_copy(next(ticks))
+            except (Failure, OSError, ValueError, LookupError) as error:
+                last, repeats = repr(error), repeats + 1 if repr(error) == last else 0
+                if repeats == SELDOM_TICKS:
+                    say(f"the upkeep of this copy keeps failing: {error}")

@@ -16,10 +16,10 @@ from typing import Any
 
 from .creation import FIRST_STATEMENTS, begin_data, load_dump, seal_data, set_aside, upgrade_data
 from .databases import forget_passwords, set_password
-from .keeper import LINEAGE, Keeper
+from .keeper import Keeper
 from .member import KEY, MEMBER, PATRONI, SETTINGS, SUPERSEDED, UPGRADE, Etcd, ask, first_passwords
 from .patroni import run_patroni
-from .server import FAILURES, Server, leave_root, move_durably, put_file, run_program, say
+from .server import FAILURES, LINEAGE, Server, leave_root, move_durably, put_file, run_program, say
 from .tuning import DiskGuard, check_parameters
 
 SEED, REFUSAL = Path("../seed"), Path("../refusal")
@@ -82,9 +82,8 @@ def upgrade(name: str, etcd: Etcd) -> None:
     say(f"upgrading the data to PostgreSQL {wanted}")
     MEMBER.stop(signal.SIGINT)
     try:
-        new, lineages = upgrade_data(MEMBER), MEMBER.data / LINEAGE
-        first = json.loads(lineages.read_text())[former] if lineages.exists() else former
-        (new.data / LINEAGE).write_text(json.dumps({system_of(new): first}))
+        new = upgrade_data(MEMBER)
+        (new.data / LINEAGE).write_text(json.dumps({system_of(new): MEMBER.lineages().get(former, former)}))
         new.run("sync", new.data / LINEAGE, new.data)
     except FAILURES as failure:
         etcd.change(UPGRADE, wanted, {UPGRADE: f"failed: {failure}"})

@@ -1,5 +1,6 @@
 """A database cluster's directory, the programs of its version, and the way to its server."""
 import gzip
+import json
 import os
 import re
 import shutil
@@ -14,6 +15,7 @@ from typing import IO, Any, Callable, Iterable, Iterator, NamedTuple
 
 Settings = dict[str, Any]  # spec.postgres
 MIB = 1 << 20
+LINEAGE = "memories.lineage"
 # A socket's path may have only 107 bytes.
 WORKING_DIRECTORY = "/proc/self/cwd"
 # These override ALTER DATABASE and ALTER ROLE. PostGIS takes the path that a session begins with for the database's.
@@ -158,6 +160,12 @@ class Server(NamedTuple):
 
     def control(self, name: str) -> str:
         return self.run("pg_controldata", self.data).partition(f"\n{name}:")[2].partition("\n")[0].strip()
+
+    def lineages(self) -> Settings:
+        """Of upgraded data: {their system identifier: the one that they had at first}."""
+        with suppress(FileNotFoundError):
+            return dict(json.loads((self.data / LINEAGE).read_text()))
+        return {}
 
     def stop(self, number: int = signal.SIGQUIT) -> None:
         """After a reboot, a lock file may name any process."""

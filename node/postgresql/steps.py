@@ -68,8 +68,8 @@ def whole_copy(server: Server) -> Server:
 def identify(server: Server) -> str:
     """The lineage, and the log's last record."""
     server = whole_copy(server)
-    system, lineages = server.control("Database system identifier"), server.data / "memories.lineage"
-    return f"{json.loads(lineages.read_text())[system] if lineages.exists() else system}\n{last_record(server)}"
+    system = server.control("Database system identifier")
+    return f"{server.lineages().get(system, system)}\n{last_record(server)}"
 
 
 def log_end(server: Server) -> str:

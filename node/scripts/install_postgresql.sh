@@ -31,7 +31,8 @@ install_missing() {
     exit 1
 }
 
-# The server comes first, since it brings many extensions.
+# The server comes first, since it brings many extensions. An archive needs a pgBackRest that knows it.
+[ -z "$missing" ] || [ "$source" != pgdg ] || [ ! -e /usr/bin/pgbackrest ] || missing="$missing pgbackrest"
 install_missing
 missing=
 for pair in $wanted; do

@@ -85,7 +85,7 @@ int archiver_supply(struct session *session, memories_error **error)
         AUTO_ERROR memories_error *problem = NULL;
         int failed = supply_node(&step, &problem);
         json_object_put(step.answer);
-        if (failed == MEMORIES_CANCELLED || (failed && is_strict)) {
+        if (failed == MEMORIES_CANCELLED || (failed && failed != MEMORIES_CONFLICT && is_strict)) {
             error_where(&problem, "config.backup.archive");
             problem->is_unhealthy = failed != MEMORIES_TRANSIENT;
             return error_move(error, STEAL(problem));

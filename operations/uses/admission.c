@@ -188,8 +188,9 @@ int uses_enter(struct session *session, memories_error **error)
             return refuse(id, problem, error);
         if (problem)
             session_printf(session, MEMORIES_EVENT_WARNING, "admit",
-                           "the firewall of %s has not followed the nodes: %s; try again with: memories resume %s", id,
-                           memories_error_message(problem), session->id);
+                           "the firewall of %s, or its account there, has not followed the nodes: %s; try again with: "
+                           "memories resume %s",
+                           id, memories_error_message(problem), session->id);
     }
     return blocks ? 0 : MEMORIES_FAILED;
 }

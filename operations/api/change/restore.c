@@ -100,8 +100,10 @@ static void tell_origin(struct session *session, const struct backup_file *file)
         session_printf(session, MEMORIES_EVENT_WARNING, "restore", "%s is a backup of another deployment: %s",
                        file->name, id ? id : "?");
     const char *origin = name ? name : id;
-    session_printf(session, MEMORIES_EVENT_WARNING, "loss", "all data of %s are replaced by the backup of %s of %s",
-                   session->id, origin ? origin : "?", date ? date : "?");
+    bool is_lost = !json_get(record_spec(session->record), "archive");
+    session_printf(session, MEMORIES_EVENT_WARNING, is_lost ? "loss" : "restore",
+                   "all data of %s are replaced by the backup of %s of %s", session->id, origin ? origin : "?",
+                   date ? date : "?");
 }
 
 /* For a new deployment that was begun with a backup on another machine. It may have no nodes yet. */

@@ -1,8 +1,9 @@
 #!/bin/sh
-# sequences.sh [--jobs N] [--logs DIRECTORY] [--list] [[p]SEED | [p]FIRST-LAST | SUBJECT:STEP,STEP...]...
+# sequences.sh [--jobs N] [--logs DIRECTORY] [--list] [[a|p]SEED | [a|p]FIRST-LAST | SUBJECT:STEP,STEP...]...
 #
 # Whatever faults come, the agent destroys no write that has outlived them, and tells each outage (sequences/oracle.py).
 # With p: whatever else is wrong, a person's command makes no outage (sequences/person.py).
+# With a: a site with an archive loses at most a minute (../archive/lost_host.sh). These boot hosts: give --jobs 1.
 . "${srcdir:-.}/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"

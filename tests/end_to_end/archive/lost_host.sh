@@ -1,5 +1,6 @@
 #!/bin/sh
-# lost_host.sh [SEED | FAULT…] - a site under load, with the archive's defaults, meets faults at random moments.
+# lost_host.sh [FAULT…] - a site under load, with the archive's defaults, meets faults at random moments.
+# agent/sequences.sh draws them by a seed.
 #
 #     lose      its host's power is cut, and the state directory is thrown away; it comes back on the next host
 #     return    the host that was lost last boots again
@@ -13,16 +14,10 @@
 . "$srcdir/tests/end_to_end/lib/seaweedfs.sh"
 . "$srcdir/tests/end_to_end/lib/archive.sh"
 hosts_network "$@"
-grep -qx 'Package: restic' "$MEMORIES_MACHINE_ROOT/srv/packages/Packages" ||
-    skip "machines can't install restic: memories-machine-root --package pgbackrest --package restic"
+need_archive_on_machines
 cd "$test_dir" || exit
-case ${1:-} in
-'') seed=1 faults='migrate lose' ;;
-[0-9]*) seed=$1 faults=$(python3 -c 'import random, sys
-print(*random.Random(sys.argv[1]).choices(["lose", "lose return", "reboot", "delete", "migrate"], k=3), "lose")' "$1") ;;
-*) seed=1 faults=$* ;;
-esac
-echo "faults: $faults"
+faults=${*:-migrate lose}
+seed=$(echo "$faults" | cksum | cut -c 1-6)
 start_seaweedfs
 start_archive_bucket 10.0.0.1
 hosts_start $(($(echo "$faults" | matching -o lose | wc -l) + 1))

@@ -1,6 +1,6 @@
 #!/bin/sh
 # While the bucket hangs, writes go on, the small disk does not fill, and both the status and the heartbeat tell.
-# shellcheck disable=SC2086 # $secrets are words
+# shellcheck disable=SC2016,SC2086 # for the node's shell; $secrets are words
 . "$srcdir/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/cloud.sh"
 . "$srcdir/tests/end_to_end/lib/bucket.sh"
@@ -35,8 +35,8 @@ bucket_hangs
 wait_until 60 status_says shop 'degraded: the archive lags'
 silent=$(beats)
 # More log than the disk has space for.
-seq 60 | sed "s/.*/INSERT INTO orders (item) VALUES ('meanwhile'); SELECT pg_switch_wal(); CHECKPOINT;/" |
-    memories exec shop --service memories-database -- psql -XAtq -v ON_ERROR_STOP=1 -U postgres app >/dev/null
+expect 0 memories exec shop --service memories-database -- sh -c 'yes "$0" | head -n 60 | psql -Xv ON_ERROR_STOP=1 -U postgres app' \
+    "INSERT INTO orders (item) VALUES ('meanwhile'); SELECT pg_switch_wal(); CHECKPOINT;"
 in_gap=$(now)
 test "$(status_of shop .archive.at_risk_s)" -ge 30
 equal "$(beats)" "$silent"

@@ -14,7 +14,12 @@ export MEMORIES_PASSPHRASE='a passphrase with 100 % of "marks"'
 echo "$MEMORIES_PASSPHRASE" >"$test_dir/passphrase"
 secrets="--secret archive-passphrase=$test_dir/passphrase"
 
-# pgBackRest before 2.54 looks for an address among the names.
+need_archive_on_machines() {
+    grep -qx 'Package: restic' "$MEMORIES_MACHINE_ROOT/srv/packages/Packages" ||
+        skip "machines can't install restic: memories-machine-root --package pgbackrest --package restic"
+}
+
+# Debian 12's pgBackRest looks for an address among the names.
 start_archive_bucket() {
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bucket -days 2 \
         -addext "subjectAltName=DNS:$1,IP:$1" -keyout "$test_dir/bucket.crt.key" -out "$test_dir/bucket.crt" 2>/dev/null

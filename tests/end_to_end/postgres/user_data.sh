@@ -13,6 +13,8 @@ cloud_alone "$@"
 
 echo "{topology: postgres, provider: $1, config: {region: $cloud_region, postgres: {nodes: 7},
     network: {load_balancer: true, operators: [192.0.2.7/32]}}}" >"$test_dir/one.yaml"
+echo passphrase >"$test_dir/passphrase"
+expect 0 memories plan "$test_dir/one.yaml" --set backup.archive.to=/srv/archive --secret "archive-passphrase=$test_dir/passphrase"
 cloud_deploy 0 one
 case $1 in # rules: [port, source]
 aws)

@@ -82,6 +82,17 @@ class Handler(server.Handler):
         self.wfile.write(body)
         self.wfile.flush()
 
+    def read_body(self):
+        """S3 takes no chunks."""
+        if self.headers.get("transfer-encoding") != "chunked" or self.headers.get("host") not in storage.HOSTS:
+            return super().read_body()
+        chunks = []
+        while not chunks or chunks[-1]:
+            if not (size := self.rfile.readline()):
+                raise ConnectionAbortedError("the request was cut off")
+            chunks.append(self.rfile.read(int(size, 16) + 2)[:-2])
+        return b"".join(chunks)
+
     def serve(self):
         began, body = time.time(), self.read_body()
         path, _, query = self.path.partition("?")
@@ -89,7 +100,7 @@ class Handler(server.Handler):
             return self.send(200, {}, json.dumps(steer(path.removeprefix("/simulator/"), body)).encode())
         request = Request(self.command, path, query, dict(urllib.parse.parse_qsl(query, keep_blank_values=True)),
                           self.headers, body)
-        api = storage if storage.PATH.fullmatch(path) else s3
+        api = storage if storage.PATH.fullmatch(path) or self.headers.get("host") in storage.HOSTS else s3
         api.classify(request)
         try:
             reply = answer(api, request)

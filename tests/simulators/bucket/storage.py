@@ -1,14 +1,18 @@
-"""The bucket as the JSON API of Cloud Storage shows it."""
+"""The bucket as the JSON API of Cloud Storage shows it, with what pgBackRest and restic need beside that."""
 
+import base64
+import hashlib
 import json
 import os
 import re
 import secrets
 import urllib.parse
 
-from store import NAME, Refusal
+from store import NAME, Refusal, timestamp
 
 PATH = re.compile(r"(/upload)?/storage/v1/b/([^/]+)/o(?:/([^/]+))?")
+HOSTS = "storage.googleapis.com", "oauth2.googleapis.com"
+OTHER_PATHS = {"/token": "token", f"/storage/v1/b/{NAME}": "bucket"}
 CHUNK_BYTES = 256 << 10
 ERRORS = {"error": (503, "backendError"), "throttle": (429, "rateLimitExceeded"), "conflict": (409, "conflict"),
           "refuse": (403, "forbidden")}
@@ -21,7 +25,24 @@ def error_body(request, refusal):
     return json.dumps({"error": {"code": refusal.status, "message": refusal.message, "errors": [detail]}}).encode()
 
 
+def unwrap(request):
+    """A multipart upload has the object's description, and then its content."""
+    boundary = request.headers["content-type"].partition("boundary=")[2].encode()
+    description, request.body = (part.partition(b"\r\n\r\n")[2][:-2]
+                                 for part in request.body.split(b"--" + boundary)[1:3])
+    request.query["name"] = json.loads(description)["name"]
+
+
 def classify(request):
+    if request.path in OTHER_PATHS:
+        request.action, request.bucket = OTHER_PATHS[request.path], NAME
+        return
+    if not PATH.fullmatch(request.path):  # Google's library for Go reads by the XML API
+        _, request.bucket, request.key = urllib.parse.unquote(request.path).split("/", 2)
+        request.action, request.query["alt"] = "get", "media"
+        return
+    if request.query.get("uploadType") == "multipart":
+        unwrap(request)
     is_upload, request.bucket, key = PATH.fullmatch(request.path).groups()
     query = request.query
     request.key = urllib.parse.unquote(key) if key else query.get("name", query.get("prefix", ""))
@@ -37,7 +58,8 @@ def classify(request):
 
 
 def check(store, request):
-    if request.headers.get("authorization") != "Bearer " + store.settings["token"]:
+    given, needs_none = request.headers.get("authorization"), request.action in ("token", "part")
+    if given != "Bearer " + store.settings["token"] and (given or not needs_none):
         raise Refusal(401, "authError", "Invalid Credentials")
     if request.bucket != NAME:
         raise Refusal(404, "notFound", "The specified bucket does not exist.")
@@ -50,22 +72,38 @@ def check(store, request):
         raise Refusal(404, "notFound", "there is no such upload")
 
 
-def describe(store, key):
-    size = os.path.getsize(store.path(key))
-    return 200, {}, json.dumps({"kind": "storage#object", "name": key, "size": str(size)}).encode()
+def do_token(store, request):
+    """For any service account."""
+    return 200, {}, json.dumps({"access_token": store.settings["token"], "token_type": "Bearer",
+                                "expires_in": 3600}).encode()
+
+
+def do_bucket(store, request):
+    """As for roles/storage.objectUser."""
+    raise Refusal(403, "forbidden", "the account does not have storage.buckets.get access to the bucket")
+
+
+def describe(store, request):
+    path = store.path(request.key)
+    description = {"kind": "storage#object", "name": request.key, "size": str(os.path.getsize(path)),
+                   "updated": timestamp(os.path.getmtime(path))}
+    if "md5Hash" in request.query.get("fields", ""):
+        with open(path, "rb") as file:
+            description["md5Hash"] = base64.b64encode(hashlib.md5(file.read()).digest()).decode()
+    return 200, {}, json.dumps(description).encode()
 
 
 def do_put(store, request):
     if not store.publish(request.key, store.draft(request.body), request.action == "create"):
         raise Refusal(412, "conditionNotMet", "the object exists")
-    return describe(store, request.key)
+    return describe(store, request)
 
 
 do_create = do_put
 
 
 def do_get(store, request):
-    return store.read(request) if request.query.get("alt") == "media" else describe(store, request.key)
+    return store.read(request) if request.query.get("alt") == "media" else describe(store, request)
 
 
 def do_delete(store, request):
@@ -75,8 +113,11 @@ def do_delete(store, request):
 
 def do_list(store, request):
     rows, cursor = store.page(request.key, int(request.query.get("maxResults", 1000)), request.query.get("pageToken"))
-    page = {"kind": "storage#objects", "nextPageToken": cursor,
-            "items": [{"name": key, "size": str(size), "timeCreated": created} for key, size, created in rows]}
+    folders = {key: key[:end + 1] for key, _, _ in rows
+               if request.query.get("delimiter") and (end := key.find("/", len(request.key))) >= 0}
+    page = {"kind": "storage#objects", "nextPageToken": cursor, "prefixes": sorted({*folders.values()}),
+            "items": [{"name": key, "size": str(size), "timeCreated": created, "updated": created}
+                      for key, size, created in rows if key not in folders]}
     return 200, {}, json.dumps({name: value for name, value in page.items() if value}).encode()
 
 
@@ -84,14 +125,15 @@ def do_begin(store, request):
     upload = secrets.token_urlsafe(24)
     store.uploads[upload] = {"key": request.key, "began": store.now(), "draft": store.draft()}
     location = f"http://{request.headers['host']}{request.path}?{request.query_text}&upload_id={upload}"
-    return 200, {"Location": location}, b""
+    return 200, {"Location": location, "X-GUploader-UploadID": upload}, b""
 
 
 def do_part(store, request):
     upload = store.uploads[request.query["upload_id"]]
     if upload.get("is_finished"):
-        return describe(store, upload["key"])
-    first, last, size = map(int, re.fullmatch(r"bytes (\d+)-(\d+)/(\d+)", request.headers["content-range"]).groups())
+        return describe(store, request)
+    numbers = re.fullmatch(r"bytes (\d+)-(\d+)/(\d+|\*)", request.headers["content-range"]).groups()
+    first, last, size = (float("inf") if number == "*" else int(number) for number in numbers)
     is_aligned = last + 1 == size or (last + 1) % CHUNK_BYTES == 0
     with open(upload["draft"], "ab") as file:
         if first > file.tell() or last + 1 - first != int(request.headers["content-length"]) or not is_aligned:
@@ -101,7 +143,7 @@ def do_part(store, request):
     if kept < size:
         return 308, {"Range": f"bytes=0-{kept - 1}"}, b""
     upload["is_finished"] = store.publish(upload["key"], upload["draft"])
-    return describe(store, upload["key"])
+    return describe(store, request)
 
 
 def do_abort(store, request):

@@ -100,3 +100,9 @@ def generate_for_person(seed: int) -> str:
     at = chance.randint(0, 1)
     steps[at:at] = trouble(chance, subject, chance.choice(subject.nodes))
     return f"person@{name}:" + ",".join(before + steps + after)
+
+
+def generate_for_archive(seed: int) -> str:
+    """The faults of archive/lost_host.sh. The last one shows that the others have left an archive that works."""
+    faults = random.Random(seed).choices(["lose", "lose,return", "reboot", "delete", "migrate"], k=2)
+    return f"archive:{','.join(faults)},lose"

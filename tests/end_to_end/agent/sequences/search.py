@@ -17,13 +17,16 @@ ALONE = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "sh",
          'ip link set lo up; mount -t tmpfs memories /run; mount -t tmpfs memories "$0"; "$@"; exit']
 
 
-def program_for(sequence: str) -> list[str]:
+def command_for(sequence: str, directory: str) -> list[str]:
+    here = pathlib.Path(__file__).parent
+    if sequence.startswith("archive:"):  # it has namespaces of its own
+        return ["sh", str(here / "../../archive/lost_host.sh"), *sequence.removeprefix("archive:").split(",")]
     name = "person.py" if sequence.startswith("person@") else "life.py"
-    return [sys.executable, "-B", "-S", str(pathlib.Path(__file__).with_name(name))]
+    return [*ALONE, directory, sys.executable, "-B", "-S", str(here / name), directory, sequence]
 
 
 def expand(word: str) -> list[str]:
-    kind = "p" if word.startswith("p") else ""
+    kind = word[0] if word[0] in "ap" else ""
     first, _, last = word.removeprefix(kind).partition("-")
     return [word] if ":" in word else [f"{kind}{seed}" for seed in range(int(first), int(last or first) + 1)]
 
@@ -31,7 +34,8 @@ def expand(word: str) -> list[str]:
 def describe(name: str) -> str:
     if ":" in name:
         return name
-    return f"{name} {plan.generate_for_person(int(name[1:])) if name[0] == 'p' else plan.generate(int(name))}"
+    generate = {"a": plan.generate_for_archive, "p": plan.generate_for_person}.get(name[0], plan.generate)
+    return f"{name} {generate(int(name.lstrip('ap')))}"
 
 
 def live(name: str, logs: pathlib.Path | None) -> tuple[bool, float]:
@@ -40,8 +44,7 @@ def live(name: str, logs: pathlib.Path | None) -> tuple[bool, float]:
     with tempfile.TemporaryDirectory(dir=os.environ["test_dir"], prefix="") as directory, \
             open(logs / f"{name.replace('/', '-')[:200]}.log", "w+b") if logs else tempfile.TemporaryFile() as log:
         sequence = title.split()[-1]
-        process = subprocess.Popen([*ALONE, directory, *program_for(sequence), directory, sequence],
-                                   stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        process = subprocess.Popen(command_for(sequence, directory), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         _, process.returncode, usage = os.wait4(process.pid, 0)
         log.seek(0)
         text = log.read().decode(errors="replace")
@@ -59,7 +62,7 @@ def live(name: str, logs: pathlib.Path | None) -> tuple[bool, float]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="sequences.sh")
-    parser.add_argument("which", nargs="+", help="SEED or FIRST-LAST, after p for a person's; or SUBJECT:STEP,STEP,...")
+    parser.add_argument("which", nargs="+", help="SEED or FIRST-LAST, also after a or p; or SUBJECT:STEP,STEP,...")
     parser.add_argument("--jobs", type=int, default=6, help="so many at a time")
     parser.add_argument("--logs", type=pathlib.Path, help="a directory for what has happened in each")
     parser.add_argument("--list", action="store_true", help="only print the sequences")

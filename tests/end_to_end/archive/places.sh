@@ -1,0 +1,126 @@
+#!/bin/sh
+# places.sh [CASE…] - archives in Cloud Storage and Azure Blob, and the manual's bucket that keeps the past.
+# The vendors' host names lead to loopback, where the simulator and Azurite answer.
+# shellcheck disable=SC2086 # $secrets are words
+. "$srcdir/tests/env.sh"
+. "$srcdir/tests/end_to_end/lib/cloud.sh"
+. "$srcdir/tests/end_to_end/lib/bucket.sh"
+. "$srcdir/tests/end_to_end/lib/azurite.sh"
+. "$srcdir/tests/end_to_end/lib/seaweedfs.sh"
+. "$srcdir/tests/end_to_end/lib/archive.sh"
+for program in rclone /usr/sbin/haproxy; do command -v $program >/dev/null || skip "$program is not installed"; done
+cloud_alone "$@"
+export AWS_EC2_METADATA_DISABLED=true NO_GCE_CHECK=true MEMORIES_ADDRESS_URL=
+cd "$test_dir" || exit
+azure=tests.blob.core.windows.net
+echo "127.0.0.1 localhost $azure storage.googleapis.com oauth2.googleapis.com" >names
+mount --bind names /etc/hosts || skip "/etc/hosts can't be replaced"
+start_bucket
+start_azurite
+shared_key=$AZURE_STORAGE_KEY
+unset AZURE_STORAGE_KEY AZURE_STORAGE_ACCOUNT AZURE_STORAGE_SERVICE_ENDPOINT
+
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=vendors -days 2 \
+    -addext "subjectAltName=DNS:$azure,DNS:*.googleapis.com" -keyout vendors.crt.key -out vendors.crt 2>/dev/null
+printf '%s\n' global 'maxconn 200' 'listen vendors' 'bind 127.0.0.1:443 ssl crt vendors.crt' \
+    "use-server azure if { ssl_fc_sni $azure }" 'server azure 127.0.0.1:10000 weight 0' "server google ${bucket_url#http://}" \
+    'timeout connect 1m' 'timeout client 5m' 'timeout server 5m' >vendors.cfg
+setpriv --pdeathsig KILL /usr/sbin/haproxy -db -f vendors.cfg 6>&- 7>&- &
+wait_until 20 curl -so /dev/null --noproxy '*' --cacert vendors.crt "https://$azure"
+
+# write_archive ADDRESS OPTION… - the row is so large that its segment is sent in parts
+write_archive() {
+    write_shop 1 "to: \"$1\", every: 2s"
+    shift
+    expect 0 memories deploy shop.yaml "$@"
+    echo "$err" | lacks 'the archive at'
+    among_data shop 'echo first >upload'
+    sql_of shop "INSERT INTO orders (item) SELECT string_agg(md5(n::text), '') FROM generate_series(1, 400000) n"
+    await_archive shop
+    moment=$(now)
+    among_data shop 'sleep 0.1; echo second >upload'
+    sql_of shop 'DELETE FROM orders'
+    await_archive shop
+    expect 0 memories delete shop --yes
+}
+
+# comes_back ADDRESS OPTION…
+comes_back() {
+    expect 0 memories deploy --from "$@" --at "$moment" --set backup=null
+    equal "$(sql_of shop 'SELECT length(item) FROM orders')" 12800000
+    equal "$(among_data shop 'cat upload')" first
+    expect 0 memories delete shop --yes
+}
+
+# round_trip ADDRESS KEYS
+round_trip() {
+    printf '%s\n' "$2" | cat - vendors.crt >keys
+    write_archive "$1" $secrets --secret archive-keys=keys
+    comes_back "$1" $secrets --secret archive-keys=keys
+}
+
+cloud_storage() {
+    round_trip gs://bucket/shop "$(openssl genrsa 2048 | jq -Rs '{type: "service_account", private_key: .,
+        client_email: "archive@tests.iam.gserviceaccount.com", token_uri: "https://oauth2.googleapis.com/token"}')"
+    test "$(bucket_count part)" -gt 1
+}
+
+azure_key() { round_trip 'azblob://bucket/by-key?storage_account=tests' "AZURE_STORAGE_KEY=$shared_key"; }
+azure_account() { round_trip 'azblob://bucket/by-account?storage_account=tests' "AZURE_STORAGE_SAS_TOKEN=$(azurite_signature rwdlc)"; }
+
+azure_container() {
+    signature=$(printf '%s\n' rcwdl '' 2099-01-01T00:00:00Z /blob/tests/bucket '' '' '' 2019-12-12 c '' '' '' '' '' |
+        openssl dgst -sha256 -hmac $azurite_key -binary | base64 | jq -Rr @uri)
+    round_trip 'azblob://bucket/by-container?storage_account=tests' \
+        "AZURE_STORAGE_SAS_TOKEN=sv=2019-12-12&sr=c&sp=rcwdl&se=2099-01-01T00%3A00%3A00Z&sig=$signature"
+}
+
+# s3_as KEY:SECRET METHOD PATH [BODY]
+s3_as() {
+    curl -sSf --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 --user "$1" -X "$2" "http://127.0.0.1:8333/bucket$3" \
+        ${4:+-H 'Content-Type: application/xml' -d "$4"}
+}
+set_versioning() { s3_as "$1" PUT '?versioning=' "<VersioningConfiguration><Status>$2</Status></VersioningConfiguration>"; }
+
+# rclone_as KEY:SECRET ARGUMENT…
+rclone_as() {
+    printf '%s\n' '[s3]' type=s3 provider=Other endpoint=http://127.0.0.1:8333 "access_key_id=${1%:*}" "secret_access_key=${1#*:}" >rclone.conf
+    shift
+    env -u AWS_CA_BUNDLE rclone --config rclone.conf "$@"
+}
+
+kept_past() {
+    start_seaweedfs
+    weed_pid=$! owner=$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY node=AKIAARCHIVE:restricted
+    policy=$(sed -n "/--policy-document/,/'\$/{s/.*--policy-document//; s/'//; s/BUCKET/bucket/; p}" "$srcdir/docs/archive.md")
+    jq --arg policy "$policy" '.policies = [{name: "archive", content: $policy}] | .identities += [{name: "shop-archive",
+        policyNames: ["archive"], credentials: [{accessKey: "AKIAARCHIVE", secretKey: "restricted"}]}]' "$weed/s3.json" >s3.json
+    cp s3.json "$weed"
+    kill -HUP $weed_pid
+    wait_until 20 s3_as $node GET '?location='
+    set_versioning "$owner" Enabled
+    start_archive_bucket 127.0.0.1
+    cp keys owner-keys
+    sed "s/$AWS_ACCESS_KEY_ID/${node%:*}/; s/$AWS_SECRET_ACCESS_KEY/${node#*:}/" owner-keys >keys
+    write_archive s3://bucket/shop $secrets
+    sleep 1
+    intact=$(date -u +%FT%TZ)
+    sleep 1
+
+    version=$(s3_as "$owner" GET '?max-keys=1&prefix=shop%2Ffiles%2Fconfig&versions=' | sed -n 's/.*<VersionId>\([^<]*\).*/\1/p')
+    expect 22 s3_as $node DELETE "/shop/files/config?versionId=$version"
+    contains "$err" 403
+    expect 22 set_versioning $node Suspended
+    contains "$err" 403
+    s3_as $node PUT /shop/catalog/1 spoiled
+    rclone_as $node delete s3:bucket/shop
+    prints_nothing rclone_as "$owner" ls s3:bucket/shop
+
+    rclone_as "$owner" copy "s3,version_at=\"$intact\":bucket/shop" s3:bucket/rescued
+    comes_back s3://bucket/rescued --secret archive-keys=owner-keys
+}
+
+for case in ${*:-cloud_storage azure_key azure_account azure_container kept_past}; do
+    echo "$case"
+    $case
+done
