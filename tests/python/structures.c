@@ -1,4 +1,5 @@
 /* structures.c - prints the layout of memories.h's structures as JSON: {name: [size, [offsets of the members]]} */
+#include <memories/backups.h>
 #include <memories/memories.h>
 #include <memories/state.h>
 
@@ -27,6 +28,10 @@ int main(void)
 #define STRUCTURE memories_backup_options
     printf("\"BackupOptions\": [%zu, [%zu, %zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags),
            AT(passphrase));
+#undef STRUCTURE
+#define STRUCTURE memories_archive_options
+    printf("\"ArchiveOptions\": [%zu, [%zu, %zu, %zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags),
+           AT(passphrase), AT(keys));
 #undef STRUCTURE
 #define STRUCTURE memories_restore_options
     printf("\"RestoreOptions\": [%zu, [%zu, %zu]],\n", sizeof(struct STRUCTURE), AT(size), AT(flags));

@@ -662,6 +662,24 @@ except MemoriesError as error:
             deployment.backup(pathlib.Path(os.environ["MEMORIES_STATE_DIR"]) / "one.backup")
         self.assertEqual(status(deployment), "running")
 
+    def test_backups_are_listed_and_chosen_by_a_time(self):
+        folder = pathlib.Path(os.environ["MEMORIES_STATE_DIR"]).parent / "by-time"
+        folder.mkdir()
+        config = {"isolation": "process", "workload": {"command": ["sleep", "infinity"]},
+                  "backup": {"every": "1d", "to": folder}}
+        one = StandaloneDeployment(provider="local", config=config)
+        one.deploy()
+        self.addCleanup(one.manager.delete_deployment, one.id, wait=True)
+        one.backup(folder / f"{one.id}.000001.20250101T100000Z.backup", passphrase="sesame")
+        self.assertEqual([entry["at"] for entry in one.backups()["backups"]], ["2025-01-01T10:00:00Z"])
+        self.assertEqual(one.manager.get_backups(folder)["backups"], one.backups()["backups"])
+        one.restore(at=datetime.datetime(2025, 6, 1), passphrase="sesame")
+        one.restore(f"file://{folder}", passphrase="sesame")
+        with self.assertRaisesRegex(Invalid, "the first is of"):
+            one.manager.deploy_backup(folder, at="2024-01-01T00:00:00Z")
+        with self.assertRaises(TypeError):
+            one.restore()
+
     def test_a_backup_brings_its_secrets_to_another_state_directory(self):
         directory = pathlib.Path(os.environ["MEMORIES_STATE_DIR"]).parent
         plain, sealed, key = directory / "plain.backup", directory / "sealed.backup", b"a line\r\n"

@@ -5,9 +5,9 @@ import os
 from contextlib import contextmanager
 from typing import Any, ContextManager, Iterator, Mapping, NamedTuple, Optional, Union
 
-from ._call import Call, Document, Path, encode
-from ._library import take_text
-from .errors import invalid
+from ._call import Call, Document, Path, encode, options_of
+from ._library import ArchiveOptions, take_text
+from .errors import Invalid, NotFound, invalid
 
 Changes = Mapping[str, Any]
 Config = Union[Mapping[str, Any], Path]
@@ -34,17 +34,21 @@ def _plain(value: object) -> object:
     raise TypeError(f"a configuration can't have a value of type {type(value).__name__}")
 
 
-def _set_secret(call: Call, config: int, name: str, value: Union[str, bytes, "os.PathLike[str]", None]) -> None:
-    """The library judges the value: its errors name the secret, while those of Python would show it."""
-    if value is None:
-        call.check(call.library.memories_config_set_secret(config, encode(name), None, call.error))
-        return
+def _secret_bytes(name: str, value: object) -> bytes:
     if isinstance(value, os.PathLike):
         with open(value, "rb") as file:
             value = file.read()
     if not isinstance(value, (str, bytes)):
         raise TypeError(f"the secret {name} must be str, bytes, a Path or None, not {type(value).__name__}")
-    data = value if isinstance(value, bytes) else value.encode(errors="surrogatepass")
+    return value if isinstance(value, bytes) else value.encode(errors="surrogatepass")
+
+
+def _set_secret(call: Call, config: int, name: str, value: Union[str, bytes, "os.PathLike[str]", None]) -> None:
+    """The library judges the value: its errors name the secret, while those of Python would show it."""
+    if value is None:
+        call.check(call.library.memories_config_set_secret(config, encode(name), None, call.error))
+        return
+    data = _secret_bytes(name, value)
     call.check(call.library.memories_config_set_secret_bytes(config, encode(name), data, len(data), call.error))
 
 
@@ -138,10 +142,48 @@ def encode_passphrase(passphrase: Optional[str]) -> Optional[bytes]:
     return encode(passphrase)
 
 
+def archive_options(passphrase: Optional[str], secrets: Optional[Secrets]) -> Any:
+    """What opens an archive."""
+
+    def text(name: str) -> Optional[bytes]:
+        value = (secrets or {}).get(name)
+        return None if value is None else _secret_bytes(name, value).removeprefix(b"\xef\xbb\xbf").rstrip(b"\r\n")
+
+    _check(Overrides(secrets=secrets))
+    phrase = encode_passphrase(passphrase) or text("archive-passphrase")
+    return options_of(ArchiveOptions, 0, phrase, text("archive-keys"))
+
+
+def _open(call: Call, file: str, at: Optional[bytes], passphrase: Optional[str], secrets: Optional[Secrets]) -> int:
+    """A URL may name a file or a folder. The library knows an address from a deployment by its slash."""
+    is_url, as_file = "://" in file, None
+    is_file = file.partition("?")[0].endswith(".backup") if is_url else not os.path.isdir(file)
+    if is_file and at:
+        raise invalid("at", "this is neither an archive nor a folder of backups", "a backup's file has only one moment")
+    try:
+        if is_file or (is_url and not at and "archive-keys" not in (secrets or {})):
+            return call.get("backup_file_open", encode(file))
+    except (NotFound, Invalid) as error:
+        if is_file:
+            raise
+        as_file = error
+    try:
+        return call.get("backups_open", encode(file if "/" in file else f"./{file}"), at,
+                        archive_options(passphrase, secrets))
+    except NotFound as error:
+        raise as_file or error from None
+
+
 @contextmanager
-def open_backup(call: Call, file: Path, passphrase: Optional[str]) -> Iterator[int]:
-    """A backup that is to be restored."""
-    backup = call.get("backup_file_open", encode(file))
+def open_backup(call: Call, file: Optional[Path], at: Optional[bytes], passphrase: Optional[str],
+                secrets: Optional[Secrets], deployment: Optional[str] = None) -> Iterator[int]:
+    """A backup or a moment that is to be restored; without a file, one of the deployment."""
+    if file is not None:
+        backup = _open(call, os.fsdecode(file), at, passphrase, secrets)
+    elif at:
+        backup = call.get("backups_open", encode(deployment), at, archive_options(passphrase, secrets))
+    else:
+        raise TypeError("a restore needs `file` or `at`")
     try:
         if passphrase is not None:
             call.do("backup_file_unseal", backup, encode_passphrase(passphrase))

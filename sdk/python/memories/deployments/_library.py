@@ -127,6 +127,12 @@ class BackupOptions(ctypes.Structure):
     _fields_ = [("size", c_uint32), ("flags", c_uint32), ("passphrase", c_char_p)]
 
 
+class ArchiveOptions(ctypes.Structure):
+    """struct memories_archive_options"""
+
+    _fields_ = [("size", c_uint32), ("flags", c_uint32), ("passphrase", c_char_p), ("keys", c_char_p)]
+
+
 class RestoreOptions(ctypes.Structure):
     """struct memories_restore_options"""
 
@@ -250,6 +256,8 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_heal": (c_void_p, [c_void_p, c_char_p, POINTER(HealOptions), c_uint32, _ERROR]),
     "memories_rotate": (c_void_p, [c_void_p, c_char_p, POINTER(RotateOptions), c_uint32, _ERROR]),
     "memories_backup": (c_void_p, [c_void_p, c_char_p, c_char_p, POINTER(BackupOptions), _ERROR]),
+    "memories_backups_describe": (c_void_p, [c_void_p, c_char_p, POINTER(ArchiveOptions), _ERROR]),
+    "memories_backups_open": (c_void_p, [c_void_p, c_char_p, c_char_p, POINTER(ArchiveOptions), _ERROR]),
     "memories_backup_file_open": (c_void_p, [c_void_p, c_char_p, _ERROR]),
     "memories_backup_file_unseal": (c_int, [c_void_p, c_void_p, c_char_p, _ERROR]),
     "memories_backup_file_json": (c_char_p, [c_void_p]),

@@ -14,6 +14,7 @@ METHODS = {
     "action 1": "get_actions",
     "autoscale": "autoscale_deployment",
     "backup": "backup_deployment",
+    "backups": "get_backups",
     "defragment": "defragment_deployment",
     "delete": "delete_deployment",
     "deploy": "deploy",

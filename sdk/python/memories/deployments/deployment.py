@@ -317,9 +317,14 @@ class Deployment:
             self.id, file, passphrase=passphrase, allow_data_loss=allow_data_loss, from_cache=from_cache
         )
 
-    def restore(self, file: Path, *, passphrase: Optional[str] = None, wait: bool = True) -> Document:
-        """Gives it the data of a backup in place of its own."""
-        return self.manager.restore_deployment(self.id, file, passphrase=passphrase, wait=wait)
+    def backups(self) -> Document:
+        """What can be restored: `backups` and `archive`."""
+        return self.manager.get_backups(self.id)
+
+    def restore(self, file: Optional[Path] = None, *, at: Optional[Time] = None, passphrase: Optional[str] = None,
+                secrets: Optional[Secrets] = None, wait: bool = True) -> Document:
+        """Gives it the data of a backup, or those of an archive `at` a time, in place of its own."""
+        return self.manager.restore_deployment(self.id, file, at=at, passphrase=passphrase, secrets=secrets, wait=wait)
 
     def rotate(self, *, ca: bool = False, passwords: bool = False, cut_off: bool = False,
                wait: bool = True) -> Document:

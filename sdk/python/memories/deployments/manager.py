@@ -32,6 +32,7 @@ from ._config import (
     Config,
     Overrides,
     Secrets,
+    archive_options,
     backup_config,
     changed_config,
     config_document,
@@ -580,6 +581,7 @@ class DeploymentManager:
         self,
         file: Path,
         *,
+        at: Optional[Time] = None,
         name: Optional[str] = None,
         passphrase: Optional[str] = None,
         provider: Optional[str] = None,
@@ -590,15 +592,16 @@ class DeploymentManager:
         keep_on_failure: bool = False,
         wait: bool = True,
     ) -> Document:
-        """A new deployment with the data, the configuration and the secrets of a backup.
+        """A new deployment with the data, the configuration and the secrets of a backup, or of an archive `at` a time.
 
         name, provider: others than it had. passphrase: that of a sealed file. config, secrets: in place of the
         backup's, which can't be read with another state directory's key."""
         overrides = Overrides(None, provider, name, changes, secrets, env)
 
         def work(call: Call, wait_flag: int) -> int:
-            with open_backup(call, file, passphrase) as backup, backup_config(call, backup, config, overrides) as made:
-                return self._deploy(call, made, keep_on_failure, wait_flag)
+            with open_backup(call, file, _time(at, "microseconds"), passphrase, secrets) as backup:
+                with backup_config(call, backup, config, overrides) as made:
+                    return self._deploy(call, made, keep_on_failure, wait_flag)
 
         return self._change("deploy", work, wait)
 
@@ -769,13 +772,20 @@ class DeploymentManager:
         _background.settle(self._settings, deployment)
         return self._ask("backup", encode(deployment), encode(file), options, title="backup")
 
-    def restore_deployment(
-        self, deployment: str, file: Path, *, passphrase: Optional[str] = None, wait: bool = True
-    ) -> Document:
-        """Gives the deployment the data of a backup in place of its own. passphrase: that of a sealed file."""
+    def get_backups(self, source: Path, *, passphrase: Optional[str] = None,
+                    secrets: Optional[Secrets] = None) -> Document:
+        """What can be restored: `backups` and `archive`. source: a deployment; or a Path, or a str with a slash."""
+        source = source if isinstance(source, str) else os.path.abspath(source)
+        return self._ask("backups_describe", encode(source), archive_options(passphrase, secrets))
+
+    def restore_deployment(self, deployment: str, file: Optional[Path] = None, *, at: Optional[Time] = None,
+                           passphrase: Optional[str] = None, secrets: Optional[Secrets] = None,
+                           wait: bool = True) -> Document:
+        """Gives the deployment the data of a backup or an archive in place of its own. at: a moment of that archive,
+        or of its own. passphrase: that of an archive or a sealed file. secrets: archive-keys, archive-passphrase."""
 
         def work(call: Call, wait_flag: int) -> int:
-            with open_backup(call, file, passphrase) as backup:
+            with open_backup(call, file, _time(at, "microseconds"), passphrase, secrets, deployment) as backup:
                 return call.get("restore_file", encode(deployment), backup, options_of(RestoreOptions, wait_flag))
 
         return self._change("restore", work, wait, after=deployment)
@@ -939,10 +949,10 @@ def _heal_options(nodes: Optional[Iterable[str]], force_new_cluster: Optional[st
     return options_of(HealOptions, HEAL_NEW_DISKS if new_disk else 0, strings(nodes), encode(force_new_cluster))
 
 
-def _time(time: Optional[Time]) -> Optional[bytes]:
+def _time(time: Optional[Time], precision: str = "milliseconds") -> Optional[bytes]:
     """A datetime without a zone is local time."""
     if isinstance(time, datetime.datetime):
-        time = time.astimezone(datetime.timezone.utc).isoformat(timespec="milliseconds")
+        time = time.astimezone(datetime.timezone.utc).isoformat(timespec=precision)
     return encode(time)
 
 
