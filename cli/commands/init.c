@@ -20,6 +20,12 @@
 /* An ignore file may have twice as much. */
 #define NESTED_BYTES_MAX (32u << 10)
 
+/* It follows the last key of `config`. */
+#define ARCHIVE_PROPOSAL                                                                                 \
+    "  # Continuous backups, from which any minute can be restored. Name your bucket, and deploy with\n" \
+    "  # --secret archive-keys=FILE --secret archive-passphrase=FILE\n"                                  \
+    "  # backup: {archive: {to: \"s3://BUCKET/%s\", keep: 14d}}\n"
+
 /* ---- Guessing ---- */
 
 /* "my-shop" in the directory "2 My_Shop". */
@@ -112,7 +118,11 @@ static int add_configuration(struct program *program, struct project *project, j
     memories_config *config = NULL;
     int code = json ? configuration_parse(program, json, &config) : EXIT_OK;
     char *yaml = config ? memories_config_yaml(config) : NULL;
-    project->no_memory |= !yaml || json_set_string(project->files, CONFIGURATION, yaml);
+    bool proposes = yaml && json_says(file, "topology", "standalone") && !strstr(yaml, "\n  backup:");
+    const char *name = program_value(program, OPTION_NAME) ?: json_get_string_or(file, "name", "");
+    project->no_memory |=
+        !yaml || json_set_string(project->files, CONFIGURATION,
+                                 proposes ? project_format(project, "%s" ARCHIVE_PROPOSAL, yaml, name) : yaml);
     memories_free(yaml);
     memories_config_free(config);
     return code;

@@ -40,6 +40,9 @@ printf '# ours\r\n\r\nweb :\tpython3 -m http.server $PORT \r\nrelease: test "$(p
 printf '%s\n' 'export API_KEY = hush' 'tls="hush\"' 'HUSH_KEY=' '"' 'PORT=1' 'MODE=hush' '# OLD_KEY=hush' >.env
 writes "name: my-shop" "API_KEY: secret:API_KEY"
 contains "$out" "MODE is not set"
+sed 's/# backup:/backup:/; s/BUCKET/bucket/' memories.yaml >../archived.yaml
+contains "$(cat ../archived.yaml)" '  backup: {archive: {to: "s3://bucket/my-shop"'
+memories --quiet validate - <../archived.yaml
 { echo "$out$err"; cat memories.yaml; } | lacks 'hush\|HUSH\|OLD_KEY\|console:'
 expect 0 memories deploy memories.yaml --set isolation=process
 equal "$(memories exec my-shop -- ls -A ../config/app/)" Procfile
