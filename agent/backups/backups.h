@@ -20,6 +20,7 @@
 #include "agent/visit/visit.h"
 
 #define BACKUP_DUTY "backup"
+#define ARCHIVE_PROOF_DUTY "archive_proof"
 
 /* Until a duty that has to wait looks again. */
 #define BACKUPS_RETRY_MS (15 * SECOND_MS)
@@ -30,6 +31,7 @@
 void backup_run(struct visit *visit);
 void copy_run(struct visit *visit);
 void proof_run(struct visit *visit);
+void archive_proof_run(struct visit *visit);
 /* In the watch lane. */
 void overdue_run(struct visit *visit);
 
@@ -66,5 +68,6 @@ char *copy_expand(const char *word, const char *path);
 
 /* Whether the last backup is one to prove. */
 bool proof_is_due(json_object *wish, json_object *done);
+bool archive_proof_is_due(json_object *wish, json_object *state, int64_t now_ms);
 
 #endif

@@ -82,6 +82,8 @@ void overdue_run(struct visit *visit)
     int64_t due_in_ms = backup_due_in_ms(wish, done, visit->now_ms), last_ms = json_get_int(done, "last_ms", 0);
     int64_t copied_ms = json_get_int(done, "copied_ms", 0);
     int64_t period_ms = MAX(wished_ms(wish, "every_s"), BACKUP_LEAST_MS) + 2 * json_get_int(done, "took_ms", 0);
+    json_object *archive = json_get(visit->care, "archive"), *tested = json_get(visit->backups, ARCHIVE_PROOF_DUTY);
+    int64_t tested_ms = json_get_int(tested, "proven_ms", 0);
     const struct promise promises[] = {
         { PREFIX "backup", "backup", runs, !due_in_ms, period_ms, last_ms, json_get_int(done, "last_number", 0) },
         { PREFIX "copy", "copy of a backup", json_count(json_get(wish, "copy")) && !visit_has_goal(visit, "deleted"),
@@ -90,10 +92,14 @@ void overdue_run(struct visit *visit)
         { PREFIX "proof", "restore test", runs && json_get(wish, "prove_every_s"), proof_is_due(wish, done),
           MAX(wished_ms(wish, "prove_every_s"), PROOF_LEAST_MS), json_get_int(done, "proven_ms", 0),
           json_get_int(done, "proven_number", 0) },
+        { PREFIX ARCHIVE_PROOF_DUTY, "restore test of the archive",
+          json_get(archive, "prove_every_s") && visit_has_goal(visit, "running"),
+          archive_proof_is_due(archive, tested, visit->now_ms),
+          MAX(wished_ms(archive, "prove_every_s"), PROOF_LEAST_MS), tested_ms, tested_ms },
     };
     for (size_t i = 0; i < ARRAY_COUNT(promises); i++)
         judge(visit, &promises[i]);
     judge_place(visit, json_get_string(wish, "to"));
-    if (wish)
+    if (wish || archive)
         visit_again_within(visit, runs && due_in_ms ? MIN(due_in_ms, BACKUPS_LOOK_MS) : BACKUPS_LOOK_MS);
 }

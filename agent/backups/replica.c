@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include <memories/backups.h>
+
 #include "agent/visit/visit.h"
 #include "common/base/json.h"
 
@@ -124,7 +126,9 @@ static bool keep_health_host(memories_config *config, const memories_backup_file
 static memories_config *load_config(struct replica *replica, memories_context *context, memories_error **error)
 {
     memories_backup_file *file =
-        memories_backup_file_open(replica->opener ? replica->opener : context, replica->path, error);
+        replica->archived
+            ? memories_archive_open(replica->opener, replica->archived, NULL, NULL, error)
+            : memories_backup_file_open(replica->opener ? replica->opener : context, replica->path, error);
     bool is_open =
         file && !(replica->passphrase && memories_backup_file_unseal(context, file, replica->passphrase, error));
     AUTO_CONFIG memories_config *config = is_open ? memories_config_load_backup_file(context, file, error) : NULL;
@@ -142,6 +146,11 @@ static char *reason_of(const memories_error *error)
     return text_format("%s%s%s", memories_error_message(error), cause && *cause ? ": " : "", cause ? cause : "");
 }
 
+static const char *what_is_known(const struct replica *replica)
+{
+    return replica->archived ? "" : "the file is whole, but ";
+}
+
 static void explain_unplanned(struct replica *replica, const memories_error *error)
 {
     const char *where = memories_error_where(error);
@@ -151,10 +160,10 @@ static void explain_unplanned(struct replica *replica, const memories_error *err
     }
     AUTO_FREE char *reason = reason_of(error);
     if (reason)
-        replica->why = text_format("the file is whole, but this machine can't isolate a second copy of its programs: "
+        replica->why = text_format("%sthis machine can't isolate a second copy of its programs: "
                                    "%s (correct that; or choose a weaker backup.prove_isolation, if such a copy does "
                                    "no harm; or set backup.prove_every to false)",
-                                   reason);
+                                   what_is_known(replica), reason);
 }
 
 /* The plan reads the whole file, so a damaged one is told as that even if it could not run here. */
@@ -166,10 +175,9 @@ static bool can_run_here(struct replica *replica, memories_context *context, con
     if (error)
         explain_unplanned(replica, error);
     if (count > NODES_MAX)
-        replica->why =
-            text_format("the file is whole, but it has %zu nodes, and a restore test starts at most %d (restore it "
-                        "now and then yourself, and set backup.prove_every to false)",
-                        count, NODES_MAX);
+        replica->why = text_format("%sit has %zu nodes, and a restore test starts at most %d (restore it "
+                                   "now and then yourself, and set backup.prove_every to false)",
+                                   what_is_known(replica), count, NODES_MAX);
     return plan && count <= NODES_MAX;
 }
 

@@ -14,6 +14,7 @@
 
 struct replica {
     const char *path;
+    const char *archived;     /* the deployment whose archive `path` is; NULL for a file */
     const char *passphrase;   /* or NULL */
     const char *isolation;    /* NULL: the one that replica_isolation chooses */
     memories_context *opener; /* has the team's keys, and the same memories.key; NULL: the one that deploys it */

@@ -3,6 +3,7 @@
 
 #include <sys/param.h>
 #include <sys/stat.h>
+#include <time.h>
 
 #include "agent/backups/backups.h"
 #include "common/base/json.h"
@@ -17,6 +18,31 @@ static bool is_far_smaller(int64_t bytes, const struct series_file *than)
     return bytes < than->bytes / 2;
 }
 
+static const char *const periods[] = { "hourly", "daily", "weekly", "monthly", "yearly" };
+
+/* Which of these a time lies in, in UTC. Weeks begin on Monday, three days before 1970 did. */
+static int64_t period_of(time_t seconds, size_t kind)
+{
+    struct tm tm = { 0 };
+    gmtime_r(&seconds, &tm);
+    return (int64_t[]){ seconds / 3600, seconds / 86400, (seconds / 86400 + 3) / 7, tm.tm_year * 12 + tm.tm_mon,
+                        tm.tm_year }[kind];
+}
+
+/* As restic does: the last backup of each of so many periods that have one, and the oldest while there are fewer. */
+static void keep_periods(const struct series *series, size_t kind, int64_t count, bool *is_kept)
+{
+    int64_t newer = -1;
+    for (size_t i = series->count; count && i-- > 0;) {
+        int64_t period = period_of((time_t)series->files[i].time_s, kind);
+        if (series->files[i].is_empty || (i && period == newer))
+            continue;
+        newer = period;
+        is_kept[i] = true;
+        count--;
+    }
+}
+
 /* Empty backups take no place of those with data, and only the newest is worth anything. Of data that were lost the
  * last backup stays; a restore takes the count of losses back, and so ends that. A far smaller backup may
  * follow a loss that no lineage shows. */
@@ -24,6 +50,7 @@ void thinning_choose(const struct series *series, const struct retention *retent
 {
     const struct series_file *newest = &series->files[series->count - 1];
     int64_t newer_with_data = 0, fewest_losses = INT64_MAX, most_bytes = 0; /* of the newer ones with data */
+    int64_t next_s = newest->time_s;                                        /* a backup serves until the next one */
     for (size_t i = series->count; i-- > 0;) {
         const struct series_file *file = &series->files[i];
         if (file->is_empty) {
@@ -34,10 +61,13 @@ void thinning_choose(const struct series *series, const struct retention *retent
         bool may_be_needed = newest->is_empty || (retention->are_lost && file->losses < newest->losses) ||
                              is_far_smaller(most_bytes, file);
         is_kept[i] = newer_with_data++ < retention->keep || file->number == retention->proven_number || ends_lineage ||
-                     may_be_needed;
+                     may_be_needed || (retention->keep_s && newest->time_s - next_s < retention->keep_s);
+        next_s = file->time_s;
         fewest_losses = MIN(fewest_losses, file->losses);
         most_bytes = MAX(most_bytes, file->bytes);
     }
+    for (size_t kind = 0; kind < ARRAY_COUNT(periods); kind++)
+        keep_periods(series, kind, json_get_int(retention->keep_by, periods[kind], 0), is_kept);
 }
 
 /* A name proves nothing. Of a sealed backup only its form can be checked, and at a URL that would cost a download. */
@@ -138,7 +168,12 @@ void thinning_run(struct visit *visit, json_object *result)
                        why ? why : "out of memory");
     if (failed || !drop_strangers(visit, &series))
         return;
-    const struct retention retention = { .keep = json_get_int(backups_wish(visit), "keep", INT64_MAX),
+    json_object *wish = backups_wish(visit), *keep_by = json_get(wish, "keep_by");
+    bool goes_by_age = keep_by || json_get(wish, "keep_s");
+    const struct retention retention = { .keep = goes_by_age ? json_get_int(keep_by, "last", 1)
+                                                             : json_get_int(wish, "keep", INT64_MAX),
+                                         .keep_s = json_get_int(wish, "keep_s", 0),
+                                         .keep_by = keep_by,
                                          .proven_number = json_get_int(done, "proven_number", 0),
                                          .are_lost = json_get_bool(result, "lost", false) };
     tell_of_lost_data(visit, &series);

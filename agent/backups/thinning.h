@@ -14,6 +14,8 @@ struct retention {
     int64_t keep;
     int64_t proven_number; /* 0 if there is none */
     bool are_lost;         /* the new backup lacks data that are lost, and nobody has given them up */
+    int64_t keep_s;        /* 0: none is kept for its age */
+    json_object *keep_by;  /* {"hourly", "daily", …}, or NULL */
 };
 
 /* Sets is_kept for each file of a series that ends with the new backup. */

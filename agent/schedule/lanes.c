@@ -54,6 +54,7 @@ static const struct duty backup_duties[] = {
     { BACKUP_DUTY, backup_run },
     { "copy", copy_run },
     { "proof", proof_run },
+    { ARCHIVE_PROOF_DUTY, archive_proof_run },
     { NULL, NULL },
 };
 

@@ -145,6 +145,15 @@ static void add_backup_time(const struct family *family, struct buffer *text, js
     add_sample(family, text, entry, seconds_of(of_backup(entry, family->key)));
 }
 
+/* With a key the time of its restore test. */
+static void add_archive(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
+{
+    json_object *tested = json_get(json_get(entry, "duties"), "archive_proof");
+    add_sample(family, text, entry,
+               family->key ? seconds_of(json_get_int(tested, family->key, -1))
+                           : json_get_int(json_get(json_get(entry, "seen"), "archive"), "at_risk_s", -1));
+}
+
 static void add_attempts(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
     json_each_member(json_get_object(entry, "duties"), duty, state) {
@@ -221,6 +230,9 @@ static const struct family families[] = {
     { "memories_backup_proven_timestamp_seconds", "Time of the last restore test that passed.", add_backup_time,
       "proven_ms" },
     { "memories_backup_copied_timestamp_seconds", "Time of the last copy elsewhere.", add_backup_time, "copied_ms" },
+    { "memories_archive_at_risk_seconds", "How much of the latest writes the archive lacks.", add_archive, NULL },
+    { "memories_archive_proven_timestamp_seconds", "Time of its last restore test that passed.", add_archive,
+      "proven_ms" },
 };
 
 /* ---- All of them ---- */

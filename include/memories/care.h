@@ -48,6 +48,8 @@ MEMORIES_API char *memories_records(memories_context *context, memories_error **
  *     "abandoned" the private addresses of machines that were given up. If memories_discover shows a node running at
  *                 one, memories_resume stops it
  *
+ * Since 1.4, "keep_s" or "keep_by": {"last", "hourly", "daily", "weekly", "monthly", "yearly"} may replace "keep".
+ *
  * "to" is absolute. In "copy", %f stands for the file and %% for a per cent sign. The caller frees the text with
  * memories_free. */
 MEMORIES_API char *memories_care(memories_context *context, const char *id, memories_error **error);

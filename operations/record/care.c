@@ -58,6 +58,15 @@ static int put_revealed(json_object *target, json_object *wish, const char *key,
     return text ? json_set_string(target, key, secret ? secret : text) : 0;
 }
 
+/* Only one of the three, so that a program which knows only "keep" takes no number for the whole rule. */
+static int put_keep(json_object *backup, json_object *wish)
+{
+    if (json_get_object(wish, "keep"))
+        return json_set(backup, "keep_by", json_ref(json_get(wish, "keep")));
+    return json_get_string(wish, "keep") ? json_set_int(backup, "keep_s", seconds_of(wish, "keep", 0))
+                                         : json_set_int(backup, "keep", json_get_int(wish, "keep", BACKUPS_KEPT));
+}
+
 /* A per cent sign in the program's path or in a secret means nothing, so it is doubled. */
 static int put_copy(json_object *backup, json_object *wish, json_object *secrets)
 {
@@ -81,8 +90,7 @@ static int put_backup(json_object *care, json_object *wish, json_object *secrets
     if (!json_get(wish, "every"))
         return 0;
     json_object *backup = json_set_new_object(care, "backup");
-    return json_set_int(backup, "every_s", seconds_of(wish, "every", 0)) ||
-           json_set_int(backup, "keep", json_get_int(wish, "keep", BACKUPS_KEPT)) ||
+    return json_set_int(backup, "every_s", seconds_of(wish, "every", 0)) || put_keep(backup, wish) ||
            (json_get_bool(wish, "prove_every", true) &&
             json_set_int(backup, "prove_every_s", seconds_of(wish, "prove_every", PROVE_EVERY_S))) ||
            json_take_members(backup, wish, copied) || put_copy(backup, wish, secrets) ||

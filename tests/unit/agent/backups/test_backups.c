@@ -199,6 +199,42 @@ START_TEST(thinning_spares_the_backups_of_data_that_were_lost)
 }
 END_TEST
 
+/* Makes a backup each hour from Thursday, 2026-01-01 on, and thins after each. Gives the ages of the rest in hours. */
+static void check_ages(struct retention retention, const char *keep_by, int hours, const char *expected)
+{
+    struct series_file files[32];
+    bool is_kept[ARRAY_COUNT(files)];
+    struct series series = { files, 0 };
+    AUTO_JSON json_object *periods = retention.keep_by = json_tokener_parse(keep_by);
+    for (int hour = 0; hour < hours; hour++) {
+        ck_assert(series.count < ARRAY_COUNT(files));
+        files[series.count++] = (struct series_file){ .number = hour + 1, .time_s = 1767225600 + hour * 3600 };
+        thinning_choose(&series, &retention, is_kept);
+        size_t count = 0;
+        for (size_t i = 0; i < series.count; i++)
+            if (is_kept[i])
+                files[count++] = files[i];
+        series.count = count;
+    }
+    char ages[256] = "";
+    for (size_t i = series.count; i-- > 0;)
+        snprintf(ages + strlen(ages), sizeof ages - strlen(ages), " %d", hours - (int)files[i].number);
+    ck_assert_str_eq(ages + 1, expected);
+}
+
+START_TEST(thinning_goes_by_age)
+{
+    const struct retention one = { .keep = 1 };
+    const int hours = 69 * 24 + 12; /* until Wednesday, March 11, 11:00 */
+    check_ages(one, "{\"hourly\": 3, \"daily\": 3}", hours, "0 1 2 12 36");
+    check_ages(one, "{\"weekly\": 3, \"monthly\": 3}", hours, "0 60 228 252 924");
+    check_ages(one, "{\"yearly\": 2}", hours, "0 1667");
+    check_ages((struct retention){ .keep = 2, .proven_number = 1 }, "{\"daily\": 1}", 50, "0 1 49");
+    check_ages((struct retention){ .keep = 1, .keep_s = 3 * 3600 }, "{}", 50, "0 1 2 3");
+    check_ages((struct retention){ .keep = 1, .keep_s = 60 }, "{}", 50, "0 1");
+}
+END_TEST
+
 START_TEST(drafts_are_removed_only_of_a_backup_that_does_not_exist)
 {
     static const char *const stay[] = { "a.backup", "a.backup.sha256", "b.backups", "b.backup.keep", "b.backup.gz" };
@@ -312,6 +348,7 @@ int main(void)
     tcase_add_test(tests, only_names_of_the_series_are_found_in_the_order_of_their_numbers);
     tcase_add_test(tests, thinning_keeps_the_newest_with_data_and_the_proven_one);
     tcase_add_test(tests, thinning_spares_the_backups_of_data_that_were_lost);
+    tcase_add_test(tests, thinning_goes_by_age);
     tcase_add_test(tests, drafts_are_removed_only_of_a_backup_that_does_not_exist);
     tcase_add_test(tests, a_proof_follows_the_backup_that_is_nearest_to_its_time);
     tcase_add_test(tests, a_workload_is_isolated);
