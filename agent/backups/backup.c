@@ -81,7 +81,7 @@ static bool is_ready(struct visit *visit)
     AUTO_JSON json_object *status = visit_ask_status(visit, memories_status);
     if (json_get(status, "holder") || *visit->is_ending)
         return false;
-    const char *recorded = json_get_string(visit->record, "status"), *seen = json_get_string(status, "status");
+    const char *recorded = json_get_string(visit->record, "status"), *seen = visit_status_word(status);
     if (strcmp(recorded, "failed") == 0 && visit_follows_own_work(visit))
         recorded = "running"; /* as when a program that keeps crashing did not come up after the last backup */
     enum readiness readiness = backup_readiness(recorded, seen, clock_has_passed(unwell_ms, visit->now_ms, GRACE_MS));

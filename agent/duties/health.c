@@ -7,6 +7,7 @@
 /* Long enough for healing, with its default, to have come first. */
 static const struct condition unwell = { "health/unwell", 5 * MINUTE_MS, MINUTE_MS };
 static const struct condition unknown = { "health/unknown", 10 * MINUTE_MS, MINUTE_MS };
+static const struct condition lagging = { "health/archive", 2 * MINUTE_MS, MINUTE_MS };
 
 /* Ends the condition's incident, or returns for how long it has lasted if that is to be told; 0 otherwise. */
 static int64_t judge(struct visit *visit, const struct condition *condition, bool has_trouble)
@@ -19,11 +20,14 @@ static int64_t judge(struct visit *visit, const struct condition *condition, boo
 
 static void judge_status(struct visit *visit)
 {
-    const char *status = json_get_string(visit->status, "status"), *message = json_get_string(visit->status, "message");
+    const char *status = visit_status_word(visit->status), *message = json_get_string(visit->status, "message");
     int64_t lasted_ms = judge(visit, &unwell, status && strcmp(status, "running") != 0);
     if (lasted_ms)
         incident_begin(visit_subject(visit), unwell.name, "it has not been well for %s, and is %s%s%s",
                        clock_duration_text(lasted_ms).text, status, message ? ": " : "", message ? message : "");
+    /* Of a deployment that is down it is no news. */
+    if (text_equals(status, "running") && judge(visit, &lagging, !json_says(visit->status, "status", "running")))
+        incident_begin(visit_subject(visit), lagging.name, "%s", message);
 }
 
 void health_run(struct visit *visit)
@@ -32,6 +36,7 @@ void health_run(struct visit *visit)
         incidents_dismiss(visit_subject(visit), "health/", NULL, "the deployment is no longer meant to run");
         json_object_object_del(visit->state, unwell.name);
         json_object_object_del(visit->state, unknown.name);
+        json_object_object_del(visit->state, lagging.name);
         return;
     }
     /* A provider that can't tell a status is not in trouble. */

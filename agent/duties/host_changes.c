@@ -16,7 +16,7 @@ void host_changes_run(struct visit *visit)
         incident_begin(visit_subject(visit), key, "%s", json_get_string(change, "warning"));
     }
     /* A node that is unwell may have told nothing. */
-    if (kept && (!runs || json_says(visit->status, "status", "running")))
+    if (kept && (!runs || text_equals(visit_status_word(visit->status), "running")))
         incidents_dismiss(visit_subject(visit), PREFIX, kept,
                           runs ? "it is mended" : "the deployment is no longer meant to run");
 }

@@ -14,7 +14,7 @@ static const struct condition silent = { "jobs", 10 * MINUTE_MS, 0 };
 static void judge_silence(struct visit *visit, json_object *jobs)
 {
     bool is_silent = json_find(jobs, "state", "unknown");
-    if (is_silent && !json_says(visit->status, "status", "running"))
+    if (is_silent && !text_equals(visit_status_word(visit->status), "running"))
         return;
     enum verdict verdict = condition_judge(&silent, visit->state, is_silent, visit->now_ms);
     if (verdict == VERDICT_TROUBLE)

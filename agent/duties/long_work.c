@@ -44,7 +44,7 @@ static void judge_own_work(struct visit *visit, json_object *holder, int64_t las
         return;
     json_set_int(visit->state, "asked_ms", visit->now_ms);
     AUTO_JSON json_object *status = visit_ask_status(visit, memories_status);
-    const char *word = json_get_string(status, "status");
+    const char *word = visit_status_word(status);
     if (!text_equals(word, "running"))
         incident_begin(visit_subject(visit), UNWELL_KEY,
                        "it is %s, and the agent has been %s for %s (see memories status %s)",

@@ -49,6 +49,14 @@ json_object *visit_ask_status(const struct visit *visit,
     return document;
 }
 
+/* The archive lowers only a status that is "running", and any later trouble comes before it in the message. */
+const char *visit_status_word(json_object *status)
+{
+    bool only_lags = json_get_bool(json_get(status, "archive"), "lags", false) &&
+                     text_begins_with(json_get_string(status, "message"), "the archive ");
+    return only_lags ? "running" : json_get_string(status, "status");
+}
+
 bool visit_has_goal(const struct visit *visit, const char *goal)
 {
     return json_says(visit->record, "goal", goal);

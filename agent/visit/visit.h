@@ -73,6 +73,9 @@ void visit_remark(const struct visit *visit, const char *format, ...) PRINTF_LIK
 json_object *visit_ask_status(const struct visit *visit,
                               memories_cluster_status *(*ask)(memories_context *, const char *, memories_error **));
 
+/* The word of a status, but "running" if nothing is wrong except that the archive lags. NULL for NULL. */
+const char *visit_status_word(json_object *status);
+
 /* The deployment, for its incidents. */
 static inline struct subject visit_subject(const struct visit *visit)
 {

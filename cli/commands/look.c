@@ -399,8 +399,7 @@ static void print_archive(json_object *archive)
         text_format_line(stdout, "Archive: ", "%s; the last %s would be lost now", address,
                          moment_duration((int64_t)json_get_double(archive, "at_risk_s")).text);
     else if (address)
-        text_format_line(stdout, "Archive: ", "%s; nothing can be restored from it yet", address);
-    print_field("Archive Problem", json_get_string(archive, "problem"));
+        text_format_line(stdout, "Archive: ", "%s; all data might be lost now", address);
 }
 
 static int print_status(struct program *program, const memories_cluster_status *status)

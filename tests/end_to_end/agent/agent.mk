@@ -40,5 +40,5 @@ EXTRA_DIST += %D%/page.py %D%/served.py %D%/web.py
 
 # Cost
 sanitized_tests += %D%/at_rest.sh %D%/cloud_looks.sh
-sanitized_tests += %D%/backup_times.sh
+sanitized_tests += %D%/archive.sh %D%/backup_times.sh
 sanitized_tests += %D%/backup_url.sh
