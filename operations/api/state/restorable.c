@@ -153,6 +153,26 @@ static int read_files(struct shelf *shelf, memories_error **error)
     return problem ? error_move(error, problem) : 0;
 }
 
+/* Then only the archive's programs can log in. */
+static bool has_own_keys(const char *source, const struct memories_archive_options *options)
+{
+    return path_is_url(source) && options && options->size >= ARGUMENT_BYTES(struct memories_archive_options, keys) &&
+           options->keys;
+}
+
+/* Who has only backups need not have the archive's programs, nor a place that these can reach. */
+static bool may_have_archive(const struct shelf *shelf, const struct memories_archive_options *options)
+{
+    if (shelf->care)
+        return json_get(shelf->care, "archive");
+    AUTO_FREE char *catalog = has_own_keys(shelf->folder, options) ? NULL : path_below(shelf->folder, "catalog");
+    if (!catalog || !path_is_url(catalog))
+        return !catalog || !access(catalog, F_OK);
+    AUTO_ERROR memories_error *problem = NULL;
+    AUTO_JSON json_object *objects = take_document(memories_backups_list(shelf->context, catalog, &problem), NULL);
+    return problem ? problem->code != MEMORIES_NOT_FOUND : json_count(objects) > 0;
+}
+
 char *memories_backups_describe(memories_context *context, const char *source,
                                 const struct memories_archive_options *options, memories_error **error)
 {
@@ -162,12 +182,13 @@ char *memories_backups_describe(memories_context *context, const char *source,
     AUTO_ERROR memories_error *problem = NULL, *unlisted = NULL;
     const char *own = json_get_string(json_get(shelf.care, "archive"), "to");
     AUTO_JSON json_object *archive =
-        own || !shelf.care ? take_document(memories_archive_describe(context, source, options, &problem), &problem)
-                           : NULL;
+        may_have_archive(&shelf, options)
+            ? take_document(memories_archive_describe(context, source, options, &problem), &problem)
+            : NULL;
     if (problem && problem->code == MEMORIES_NOT_FOUND && !own)
         memories_error_free(STEAL(problem));
     bool is_locked = problem && problem->code == MEMORIES_DENIED;
-    if (read_files(&shelf, &unlisted))
+    if (!has_own_keys(source, options) && read_files(&shelf, &unlisted))
         error_chain(&problem, STEAL(unlisted));
     if (problem && !archive && !json_count(shelf.files)) {
         error_move(error, STEAL(problem));
@@ -225,11 +246,12 @@ memories_backup_file *memories_backups_open(memories_context *context, const cha
         return NULL;
     AUTO_ERROR memories_error *problem = NULL;
     memories_backup_file *file = NULL;
-    if (!shelf.care || json_get(shelf.care, "archive"))
+    if (may_have_archive(&shelf, options))
         file = memories_archive_open(context, source, at, options, &problem);
     else
-        error_set(&problem, MEMORIES_NOT_FOUND, "%s has neither an archive nor backups by the agent", source);
-    if (file || (problem->code == MEMORIES_NOT_FOUND && read_files(&shelf, error)))
+        error_set(&problem, MEMORIES_NOT_FOUND, "there is no archive %s %s, and no backup by the agent",
+                  shelf.care ? "of" : "at", source);
+    if (file || (problem->code == MEMORIES_NOT_FOUND && !has_own_keys(source, options) && read_files(&shelf, error)))
         return file;
     json_object *first = json_find_having(shelf.files, "number"), *chosen = NULL;
     int failed = first ? choose(&shelf, first, at, &chosen, error) : error_move(error, STEAL(problem));

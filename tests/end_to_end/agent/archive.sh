@@ -45,8 +45,8 @@ expect 0 memories delete copy
 echo "an archive that lags is an incident of its own, and no backup waits for it"
 expect 0 memories update one --set backup.every=1d --set "backup.to=$vault" --set backup.prove_every=false
 await_backup 1
-is_told() { rm -rf archive/catalog && events_have one "the archive lags"; }
-wait_until 180 is_told
+is_told() { rm -rf archive/catalog && events_have one "the archive is gone"; }
+wait_until 60 is_told
 on_day 3
 await_backup 2
 equal "$(state .backup.unwell_ms)" null

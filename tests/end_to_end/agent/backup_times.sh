@@ -45,6 +45,8 @@ equal "$(cat "$data/colour")" "colour 2"
 echo "a folder gives its newest, also at a URL"
 rm "$stranger"
 cp -r "$vault" "$test_dir/copy"
+expect 4 memories restore one "file://$test_dir/nothing"
+contains "$err" 'there is no backup "nothing"'
 for address in "$test_dir/copy" "file://$test_dir/copy" "file://$test_dir/copy/"; do
     echo red >"$data/colour"
     echo sesame | memories restore one "$address" --passphrase-file -
