@@ -222,7 +222,7 @@ static const char *parse_parts(const char *at, time_t now, int64_t *us)
     if (!*parts.zone && (read_word(&word, "Z") || read_word(&word, "UTC") || read_word(&word, "GMT")))
         read_offset(&(const char *){ "+0" }, &parts);
     AUTO_FREE char *own_zone = NULL;
-    if (!text_keep(&own_zone, getenv("TZ")))
+    if (!text_keep(&own_zone, secure_getenv("TZ")))
         return "can't be read: out of memory";
     set_zone(*parts.zone ? parts.zone : own_zone);
     time_t wall = wall_time(&parts, now);
