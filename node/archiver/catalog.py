@@ -129,7 +129,8 @@ def parts_at(catalog: Settings, moment: float) -> Settings:
     begin = max((begin for begin, until in spans_of(catalog) if int(begin) <= moment <= until), default=None)
     if begin is None:
         reached = ", ".join("from {from} until {until}".format(**span) for span in shown_spans(catalog)[-10:])
-        raise Refusal(os.EX_DATAERR, f"the archive does not have {as_time(moment)}; it reaches {reached or 'nothing'}")
+        raise Refusal(os.EX_DATAERR, f"the archive does not have {as_time(moment)}; it reaches {reached or 'nothing'}. "
+                      "That is UTC; `memories backups` has it in your zone")
     moment = max(moment, begin)
     release = in_force(catalog["releases"], moment)
     return {"moment": moment, "release": release, "files": in_force(catalog["files"], moment, "from"),

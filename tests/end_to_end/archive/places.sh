@@ -91,12 +91,11 @@ rclone_as() {
 
 kept_past() {
     start_seaweedfs
-    weed_pid=$! owner=$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY node=AKIAARCHIVE:restricted
-    policy=$(sed -n "/--policy-document/,/'\$/{s/.*--policy-document//; s/'//; s/BUCKET/bucket/; p}" "$srcdir/docs/archive.md")
-    jq --arg policy "$policy" '.policies = [{name: "archive", content: $policy}] | .identities += [{name: "shop-archive",
-        policyNames: ["archive"], credentials: [{accessKey: "AKIAARCHIVE", secretKey: "restricted"}]}]' "$weed/s3.json" >s3.json
-    cp s3.json "$weed"
-    kill -HUP $weed_pid
+    owner=$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY node=AKIAARCHIVE:restricted
+    sed -n "/--policy-document/,/'\$/{s/.*--policy-document//; s/'//; s/BUCKET/bucket/; p}" "$srcdir/docs/archive.md" >policy.json
+    printf '%s\n' 's3.policy -put -name archive -file policy.json' \
+        "s3.configure -apply -user shop-archive -policies archive -access_key ${node%:*} -secret_key ${node#*:}" |
+        weed shell -master 127.0.0.1:9333
     wait_until 20 s3_as $node GET '?location='
     set_versioning "$owner" Enabled
     start_archive_bucket 127.0.0.1

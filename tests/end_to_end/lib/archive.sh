@@ -29,6 +29,7 @@ start_archive_bucket() {
     bucket_pid=$!
     at_exit bucket_returns
     export AWS_ENDPOINT_URL_S3="https://$1:9443" AWS_CA_BUNDLE="$test_dir/bucket.crt"
+    mount --bind "$AWS_CA_BUNDLE" /etc/ssl/certs/ca-certificates.crt # SeaweedFS has demanded namespaces of the test's own
     wait_until 20 curl -so /dev/null --noproxy '*' --cacert "$AWS_CA_BUNDLE" "$AWS_ENDPOINT_URL_S3"
     printf '%s\n' "AWS_ACCESS_KEY_ID=$AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY=$AWS_SECRET_ACCESS_KEY" \
         "AWS_ENDPOINT_URL_S3=$AWS_ENDPOINT_URL_S3" | cat - "$AWS_CA_BUNDLE" >"$test_dir/keys"
