@@ -20,6 +20,7 @@ import traceback
 import unittest
 from unittest import mock
 
+from memories.deployments.standalone import StandaloneDeployment
 from memories.deployments import (
     Busy,
     Cancelled,
