@@ -20,7 +20,7 @@ fi
 build_packages='gcc make autoconf automake libtool pkg-config libltdl-dev libcurl4-openssl-dev libjson-c-dev libssl-dev
     libyaml-dev libsqlite3-dev libxml2-dev libmicrohttpd-dev nettle-dev zlib1g-dev libjs-leaflet haproxy
     libstemmer-dev libutf8proc-dev libmagics++-data libgdal-dev python3 check'
-run_packages='ca-certificates curl etcd-server iproute2 lego netbase nftables openssh-client pgbackrest procps restic'
+run_packages='ca-certificates curl etcd-server iproute2 lego netbase nftables openssh-client procps'
 
 # Copies the sources to $build/source (times kept, so that make builds only what changed) and generates configure there.
 copy_sources() {

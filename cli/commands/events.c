@@ -45,6 +45,8 @@ static void print_entry(FILE *out, json_object *entry)
     }
     if (!message && json_says(entry, "event", "backup"))
         message = json_get_string(detail, "file");
+    if (!message && json_get(detail, "archive") && json_says(entry, "event", "restore"))
+        message = json_get_string(detail, "created_at");
     if (message) {
         fputs(": ", out);
         text_put(out, message);

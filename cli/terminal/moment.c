@@ -133,6 +133,7 @@ static unsigned read_part(const char **at, struct parts *parts)
         unsigned parts;
     } forms[] = { { "%Y%m%dT%H%M%S", YEAR | MONTH | DAY | CLOCK },
                   { "%Y-%m-%d", YEAR | MONTH | DAY },
+                  { "%d/%b/%Y:%H:%M:%S", YEAR | MONTH | DAY | CLOCK }, /* of a web server's log */
                   { "%I:%M:%S %p", CLOCK },
                   { "%I:%M %p", CLOCK },
                   { "%I %p", CLOCK },
@@ -150,6 +151,8 @@ static unsigned read_part(const char **at, struct parts *parts)
             parts->fraction_us = read_fraction_us(at);
         return forms[i].parts;
     }
+    if (read_word(at, "noon") && (parts->tm.tm_hour = 12))
+        return CLOCK;
     if (read_form(at, "%a", &parts->weekday))
         return WEEKDAY;
     if (read_word(at, "today") || (read_word(at, "yesterday") && (parts->is_yesterday = true)))
@@ -170,7 +173,7 @@ static time_t wall_time(const struct parts *parts, time_t now)
 {
     struct tm today, tm = parts->tm;
     localtime_r(&now, &today);
-    tm.tm_year = parts->given & YEAR ? tm.tm_year : today.tm_year;
+    tm.tm_year = parts->given & YEAR ? tm.tm_year : today.tm_year - (parts->given & MONTH && tm.tm_mon > today.tm_mon);
     if (parts->given & DAY) {
         time_t wall = timegm(&tm);
         bool has_other_weekday = parts->given & WEEKDAY && tm.tm_wday != parts->weekday.tm_wday;
@@ -207,6 +210,8 @@ static const char *parse_parts(const char *at, time_t now, int64_t *us)
 {
     struct parts parts = { 0 };
     while (*(at += strspn(at, " ,\n")) && !(*at == '(' && parts.has_offset)) { /* as moment_in_full writes it */
+        if (read_word(&at, "at"))
+            continue;
         unsigned part = read_part(&at, &parts);
         if (!part || parts.given & part)
             return strchr(parts.zone, '/') && !(parts.given & ZONE) ? "has a zone that is unknown here" : NOT_A_TIME;

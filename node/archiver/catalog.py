@@ -24,24 +24,19 @@ def as_time(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def last_generation(repository: Repository) -> int:
+def read_catalog(repository: Repository, first: int = 1) -> Settings:
+    """The last one from this number on; empty if there is none. A listing costs more, and fails in some buckets."""
     if not repository.url.netloc and not os.path.isdir(os.path.dirname(repository.path)):
         raise Refusal(os.EX_NOINPUT, f"there is no directory {os.path.dirname(repository.path)}; create or mount it")
-    names = repository.pgbackrest("catalog", "repo-ls", timeout_s=SMALL_REQUEST_S).split()
-    return max((int(name) for name in names if name.isdigit()), default=0)
-
-
-def read_catalog(repository: Repository) -> Settings:
-    """Empty if there is none."""
-    if not (generation := last_generation(repository)):
-        return {}
+    catalog: Settings = {}
     try:
-        catalog = dict(json.loads(repository.pgbackrest("catalog", "repo-get", generation, timeout_s=SMALL_REQUEST_S)))
+        while (text := repository.get("catalog", first)) is not None:
+            catalog, first = dict(json.loads(text)), first + 1
     except (ProgramFailure, ValueError) as error:
         if isinstance(error, ProgramFailure) and "unable to flush" not in str(error):
             raise
         raise Refusal(os.EX_NOPERM, f"the archive at {repository.address} is encrypted with another passphrase")
-    if catalog["format"] > FORMAT:
+    if catalog and catalog["format"] > FORMAT:
         raise Failure(f"the archive has format {catalog['format']}, which needs a later version of memories")
     return catalog
 

@@ -57,14 +57,14 @@ def sqlite_version(path: str) -> list[tuple[int, int]]:
     return version
 
 
-def copy_sqlite(source: str, target: str) -> None:
+def copy_sqlite(source: str, target: str, has_accounts: str) -> None:
     """A process of its own, which becomes the file's owner. A database at rest, as an upload is, keeps its bytes."""
     owner, before = os.lstat(source), sqlite_version(source)
     with open(target, "wb") as file:
         copy = sqlite3.connect(target)
         copy.executescript("PRAGMA journal_mode = off; PRAGMA locking_mode = exclusive; PRAGMA synchronous = off")
         os.fchmod(file.fileno(), owner.st_mode & 0o777)
-        if not os.getuid() and owner.st_uid:
+        if has_accounts and not os.getuid() and owner.st_uid:
             os.fchown(file.fileno(), owner.st_uid, owner.st_gid)
             os.setgroups(list({os.stat(".").st_gid, os.stat("..").st_gid} - {0}))
             os.setgid(owner.st_gid)
@@ -120,7 +120,8 @@ class Files:
         copy.unlink(missing_ok=True)
         copy.parent.mkdir(parents=True, exist_ok=True)
         require_space(self.copies, sum(size for size, _ in version), "a copy")
-        child = subprocess.run([sys.executable, "-IS", sys.argv[0], "copy", path, copy], capture_output=True)
+        child = subprocess.run([sys.executable, "-IS", sys.argv[0], "copy", path, copy,
+                                "yes" * self.settings["has_accounts"]], capture_output=True)
         if child.returncode:
             copy.unlink(missing_ok=True)
             raise Failure(child.stderr.decode(errors="replace").strip().rpartition("\n")[2])
@@ -237,16 +238,16 @@ def remove_tree(path: Path) -> None:
     subprocess.run(["sh", "-c", 'find "$0" -type d -exec chmod u+rwx {} +; rm -rf "$0"', path], capture_output=True)
 
 
-def restore_files(repository: Repository, ticket: Settings) -> None:
+def restore_files(repository: Repository, recipe: Settings) -> None:
     """Into the working directory. Files that commands have held still fit only each other."""
-    part, moment, side = ticket["files"], ticket["moment"], Path(".memories-restore").absolute()
-    snapshots = [{"id": part["snapshot"]}] if ticket["is_last"] or moment >= part["ended"] else \
+    part, moment, side = recipe["files"], recipe["moment"], Path(".memories-restore").absolute()
+    snapshots = [{"id": part["snapshot"]}] if recipe["is_last"] or moment >= part["ended"] else \
         [one for one in list_snapshots(repository) if one["host"] == part["host"]]
     while snapshots[1:] and snapshots[1]["ended"] <= moment:
         del snapshots[0]
     repository.restic("restore", "--no-lock", snapshots[0]["id"], f"--target={side}/base")
     for before, later in zip(snapshots, snapshots[1:]):
-        if before["at"] <= moment and not is_held(ticket["layout"]["files"]):
+        if before["at"] <= moment and not is_held(recipe["layout"]["files"]):
             add_changes(repository, part, later["id"], (before["at"] - 1, moment), side)
     root, copies = (Path(f"{side}/base{part[name]}") for name in ("root", "copies"))
     for copy in [path for path in copies.rglob("*") if path.is_file()]:

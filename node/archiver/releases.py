@@ -25,15 +25,23 @@ def files_of_bundle(store: Path, digest: str) -> list[Path]:
     return [store / "manifests" / digest, *(store / "objects" / name for name in objects)]
 
 
-def queue_release(queue: Path, store: Path, header: Settings, bundles: list[str]) -> None:
+def began_at(configuration: Path, earliest: float) -> float:
+    """When the updater has migrated the data, or else has switched to the new code."""
+    paths = ".memories-released", f"{configuration}/app"
+    times = [os.lstat(path).st_mtime for path in paths if os.path.lexists(path)]
+    return min([max(time.time(), earliest), *(one for one in times if one > earliest)])
+
+
+def queue_release(queue: Path, request: Settings) -> None:
+    header, configuration = request["header"], queue.parent.parent
     queue.mkdir(exist_ok=True)
     header["digest"] = hashlib.sha256(json.dumps(header, sort_keys=True).encode()).hexdigest()[:16]
     last, files = max(queue.iterdir(), default=None), []
     if last and header_of(last)["digest"] == header["digest"]:
         return
-    for digest in bundles:
+    for digest in request["bundles"]:
         try:
-            sizes = {path: path.stat().st_size for path in files_of_bundle(store, digest)}
+            sizes = {path: path.stat().st_size for path in files_of_bundle(configuration / "shipping/private", digest)}
         except FileNotFoundError:
             say("the archive lacks files that the configuration names, since the node has not got them; keep them too")
             continue
@@ -48,7 +56,8 @@ def queue_release(queue: Path, store: Path, header: Settings, bundles: list[str]
                 shutil.copyfileobj(file, release)
         release.flush()
         os.fsync(release.fileno())
-    move_durably(queue.with_suffix(".tmp"), queue / f"{max(time.time(), float(last.name) + 0.01 if last else 0):.3f}")
+    earliest = max(time.time() - request["elapsed_s"], float(last.name) + 0.01 if last else 0)
+    move_durably(queue.with_suffix(".tmp"), queue / f"{began_at(configuration, earliest):.3f}")
 
 
 def send_releases(repository: Repository, queue: Path, catalog: Settings) -> None:

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, Callable, Iterator, Optional
 from urllib.parse import parse_qsl, urlsplit
 
-from postgresql.server import Failure, Settings
+from postgresql.server import UNHINDERED, Failure, Settings, as_options
 
 SMALL_REQUEST_S = 30
 INCOMPLETE, TIMED_OUT = 3, 124  # exit codes of restic, and of timeout(1)
@@ -46,6 +46,15 @@ def in_memory(text: str) -> str:
     return f"/proc/{os.readlink('/proc/self')}/fd/{descriptor}"
 
 
+def parse_keys(text: str) -> dict[str, str]:
+    """Variables, a profile of ~/.aws/credentials, or the output of `aws iam create-access-key`."""
+    if len(re.findall(r"(?m)^\[", text)) > 1:
+        raise Refusal(os.EX_DATAERR, "the archive's keys have several profiles; give only the one that is meant for it")
+    created = re.findall(r'"(AccessKeyId|SecretAccessKey)": *"(.*?)"', text)
+    return {name.upper(): value for name, value in ASSIGNMENT.findall(text) + [
+        ("AWS" + re.sub("(?=[A-Z])", "_", name), value) for name, value in created]}
+
+
 def keys_of_environment(address: str) -> str:
     """In the form of the secret. Of several assignments the last one counts."""
     lines = [f"{name}={value}" for name, value in os.environ.items() if name.startswith(("AWS_", "AZURE_")) and value]
@@ -75,18 +84,20 @@ class Repository:
         """access: {"to", "passphrase", "keys"}. scratch: for locks, caches and temporary files."""
         self.address, self.url = access["to"], urlsplit(access["to"])
         text = access.get("keys", "").lstrip("\ufeff")
-        self.keys = {name.upper(): value for name, value in ASSIGNMENT.findall(text) + parse_qsl(self.url.query)}
+        self.keys = parse_keys(text) | {name.upper(): value for name, value in parse_qsl(self.url.query)}
         self.path = os.path.normpath("/" + self.url.path.lstrip("/") if self.url.scheme else self.address)
         passphrase = access.get("passphrase") or ""
         # pgBackRest would make its key with a single hash.
         cipher = hashlib.scrypt(passphrase.encode(), salt=b"memories archive", n=1 << 16, r=8, p=1, maxmem=1 << 27,
                                 dklen=32).hex()
         self.variables = {"PATH": os.getenv("PATH", os.defpath), "TMPDIR": str(scratch), "GOGC": "20", "TZ": "UTC",
-                          "GOMAXPROCS": "1", "RESTIC_CACHE_DIR": f"{scratch}/cache", "RESTIC_PASSWORD": passphrase}
+                          "GOMAXPROCS": "1", "RESTIC_CACHE_DIR": f"{scratch}/cache", "RESTIC_PASSWORD": passphrase,
+                          "PGOPTIONS": as_options(UNHINDERED)}
         self.configure(repo1_cipher_type="aes-256-cbc", repo1_cipher_pass=cipher, cipher_pass=cipher, io_timeout=20,
                        lock_path=scratch, spool_path=scratch, log_level_file="off", log_level_console="off",
-                       log_level_stderr="warn", compress_type="zst", neutral_umask="n", repo1_bundle="y",
-                       allow_root="y")
+                       log_level_stderr="warn", compress_type="zst", neutral_umask="n")
+        version = tuple(map(int, re.findall(r"\d+", subprocess.check_output(["pgbackrest", "version"], text=True))))
+        self.configure(repo1_bundle="y" * (version >= (2, 39)), allow_root="y" * (version >= (2, 59)))
         self.restic_options = []
         if authorities := CERTIFICATE.findall(text):
             self.restic_options = ["--cacert", in_memory("\n".join(authorities) + "\n")]
@@ -100,7 +111,6 @@ class Repository:
     # ---- The kinds of places; each returns how restic's address begins ----
 
     def configure(self, **options: object) -> None:
-        """A version that does not know a variable only warns of it."""
         self.variables |= {f"PGBACKREST_{name.upper()}": str(value) for name, value in options.items() if value}
 
     def key(self, *names: str, default: Optional[str] = None) -> str:
@@ -167,6 +177,14 @@ class Repository:
                           **options) as output:
             return bytes(output.read())
 
+    def get(self, folder: str, name: object, *options: str) -> Optional[bytes]:
+        try:
+            return self.pgbackrest(folder, "repo-get", "--ignore-missing", *options, name, timeout_s=SMALL_REQUEST_S)
+        except ProgramFailure as failure:
+            if failure.code != 1:
+                raise
+            return None
+
     def stanza(self, log: Settings, *arguments: object, **options: Any) -> bytes:
         return self.pgbackrest(f"database/{log['id']}", "--stanza=db", *arguments, **options)
 
@@ -179,7 +197,7 @@ class Repository:
 
     def create_files(self) -> None:
         """In a bucket, `restic init` needs rights to the bucket itself. So its two objects are made here."""
-        if b"config" in self.pgbackrest("files", "repo-ls", timeout_s=SMALL_REQUEST_S).split():
+        if self.get("files", "config", "--raw") is not None:
             return
         with tempfile.TemporaryDirectory(dir=self.variables["TMPDIR"]) as made:
             self.restic("init", *[f"--repo={made}"] * bool(self.url.netloc))

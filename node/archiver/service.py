@@ -4,6 +4,7 @@ on in a thread, over several rounds. It runs in the node's data directory; its o
     archiver.py, settings.json   from the last command; the service starts again when they change
     releases/, copies/, held     see releases.py and files.py
     claimed                      {"to", "at"}: the address whose catalog it has written, and when
+    had-data                     empty; see refuse_loss
     wake                         begins a round at once
     status.json                  {"until", "problem", "good_until"}; after that last time the archive lags
 """
@@ -153,17 +154,26 @@ class Archiver:
             raise Failure("another machine with a copy of this node's disk writes the archive")
 
     def hold_catalog(self) -> None:
-        found = read_catalog(self.repository)
+        found = read_catalog(self.repository, self.catalog.get("generation", 1))
         if self.catalog and found.get("claim") == self.catalog["claim"]:
             return
         try:
             self.check_found(found)
             claimed = claim(found, self.settings, time.monotonic() - self.began)
         except Failure:
-            self.status, self.slot.needed = {}, -1
+            self.status, self.slot.needed = {}, -1 if found else self.slot.needed
             raise
         self.catalog, self.shipper, self.slot.needed = claimed | {"claim": os.urandom(8).hex()}, None, 0
         self.publish(self.catalog)
+
+    def refuse_loss(self) -> None:
+        """The core keeps this file among the data. What is left of them must not become the archive's last moment."""
+        if os.path.lexists(".memories-lineage"):
+            with suppress(OSError):
+                put_file(self.home / "had-data", "")
+        elif (self.home / "had-data").exists():
+            raise Failure("the data directory was emptied, so nothing is sent until the next command that changes "
+                          "the deployment; `memories restore --at` brings the data back")
 
     def mark_log(self) -> None:
         if not (server := find_primary(self.database)):
@@ -183,6 +193,7 @@ class Archiver:
 
     def send_changes(self, is_urgent: bool) -> None:
         """The files are read behind the log's mark, so that rows find theirs."""
+        self.refuse_loss()
         self.hold_catalog()
         catalog, horizon = self.catalog, self.status.get("horizon", 0)
         shipper = self.shipper if self.database and self.attempt("database", self.mark_log) else None
@@ -193,6 +204,8 @@ class Archiver:
             self.attempt("log", partial(shipper.send, began + self.every_s))
             self.slot.needed = shipper.sent
         self.snapshots.wait(began + (3 if is_urgent else self.every_s / 2) - time.monotonic())
+        if self.is_standby():  # its successor may have the catalog by now
+            return
         written = self.publish(catalog, is_stopped=0 < self.stops_since <= safe_until(catalog))
         self.status = {"until": safe_until(written), "horizon": written["horizon"]}
 
@@ -243,7 +256,7 @@ class Archiver:
                 self.report()
             time.sleep(TICK_S)
         while not self.is_standby() and self.attempt("round", partial(self.send_changes, True)):
-            if self.status["until"] >= self.stops_since or self.problems.keys() & {"database", "log", "files"}:
+            if self.status.get("until", 0) >= self.stops_since or self.problems.keys() & {"database", "log", "files"}:
                 break
 
 

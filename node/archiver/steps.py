@@ -1,9 +1,11 @@
 """archiver.py STEP - with a request as JSON on standard input. Lines that begin with "memories: " are warnings.
 
     supply     on a node: gives the service its program, its settings and the release, and waits for its next round
+    release    on a node: only the release, as soon as that runs
+    drain      on a node: fails unless the archive gets all that has been written
     describe   prints what the archive can restore
-    open       prints the header and the bundles of a backup of a moment; "whole" has a *ticket* in place of data
-    fetch      fills the working directory by such a ticket
+    open       prints the header and the bundles of a backup of a moment; "whole" has a *recipe* in place of data
+    fetch      fills the working directory by such a recipe
     serve      the service, which takes no request; `copy` is its child
 
 The exit codes are those of sysexits.h; operations/archiver/step.c knows them.
@@ -47,13 +49,13 @@ def await_round(timeout_s: float) -> str:
             woken = time.monotonic()
             (HOME / "wake").touch()
         time.sleep(TICK_S)
-    return "its backup is still under way"
+    return "its backup is still under way, or the bucket is slow; `memories status` tells more"
 
 
 def supply(repository: Repository, request: Settings) -> None:
     """Settings that can't work don't replace those that do. A node with files of its own is a writer of its own."""
     former = read_document(HOME / "settings.json")
-    settings = {**request["settings"], "access": request["access"], "as_root": request["as_root"],
+    settings = {**request["settings"], **{name: request[name] for name in ("access", "as_root", "has_accounts")},
                 **{name: request["header"][name] for name in ("deployment_id", "name", "topology", "layout")}}
     writer = os.urandom(8).hex() if "files" in settings["layout"] else settings["deployment_id"]
     settings |= {"writer": former.get("writer", writer), "origin": request.get("origin") or former.get("origin")}
@@ -62,14 +64,31 @@ def supply(repository: Repository, request: Settings) -> None:
         raise Refusal(os.EX_DATAERR, "the archive can't lie among the data that it protects")
     if is_new and request["is_strict"]:
         claim(read_catalog(repository), settings)
+        repository.create_files()
     HOME.mkdir(exist_ok=True)
-    queue_release(HOME / "releases", HOME.parent / "shipping/private", request["header"], request["bundles"])
+    queue_release(HOME / "releases", request)
+    (HOME / "had-data").unlink(missing_ok=True)
     put_file(HOME / "settings.json", json.dumps(settings))
     put_file(HOME / "archiver.py", request["program"])
     subprocess.call(["sync", HOME / "settings.json", HOME / "archiver.py", HOME, HOME.parent])
     problem = not is_new and read_document(HOME / "status.json").get("problem")
     if problem := await_round(FIRST_ROUND_S if is_new else 5 if problem else NEXT_ROUND_S):
         say(f"the archive at {repository.address}: {problem}")
+
+
+def note_release(repository: Repository, request: Settings) -> None:
+    if HOME.exists():
+        queue_release(HOME / "releases", request)
+        (HOME / "wake").touch()
+
+
+def drain(repository: Repository, request: Settings) -> None:
+    began = time.time()
+    problem = await_round(NEXT_ROUND_S) if HOME.exists() else "the node lacks its settings"
+    until = read_document(HOME / "status.json").get("until", 0)
+    if problem and until < began:
+        lack = f"what was written after {as_time(until)}" if until else "the present data"
+        raise Refusal(os.EX_DATAERR, f"the archive lacks {lack}: {problem}")
 
 
 # ---- For restores ----
@@ -115,40 +134,40 @@ def open_moment(repository: Repository, request: Settings) -> None:
     """Keys may have been replaced since, so the last ones count. A node never gets those of the environment."""
     moment, bundles = request.get("at_us", 0) / 1e6, Path(repository.variables["TMPDIR"], "bundles")
     catalog = await_moment(repository, moment)
-    ticket = parts_at(catalog, moment or last_moment(catalog))
+    recipe = parts_at(catalog, moment or last_moment(catalog))
     header = last = read_release(repository, catalog["releases"][-1], bundles)
-    if ticket["release"] != catalog["releases"][-1]:
-        header = read_release(repository, ticket["release"], bundles)
-    for begin, end in [*ticket["files"].get("gaps", []), (ticket["files"]["until"], inf)] if ticket["files"] else []:
-        if begin + 1 < ticket["moment"] < end:
+    if recipe["release"] != catalog["releases"][-1]:
+        header = read_release(repository, recipe["release"], bundles)
+    for begin, end in [*recipe["files"].get("gaps", []), (recipe["files"]["until"], inf)] if recipe["files"] else []:
+        if begin + 1 < recipe["moment"] < end:
             say(f"no files were sent for a while, so they may be as they were at {as_time(begin)}")
     archive, secrets = last["whole"]["config"]["backup"]["archive"], last["whole"].get("secrets") or {}
     header["whole"]["config"]["backup"]["archive"] = archive
     header["whole"]["secrets"] = (header["whole"].get("secrets") or {}) | {
         name: value for name, value in secrets.items() if value in last["whole"]["archive"].values()}
-    header["whole"]["archive"] = ticket | {
+    header["whole"]["archive"] = recipe | {
         "access": last["whole"]["archive"] | request["access"], "written_to": archive["to"], "is_last": not moment,
         "layout": header.pop("layout")}
     header["archive_origin"] = {"writer": catalog["writer"], "seen": catalog["seen"]}
-    print(json.dumps(header | {"created_at": as_time(ticket["moment"]), "archive": repository.address}), flush=True)
+    print(json.dumps(header | {"created_at": as_time(recipe["moment"]), "archive": repository.address}), flush=True)
     with open(bundles, "rb") as file:
         shutil.copyfileobj(file, sys.stdout.buffer)
 
 
-def fetch(repository: Repository, ticket: Settings) -> None:
-    if ticket["log"]:
-        version = ticket["log"]["version"]
+def fetch(repository: Repository, recipe: Settings) -> None:
+    if recipe["log"]:
+        version = recipe["log"]["version"]
         try:
             Server(Path("/nonexistent"), 0, "", {"version": version}).programs()
         except Failure:
             raise Failure(f"only PostgreSQL {version} can replay this log. Install it on the node, or deploy with "
                           f"--set postgres.version={version} --set postgres.repository=pgdg")
-    require_space(Path(), data_bytes(ticket) * (1 if ticket["files"] else 2), "the restored data")
-    if ticket["files"]:
-        restore_files(repository, ticket)
-    if ticket["log"]:
-        restore_database(repository, ticket)
-    if ticket.get("awaits_release"):
+    require_space(Path(), data_bytes(recipe) * (1 if recipe["files"] else 2), "the restored data")
+    if recipe["files"]:
+        restore_files(repository, recipe)
+    if recipe["log"]:
+        restore_database(repository, recipe)
+    if recipe.get("awaits_release"):
         Path(AWAITS_RELEASE).touch()
 
 
@@ -162,7 +181,8 @@ def take_step(step: str, request: Settings) -> None:
     if step in ("describe", "open") and "keys" not in access:
         access["keys"] = keys_of_environment(access["to"])
     with tempfile.TemporaryDirectory(prefix="memories-archive-") as scratch:
-        steps = {"supply": supply, "describe": describe, "open": open_moment, "fetch": fetch}
+        steps = {"supply": supply, "release": note_release, "drain": drain, "describe": describe,
+                 "open": open_moment, "fetch": fetch}
         steps[step](Repository(access, Path(scratch)), request)
 
 

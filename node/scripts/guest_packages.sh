@@ -21,7 +21,7 @@ add_policy() {
 
 # The unit of a new postgresql-common is disabled, so the cluster that Debian creates would only take time and space.
 add_cluster_policy() {
-    case "$new_packages " in *' postgresql-common '*)
+    case "$new_packages " in *' postgresql-common '* | *' postgresql '*)
         install -d "${cluster_policy%/*}" && echo 'create_main_cluster = false' >$cluster_policy ;;
     esac
 }
@@ -41,6 +41,8 @@ has_package() {
     for command; do
         if command -v -- "$command" >/dev/null; then is_found=yes; else is_found='' && break; fi
     done
+    # pgBackRest brings pg_ctlcluster, but no server.
+    [ "$package" != postgresql ] || ls /usr/lib/postgresql/*/bin/postgres >/dev/null 2>&1 || is_found=''
     [ -n "$is_found" ] || [ "$(package_status "$package")" = installed ]
 }
 

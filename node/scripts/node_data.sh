@@ -162,7 +162,14 @@ drop() {
     exit 1
 }
 
+refuse_mounts() {
+    for path in ./* ./.[!.]*; do
+        [ -L "$path" ] || ! mountpoint -q "$path" || fail "$here/${path#./} is a mount point, which can't be replaced: unmount it first"
+    done
+}
+
 receive() {
+    moves_as_one || [ "$1" != . ] || refuse_mounts
     forget
     moves_as_one || mkdir -m 0700 "$area"
     mkdir -m 0700 "$coming"

@@ -3,7 +3,7 @@
  *
  * A bootstrap has only the service. Its program, keys and releases come by a login, so they are in no user data, and a
  * change of them restarts nothing. A moment of the archive is opened as a backup without data, whose header has a
- * ticket by which a node fetches them (operations/backup/restore_files.c).
+ * recipe by which a node fetches them (operations/backup/restore_files.c).
  */
 #ifndef OPERATIONS_ARCHIVER_ARCHIVER_H
 #define OPERATIONS_ARCHIVER_ARCHIVER_H
@@ -14,8 +14,12 @@
 
 /* ---- service.c ---- */
 
-/* A step of the main path. Only a new configuration fails if the archive can't be used; other work warns. */
+/* Steps of the main path: as soon as a release runs, and when it works. Only a new configuration fails if the archive
+ * can't be used; other work warns. */
+int archiver_note_release(struct session *session, memories_error **error);
 int archiver_supply(struct session *session, memories_error **error);
+/* Before data are stopped or replaced: whether an archive has all that running nodes have. Warns if it lacks some. */
+bool archiver_drain(struct session *session);
 /* Before a spec is recorded: if that has no archive any more, takes its keys off the nodes. A failure is a warning. */
 void archiver_withdraw(struct session *session, json_object *spec);
 /* Adds "archive" to a status, and lowers it if that lags. Non-zero: no memory. */

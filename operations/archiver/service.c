@@ -11,6 +11,7 @@
 #include "operations/archiver/step.h"
 #include "operations/backup/backup_output.h"
 #include "operations/bootstrap/archive_service.h"
+#include "operations/bootstrap/bootstrap.h"
 #include "operations/bundle/bundle.h"
 #include "operations/node/node_command.h"
 #include "operations/record/care.h"
@@ -53,12 +54,14 @@ static json_object *make_request(struct session *session, bool is_strict, memori
     json_object *origin = json_get(pending_get(session->record, PENDING_RESTORING), "archive_origin");
     AUTO_JSON json_object *request = json_object_new_object();
     if (care_put_archive(request, session->record) || json_set_bool(request, "is_strict", is_strict) ||
-        json_set(request, "origin", json_ref(origin)) || json_set_string(request, "as_root", script_as_root))
+        json_set(request, "origin", json_ref(origin)) || json_set_string(request, "as_root", script_as_root) ||
+        json_set_bool(request, "has_accounts", bootstrap_has_users(record_spec(session->record))) ||
+        json_set_int(request, "elapsed_s", (clock_monotonic_ms() - session->began_ms) / 1000))
         return error_null(error);
     return put_release(session, request, error) ? NULL : STEAL(request);
 }
 
-static int supply_node(struct archiver_step *step, memories_error **error)
+static int run_insisting(struct archiver_step *step, memories_error **error)
 {
     for (int tries = 1;; tries++) {
         AUTO_ERROR memories_error *problem = NULL;
@@ -69,31 +72,57 @@ static int supply_node(struct archiver_step *step, memories_error **error)
     }
 }
 
+/* Returns on how many it has failed with a warning, or an error's code. */
+static int run_on_nodes(struct session *session, const char *name, bool is_strict, memories_error **error)
+{
+    AUTO_JSON json_object *request = make_request(session, is_strict, error);
+    AUTO_JSON json_object *resources = request ? session_refresh(session, error) : NULL;
+    int warnings = 0;
+    json_each_while(record_nodes(session->record), node, resources) {
+        struct archiver_step step = { name, request, session->context, session,
+                                      .login = { json_get_string(node, "name"), resources,
+                                                 .trust = EXEC_NEW_MACHINE } };
+        AUTO_ERROR memories_error *problem = NULL;
+        int failed = run_insisting(&step, &problem);
+        json_object_put(step.answer);
+        if (!failed || failed == MEMORIES_CONFLICT) /* the node is off */
+            continue;
+        if (failed == MEMORIES_CANCELLED || is_strict) {
+            error_where(&problem, "config.backup.archive");
+            problem->is_unhealthy = failed != MEMORIES_TRANSIENT;
+            return error_move(error, STEAL(problem));
+        }
+        warn(session, problem);
+        warnings++;
+    }
+    return resources ? warnings : MEMORIES_FAILED;
+}
+
+int archiver_note_release(struct session *session, memories_error **error)
+{
+    if (json_get(layout_of(session), "files") && session->reason != FOR_DEPLOY &&
+        pending_get(session->record, PENDING_UNTRIED))
+        run_on_nodes(session, "release", false, NULL);
+    return 0;
+}
+
 int archiver_supply(struct session *session, memories_error **error)
 {
     if (!layout_of(session))
         return 0;
     bool is_strict = (session->reason == FOR_DEPLOY || session->reason == FOR_UPDATE) &&
                      !pending_get(session->record, PENDING_RESTORING);
-    AUTO_JSON json_object *request = make_request(session, is_strict, error);
-    AUTO_JSON json_object *resources = request ? session_refresh(session, error) : NULL;
     session_say(session, MEMORIES_EVENT_PHASE, "archive", "waiting until the archive is up to date");
-    json_each_while(record_nodes(session->record), node, resources) {
-        struct archiver_step step = { "supply", request, session->context, session,
-                                      .login = { json_get_string(node, "name"), resources,
-                                                 .trust = EXEC_NEW_MACHINE } };
-        AUTO_ERROR memories_error *problem = NULL;
-        int failed = supply_node(&step, &problem);
-        json_object_put(step.answer);
-        if (failed == MEMORIES_CANCELLED || (failed && failed != MEMORIES_CONFLICT && is_strict)) {
-            error_where(&problem, "config.backup.archive");
-            problem->is_unhealthy = failed != MEMORIES_TRANSIENT;
-            return error_move(error, STEAL(problem));
-        }
-        if (failed)
-            warn(session, problem);
-    }
-    return resources ? 0 : MEMORIES_FAILED;
+    int outcome = run_on_nodes(session, "supply", is_strict, error);
+    return MIN(outcome, 0);
+}
+
+bool archiver_drain(struct session *session)
+{
+    if (!layout_of(session))
+        return false;
+    session_say(session, MEMORIES_EVENT_PHASE, "archive", "sending the last changes to the archive");
+    return !run_on_nodes(session, "drain", false, NULL);
 }
 
 static int run_line(struct session *session, struct node_command command, const char *line, memories_error **error)

@@ -263,13 +263,13 @@ int node_data_receive(struct session *session, json_object *node, int file, memo
     return take_step(session, node, &(struct step){ .name = "receive", .file = file }, error);
 }
 
-int node_data_fetch(struct session *session, json_object *ticket, memories_error **error)
+int node_data_fetch(struct session *session, json_object *recipe, memories_error **error)
 {
-    const char *place = json_get_string(json_get(ticket, "layout"), "place");
+    const char *place = json_get_string(json_get(recipe, "layout"), "place");
     json_object *node = json_at(record_nodes(session->record), 0);
     if (!place || !json_has_string(json_get(node, "data"), place))
         return error_set(error, MEMORIES_INVALID, "the archive's data have no place on the nodes of %s", session->id);
-    char *text = json_set_string(ticket, "program", script_archiver_steps) ? NULL : json_text(ticket);
+    char *text = json_set_string(recipe, "program", script_archiver_steps) ? NULL : json_text(recipe);
     AUTO_FD int file = text ? memory_file_new(text) : -1;
     text_wipe(&text);
     const struct step step = { .name = "fill", .file = file, .filled = place };

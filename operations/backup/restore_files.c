@@ -138,18 +138,18 @@ static int fetch(struct session *session, const struct backup_file *file, const 
                  memories_error **error)
 {
     AUTO_JSON json_object *whole = backup_secrets_read(session->context, file);
-    json_object *ticket = json_get_object(whole, "archive");
-    if (!ticket)
+    json_object *recipe = json_get_object(whole, "archive");
+    if (!recipe)
         return error_set(error, MEMORIES_DENIED, "the archive was opened with another state directory");
     bool is_shipped = shipment_of(json_at(record_nodes(session->record), 0));
-    if (json_set_bool(ticket, "awaits_release", is_shipped && restore_changes_release(session, whole)))
+    if (json_set_bool(recipe, "awaits_release", is_shipped && restore_changes_release(session, whole)))
         return error_no_memory(error);
     if (truncate(staged, EMPTY_TAR_BYTES))
         return error_set_errno(error, errno, "can't write %s", staged);
     int failed = make_and_send(session, restore_has_files(session->topology) ? staged : NULL, token, error);
     session_printf(session, MEMORIES_EVENT_PHASE, "restore", "fetching the data of %s from the archive",
                    json_get_string(file->header, "created_at"));
-    return failed ? failed : node_data_fetch(session, ticket, error);
+    return failed ? failed : node_data_fetch(session, recipe, error);
 }
 
 /* Removes the prepared data from the nodes, even if the caller has cancelled the work. If this fails, the staged file

@@ -145,7 +145,8 @@ static bool has_keys_of_state(const memories_context *context, const char *keys)
     if (!keys || !context || state_address(context, &address, NULL) || !address || strstr(address, "profile="))
         return false;
     for (size_t i = 0; i < ARRAY_COUNT(names); i++)
-        if (text_after(address, names[i][0]) && text_of_variable(names[i][1]) && strstr(keys, getenv(names[i][1])))
+        if (text_after(address, names[i][0]) && text_of_variable(names[i][1]) &&
+            strstr(keys, text_of_variable(names[i][1])))
             return true;
     return false;
 }

@@ -138,6 +138,12 @@ static int fetch_bundles(struct session *session, memories_error **error)
     return shared_fetch_bundles(session->context, record_config(session->record), error);
 }
 
+static int drain_archive(struct session *session, memories_error **error)
+{
+    archiver_drain(session);
+    return 0;
+}
+
 /* The next start restarts all nodes. */
 static int drop_restart(struct session *session, memories_error **error)
 {
@@ -200,6 +206,7 @@ static const struct step to_running[] = {
     { session_revive_others, IF_WAITING },
     { restore_fill, ALWAYS },
     { ship_all, IF_WAITING },
+    { archiver_note_release, IF_WAITING },
     { restarts_take_turns, IF_WAITING },
     { session_certify_gateways, ALWAYS }, /* the nodes have their addresses only now */
     { session_converge, IF_WAITING },
@@ -224,11 +231,15 @@ static const struct step to_running[] = {
 
 static const struct step to_stopped[] = {
     { action_drop_if_moot, ALWAYS }, /* first: it must not come back after a stop that fails */
-    { uses_warn_of_users, ALWAYS },  { switch_off_all, ALWAYS },
+    { uses_warn_of_users, ALWAYS },
+    { drain_archive, IF_WAITING },
+    { switch_off_all, ALWAYS },
     { uses_enter, ALWAYS }, /* a cloud gives the addresses of stopped nodes to strangers */
-    { drop_restart, ALWAYS },        { session_drop_revoked_tokens, ALWAYS },
+    { drop_restart, ALWAYS },
+    { session_drop_revoked_tokens, ALWAYS },
     { orphans_stop_former, ALWAYS }, /* or a stopped deployment would still run somewhere */
-    { settle_stopped, ALWAYS },      { NULL, 0 },
+    { settle_stopped, ALWAYS },
+    { NULL, 0 },
 };
 
 static const struct step to_deleted[] = {

@@ -8,6 +8,7 @@
 #include "operations/api/outcome.h"
 #include "operations/archive/backup_file.h"
 #include "operations/archive/source.h"
+#include "operations/archiver/archiver.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
@@ -92,7 +93,7 @@ static void take_release_back(struct session *session, memories_error **error)
 }
 
 /* Says whose data come, and which are lost for them. */
-static void tell_origin(struct session *session, const struct backup_file *file)
+static void tell_origin(struct session *session, const struct backup_file *file, bool is_lost)
 {
     const char *id = json_get_string(file->header, "deployment_id"), *name = json_get_string(file->header, "name");
     const char *date = json_get_string(file->header, "created_at");
@@ -100,7 +101,6 @@ static void tell_origin(struct session *session, const struct backup_file *file)
         session_printf(session, MEMORIES_EVENT_WARNING, "restore", "%s is a backup of another deployment: %s",
                        file->name, id ? id : "?");
     const char *origin = name ? name : id;
-    bool is_lost = !json_get(record_spec(session->record), "archive");
     session_printf(session, MEMORIES_EVENT_WARNING, is_lost ? "loss" : "restore",
                    "all data of %s are replaced by the backup of %s of %s", session->id, origin ? origin : "?",
                    date ? date : "?");
@@ -145,13 +145,13 @@ static int carry_out(struct session *session, memories_backup_file *source, uint
     if (!failed && json_says(file.header, "deployment_id", session->id))
         failed = lineages_count_losses(session, json_get_int(file.header, "losses", 0), error);
     AUTO_JSON json_object *whole = failed ? NULL : backup_secrets_read(session->context, &file);
-    bool has_release = restore_changes_release(session, whole);
+    bool is_lost = failed || !archiver_drain(session), has_release = restore_changes_release(session, whole);
     if (!failed)
         failed = has_release ? put_on_record_with_release(session, state, source, whole, error)
                              : put_on_record(session, state, error);
     if (failed)
         return failed;
-    tell_origin(session, &file);
+    tell_origin(session, &file, is_lost);
     backup_secrets_compare(session, &file);
     session_audit(session, "restore", json_parse(source->description, "the backup's description", NULL));
     failed = flags & MEMORIES_NO_WAIT ? 0 : session_realize(session, true, error);

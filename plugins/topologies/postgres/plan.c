@@ -164,14 +164,11 @@ static void add_scaling(const struct plan *plan)
                   plan->count - 1);
 }
 
-/* Patroni would try to drop the slot that holds the log for it. */
 static void add_archive(const struct plan *plan)
 {
     static const char archive[] = "{\"place\": \"%d/postgres\", \"database\": {\"seed\": \"" SEED "\"}}";
     struct spec *spec = plan->spec;
-    spec->failed |= json_set_new(spec->document, "archive", json_tokener_parse(archive)) ||
-                    json_set_new(json_get(plan->settings, "shared"), "ignore_slots",
-                                 json_tokener_parse("[{\"name\": \"memories_archive\"}]"));
+    spec->failed |= json_set_new(spec->document, "archive", json_tokener_parse(archive));
     postgresql_plan_archive(spec, PATRONI_SERVICE, "postgres/data", postgres_port(plan->settings, PORT_POSTGRES));
 }
 

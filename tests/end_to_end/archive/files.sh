@@ -49,11 +49,20 @@ status_says ledger running
 mv ledger/catalog catalog
 is_gone() { rm -rf ledger/catalog && status_says ledger 'degraded: .*the archive is gone'; }
 wait_until 60 is_gone
+expect 0 memories update ledger --set workload.environment.UNRELATED=yes
+mv -T catalog ledger/catalog
+wait_until 60 status_says ledger running
 expect 0 memories delete ledger copy --yes
 
 deploy held '' 'workload: {command: [sleep, infinity], backup: {before: [sh, -c, "echo whole >dump"], after: [rm, -f, dump]}}'
 expect 0 memories deploy --from "$test_dir/held" --name copy --set backup=null
 equal "$(among_data copy 'cat dump')" whole
+among_data held 'echo precious >file'
+expect 0 memories update held
+await_archive held
+among_data held 'rm file .memories-lineage'
+is_paused() { status_of held .archive.problem | finds 'was emptied'; }
+wait_until 30 is_paused
 expect 0 memories delete held copy --yes
 
 deploy notes '' ''

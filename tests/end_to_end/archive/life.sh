@@ -21,9 +21,13 @@ moment=$(memories run shop -- psql -XAtq -c "INSERT INTO orders (item) SELECT 'p
     -c 'SELECT clock_timestamp()' -c 'DELETE FROM orders')
 among_data shop 'rm uploads/old && echo later >uploads/later'
 write_shop 2 "to: $archive, every: 3s"
-expect 0 memories update shop shop.yaml
+memories update shop shop.yaml --set update.watch_s=5 &
+wait_until 60 among_data shop 'grep -x 2 started'
 sql_of shop "INSERT INTO orders (article) VALUES ('coffee')"
-migrated=$(now)
+sql_of shop 'CREATE DATABASE other'
+migrated=$(now) # while the update still watches the new release
+sql_of shop 'DROP DATABASE other'
+wait $!
 lacks -r -e plain-old-upload -e plain-tea -e schema.sql "$archive"
 
 expect 2 memories restore shop --at '2001-01-01 12:00 UTC' --yes
@@ -38,6 +42,7 @@ poisoned=$(now)
 await_archive shop
 expect 0 memories restore shop --at "$migrated" --yes
 equal "$(sql_of shop 'SELECT article FROM orders')" coffee
+expect 0 memories run shop -- psql other -c 'SELECT 1'
 expect 1 memories restore shop --at "$poisoned" --yes
 contains "$err" 'runs with the data that it had before'
 equal "$(sql_of shop 'SELECT article FROM orders') $(among_data shop 'tail -n 1 started')" 'coffee 2'

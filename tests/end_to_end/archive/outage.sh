@@ -40,8 +40,11 @@ expect 0 memories exec shop --service memories-database -- sh -c 'yes "$0" | hea
 in_gap=$(now)
 test "$(status_of shop .archive.at_risk_s)" -ge 30
 equal "$(beats)" "$silent"
+expect 0 memories stop shop
+contains "$err" 'the archive lacks what was written after'
 
 bucket_returns
+expect 0 memories start shop
 await_archive shop
 wait_until 30 has_beaten "$silent"
 wait_until 30 status_says shop running

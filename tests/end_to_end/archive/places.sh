@@ -1,6 +1,6 @@
 #!/bin/sh
 # places.sh [CASE…] - archives in Cloud Storage and Azure Blob, and the manual's bucket that keeps the past.
-# The vendors' host names lead to loopback, where the simulator and Azurite answer.
+# The vendors' host names lead to loopback, where the simulator, Azurite and SeaweedFS answer.
 # shellcheck disable=SC2086 # $secrets are words
 . "$srcdir/tests/env.sh"
 . "$srcdir/tests/end_to_end/lib/cloud.sh"
@@ -13,7 +13,8 @@ cloud_alone "$@"
 export AWS_EC2_METADATA_DISABLED=true NO_GCE_CHECK=true MEMORIES_ADDRESS_URL=
 cd "$test_dir" || exit
 azure=tests.blob.core.windows.net
-echo "127.0.0.1 localhost $azure storage.googleapis.com oauth2.googleapis.com" >names
+vendors="$azure storage.googleapis.com oauth2.googleapis.com s3.test"
+echo "127.0.0.1 localhost $vendors" >names
 mount --bind names /etc/hosts || skip "/etc/hosts can't be replaced"
 start_bucket
 start_azurite
@@ -21,10 +22,27 @@ shared_key=$AZURE_STORAGE_KEY
 unset AZURE_STORAGE_KEY AZURE_STORAGE_ACCOUNT AZURE_STORAGE_SERVICE_ENDPOINT
 
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=vendors -days 2 \
-    -addext "subjectAltName=DNS:$azure,DNS:*.googleapis.com" -keyout vendors.crt.key -out vendors.crt 2>/dev/null
-printf '%s\n' global 'maxconn 200' 'listen vendors' 'bind 127.0.0.1:443 ssl crt vendors.crt' \
-    "use-server azure if { ssl_fc_sni $azure }" 'server azure 127.0.0.1:10000 weight 0' "server google ${bucket_url#http://}" \
-    'timeout connect 1m' 'timeout client 5m' 'timeout server 5m' >vendors.cfg
+    -addext "subjectAltName=DNS:$(echo "$vendors" | sed 's/ /,DNS:/g')" -keyout vendors.crt.key -out vendors.crt 2>/dev/null
+cat >vendors.cfg <<END
+global
+    maxconn 200
+defaults
+    timeout connect 1m
+    timeout client 5m
+    timeout server 5m
+listen vendors
+    bind 127.0.0.1:443 ssl crt vendors.crt
+    use_backend azure if { ssl_fc_sni $azure }
+    use_backend s3 if { ssl_fc_sni s3.test }
+    server simulator ${bucket_url#http://}
+backend azure
+    server azurite 127.0.0.1:10000
+backend s3
+    mode http
+    # With versioning, SeaweedFS shows a folder as an object. Amazon does not.
+    http-response set-status 404 if { res.fhdr(etag) -m len 2 }
+    server seaweedfs 127.0.0.1:8333
+END
 setpriv --pdeathsig KILL /usr/sbin/haproxy -db -f vendors.cfg 6>&- 7>&- &
 wait_until 20 curl -so /dev/null --noproxy '*' --cacert vendors.crt "https://$azure"
 
@@ -33,7 +51,7 @@ write_archive() {
     write_shop 1 "to: \"$1\", every: 2s"
     shift
     expect 0 memories deploy shop.yaml "$@"
-    echo "$err" | lacks 'the archive at'
+    equal "$(echo "$err" | matching 'the archive at')" ''
     among_data shop 'echo first >upload'
     sql_of shop "INSERT INTO orders (item) SELECT string_agg(md5(n::text), '') FROM generate_series(1, 400000) n"
     await_archive shop
@@ -77,9 +95,10 @@ azure_container() {
 
 # s3_as KEY:SECRET METHOD PATH [BODY]
 s3_as() {
-    curl -sSf --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 --user "$1" -X "$2" "http://127.0.0.1:8333/bucket$3" \
-        ${4:+-H 'Content-Type: application/xml' -d "$4"}
+    curl -sS --fail-with-body --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 --user "$1" -X "$2" "http://127.0.0.1:8333/bucket$3" \
+        -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' ${4:+-H 'Content-Type: application/xml' -d "$4"}
 }
+s3_keys() { printf 'AWS_%s\n' "ACCESS_KEY_ID=${1%:*}" "SECRET_ACCESS_KEY=${1#*:}" ENDPOINT_URL_S3=https://s3.test | cat - vendors.crt; }
 set_versioning() { s3_as "$1" PUT '?versioning=' "<VersioningConfiguration><Status>$2</Status></VersioningConfiguration>"; }
 
 # rclone_as KEY:SECRET ARGUMENT…
@@ -92,16 +111,16 @@ rclone_as() {
 kept_past() {
     start_seaweedfs
     owner=$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY node=AKIAARCHIVE:restricted
-    sed -n "/--policy-document/,/'\$/{s/.*--policy-document//; s/'//; s/BUCKET/bucket/; p}" "$srcdir/docs/archive.md" >policy.json
-    printf '%s\n' 's3.policy -put -name archive -file policy.json' \
-        "s3.configure -apply -user shop-archive -policies archive -access_key ${node%:*} -secret_key ${node#*:}" |
-        weed shell -master 127.0.0.1:9333
-    wait_until 20 s3_as $node GET '?location='
+    echo "s3.configure -apply -user shop-archive -access_key ${node%:*} -secret_key ${node#*:}" | weed shell -master 127.0.0.1:9333 >/dev/null
+    # The manual's policy, as the bucket's: given to the user by `weed shell`, it grants nothing.
+    s3_as "$owner" PUT '?policy=' "$(sed -n "/--policy-document/,/'\$/{s/.*--policy-document//; s/'//; s/BUCKET/bucket/; p}" \
+        "$srcdir/docs/archive.md" | jq '.Statement += [{Effect: "Deny", Action: ["s3:DeleteObjectVersion", "s3:PutBucket*", "s3:PutLifecycleConfiguration"], Resource: ["arn:aws:s3:::bucket", "arn:aws:s3:::bucket/*"]}] |
+        .Statement[].Principal = "arn:aws:iam::*:user/shop-archive"')"
+    wait_until 20 s3_as $node GET '' >/dev/null
     set_versioning "$owner" Enabled
-    start_archive_bucket 127.0.0.1
-    cp keys owner-keys
-    sed "s/$AWS_ACCESS_KEY_ID/${node%:*}/; s/$AWS_SECRET_ACCESS_KEY/${node#*:}/" owner-keys >keys
-    write_archive s3://bucket/shop $secrets
+    s3_keys $node >keys
+    s3_keys "$owner" >owner-keys
+    write_archive s3://bucket/shop $secrets --secret archive-keys=keys
     sleep 1
     intact=$(date -u +%FT%TZ)
     sleep 1
