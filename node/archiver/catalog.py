@@ -63,8 +63,8 @@ def claim(catalog: Settings, settings: Settings, watched_s: float = 0) -> Settin
     if catalog["writer"] == own["writer"]:
         return catalog | own
     if {own["writer"], own["deployment_id"]} & {*catalog["retired"]}:
-        raise Failure(f"this node was given up: the archive goes on with {holder}. Delete this deployment, or give "
-                      "it another backup.archive.to")
+        raise Failure(f"this node was given up: the archive goes on with {holder}. If this deployment is to stay, "
+                      "give it another backup.archive.to")
     if holder != own["deployment_id"]:
         if origin.get("writer") != catalog["writer"]:
             raise Failure(f"the archive belongs to {holder}. Choose another backup.archive.to, or bring that one back: "

@@ -85,7 +85,7 @@ def copy_sqlite(source: str, target: str, has_accounts: str) -> None:
 class Files:
     def __init__(self, repository: Repository, settings: Settings, home: Path) -> None:
         self.repository, self.settings, self.layout = repository, settings, settings["layout"]["files"]
-        self.copies, self.held = home / "copies", home / "held"
+        self.copies, self.held, self.timeout_s = home / "copies", home / "held", self.layout.get("timeout_s", 300)
         self.left_out = {*LEFT_OUT, *self.layout.get("left_out", [])}
         self.databases: dict[str, object] = {}  # those of SQLite, each with the version of its copy
         self.scanned, self.doubt = 0.0, ""
@@ -150,7 +150,7 @@ class Files:
         return False
 
     def run_hook(self, which: str) -> None:
-        guard = ["timeout", "-k5", str(self.layout.get("timeout_s", 300)), "sh", "-c", self.settings["as_root"], "sh"]
+        guard = ["timeout", "-k5", str(self.timeout_s), "sh", "-c", self.settings["as_root"], "sh"]
         if self.layout.get(which) and (code := subprocess.call(guard + self.layout[which], umask=0o22)):
             raise Failure(f"workload.backup.{which} has exited with {code}")
 
@@ -179,8 +179,9 @@ class Files:
                 if "snapshot" in part else []
             with self.held_still():
                 skipped = [*self.left_out, *self.layout.get("replaced", []), *self.copy_databases()]
-                summary = self.repository.snapshot(f"--host={host}", *parent, Path.cwd(), self.copies,
-                                                   *(f"--exclude={as_pattern(Path.cwd() / path)}" for path in skipped))
+                summary = self.repository.snapshot(
+                    f"--host={host}", *parent, *(f"--exclude={as_pattern(Path.cwd() / path)}" for path in skipped),
+                    Path.cwd(), self.copies, timeout_s=self.timeout_s if parent and is_held(self.layout) else 0)
             if summary["unread"]:
                 self.doubt = f"restic can't read {summary['unread'][0]}"
             if began - part.get("until", began) > max(60, 3 * self.settings["every_s"]):

@@ -74,6 +74,8 @@ def supply(repository: Repository, request: Settings) -> None:
     problem = not is_new and read_document(HOME / "status.json").get("problem")
     if problem := await_round(FIRST_ROUND_S if is_new else 5 if problem else NEXT_ROUND_S):
         say(f"the archive at {repository.address}: {problem}")
+    elif is_new and request["origin"] and (HOME / "claimed").exists():
+        say(f"this deployment writes the archive at {repository.address} from now on, and no other can")
 
 
 def note_release(repository: Repository, request: Settings) -> None:

@@ -50,6 +50,17 @@ static int refuse_foreign(struct session *session, const struct backup_file *fil
                            "%s is a backup of an application, and %s runs %s", file->name, session->id, title);
 }
 
+static int refuse_moved(const struct session *session, json_object *then, memories_error **error)
+{
+    json_object *now = record_config(session->record);
+    if (json_equal(json_get(then, "uses"), json_get(now, "uses")) ||
+        json_equal(json_get(json_get(then, "workload"), "database"), json_get(json_get(now, "workload"), "database")))
+        return 0;
+    return error_with_hint(error, MEMORIES_CONFLICT,
+                           "deploy that moment beside it: memories deploy --from ADDRESS --at TIME --name NEW",
+                           "the data of %s have moved between `database` and `uses` since then", session->id);
+}
+
 static int put_on_record(struct session *session, json_object *state, memories_error **error)
 {
     AUTO_JSON json_object *changes = json_object_new_object();
@@ -77,7 +88,11 @@ static int put_on_record_with_release(struct session *session, json_object *stat
                                        session->record, error);
     if (!failed)
         failed = session_use_config(session, wanted, error);
-    return failed ? failed : redesign_record(session, &update, 0, error);
+    if (!failed)
+        failed = redesign_record(session, &update, 0, error);
+    if (failed && !restore_begin(session, NULL)) /* with no restore on record, these remove the prepared data */
+        restore_fill(session, NULL);
+    return failed;
 }
 
 /* After a failure: if the former data have come back, so does their release. */
@@ -136,6 +151,10 @@ static int carry_out(struct session *session, memories_backup_file *source, uint
         return give_again(session, source, flags, error);
     if (!failed)
         failed = refuse_lost(session, error);
+    AUTO_JSON json_object *whole = failed ? NULL : backup_secrets_read(session->context, &file);
+    bool has_release = restore_changes_release(session, whole);
+    if (has_release)
+        failed = refuse_moved(session, json_get(whole, "config"), error);
     const struct restore_method *method = restore_method_of(session);
     AUTO_JSON json_object *state = failed ? NULL : restore_new_state(session, method->first_phase, NULL, source);
     if (!failed)
@@ -144,8 +163,7 @@ static int carry_out(struct session *session, memories_backup_file *source, uint
         failed = method->prepare(session, &file, json_get_string(state, "token"), error);
     if (!failed && json_says(file.header, "deployment_id", session->id))
         failed = lineages_count_losses(session, json_get_int(file.header, "losses", 0), error);
-    AUTO_JSON json_object *whole = failed ? NULL : backup_secrets_read(session->context, &file);
-    bool is_lost = failed || !archiver_drain(session), has_release = restore_changes_release(session, whole);
+    bool is_lost = failed || !archiver_drain(session);
     if (!failed)
         failed = has_release ? put_on_record_with_release(session, state, source, whole, error)
                              : put_on_record(session, state, error);
