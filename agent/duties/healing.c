@@ -12,6 +12,7 @@
 #include "agent/duties/duties.h"
 #include "agent/healing/words.h"
 #include "agent/visit/act.h"
+#include "common/base/array.h"
 #include "common/base/json.h"
 
 /* How often a replacement that has failed is resumed although all members are well, or the node seems past help. */
@@ -49,11 +50,9 @@ static size_t count_told(const struct visit *visit, const char *key)
 /* A refusal has one incident for all its nodes. It lasts while their evidence begins again. */
 static void tell_refusals(struct visit *visit, const struct triage *triage)
 {
-    for (size_t i = 0; i < triage->count; i++) {
-        const struct patient *patient = &triage->patients[i];
+    array_each(triage->patients, triage->count, patient)
         if (patient->decision >= DECISION_FIRST_REFUSAL)
             json_set_string(patient->history, "told", refusal_key(patient->decision));
-    }
     for (enum decision refusal = DECISION_FIRST_REFUSAL; refusal < DECISION_COUNT; refusal++) {
         AUTO_FREE char *text = triage->decisions[refusal] ? refusal_text(triage, refusal, visit->id) : NULL;
         if (text) {

@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "agent/base/clock.h"
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 
@@ -255,8 +256,7 @@ static enum decision judge(struct judging *judging, const struct patient *patien
 static void judge_each(struct judging *judging)
 {
     struct triage *triage = judging->triage;
-    for (size_t i = 0; i < triage->count; i++) {
-        struct patient *patient = &triage->patients[i];
+    array_each(triage->patients, triage->count, patient) {
         int64_t left_ms = evidence_needed_ms(judging, patient) - patient->for_ms;
         patient->decision = left_ms > 0 ? DECISION_WAIT : judge(judging, patient);
         triage->decisions[patient->decision]++;
@@ -287,8 +287,7 @@ static bool can_replace_now(const struct judging *judging)
 {
     const struct triage *triage = judging->triage;
     bool is_overdue = false;
-    for (size_t i = 0; i < triage->count; i++) {
-        const struct patient *patient = &triage->patients[i];
+    array_each(triage->patients, triage->count, patient) {
         if (patient->decision != DECISION_REPLACE && group_of(patient->finding) == GROUP_GONE)
             return false;
         is_overdue |= patient->decision == DECISION_REPLACE &&

@@ -2,6 +2,7 @@
 #include "agent/healing/words.h"
 
 #include "agent/base/clock.h"
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/json.h"
 
@@ -65,8 +66,7 @@ static const struct patient *add_patients(struct buffer *text, const struct tria
 {
     const struct patient *first = NULL;
     size_t named = 0;
-    for (size_t i = 0; i < triage->count && named < NAMED_MAX; i++) {
-        const struct patient *patient = &triage->patients[i];
+    array_each_while(triage->patients, triage->count, patient, named < NAMED_MAX) {
         if (patient->decision != decision)
             continue;
         buffer_printf(text, "%s%s, which has been %s for %s%s", named++ ? ", and " : "", patient->name,

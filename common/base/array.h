@@ -1,4 +1,4 @@
-/* array.h - arrays that grow at their end */
+/* array.h - arrays: walks, searches and sorts them, and lets them grow at their end */
 #ifndef COMMON_BASE_ARRAY_H
 #define COMMON_BASE_ARRAY_H
 
@@ -6,6 +6,23 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* Loops over an array, with the address of each item in a variable of the loop. `condition`, `count` and `items` are
+ * evaluated before each item, so the array may grow meanwhile. The outer `for` runs once: `break` works as usual. */
+#define array_each(items, count, item) array_each_while(items, count, item, true)
+#define array_each_while(items, count, item, condition)                     \
+    for (size_t at_##item = 0; at_##item != SIZE_MAX; at_##item = SIZE_MAX) \
+        for (__typeof__(*(items)) *item; (condition) && at_##item < (count) && (item = &(items)[at_##item++], true);)
+
+/* The address of the first item whose `member` is this text; NULL if there is none, or the text is NULL. */
+#define ARRAY_FIND(items, count, member, text)                      \
+    __extension__({                                                 \
+        const char *sought_ = (text);                               \
+        __typeof__(*(items)) *found_ = NULL;                        \
+        array_each_while(items, count, item_, sought_ && !found_)   \
+            found_ = strcmp(item_->member, sought_) ? NULL : item_; \
+        found_;                                                     \
+    })
 
 /* `pointer` is the address of the array's pointer. False if memory runs out; the array stays as it is then. */
 static inline bool array_reserve(void *pointer, size_t *capacity, size_t wanted, size_t item_bytes)

@@ -5,6 +5,7 @@
 
 #include <openssl/evp.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/hex.h"
 #include "common/base/text.h"
@@ -51,8 +52,7 @@ static const char *node_of(const struct task *task)
 /* Lets the operations of these nodes ({node: true}; NULL: all) begin. */
 static void release(struct executor *executor, json_object *nodes)
 {
-    for (size_t i = 0; i < executor->count; i++) {
-        struct task *task = &executor->tasks[i];
+    array_each(executor->tasks, executor->count, task) {
         if (!task->held || (nodes && !json_get(nodes, node_of(task))))
             continue;
         task->held = false;

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/text.h"
@@ -543,8 +544,7 @@ int64_t executor_next_look(const struct executor *executor)
 {
     int64_t now = clock_monotonic_ms(), next = now + CANCEL_LOOK_MS;
     bool starts = executor->running < JOBS_MAX && !engine_is_cancelled(executor->engine);
-    for (size_t i = 0; starts && i < executor->count; i++) {
-        const struct task *task = &executor->tasks[i];
+    array_each_while(executor->tasks, executor->count, task, starts) {
         bool waits = task->state == TASK_POLLING || (task->state == TASK_READY && !task->held && !executor->failing);
         if (waits && task->due_ms < next)
             next = task->due_ms > now ? task->due_ms : now;

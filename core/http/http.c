@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
+#include "common/base/array.h"
 #include "common/base/condition.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -336,8 +337,7 @@ int http_connect(struct http_client *client, struct http_router *router, json_ob
 
 void http_responses_free(struct http_responses *responses)
 {
-    for (size_t i = 0; responses->items && i < responses->count; i++) {
-        struct memories_http_response *response = &responses->items[i];
+    array_each_while(responses->items, responses->count, response, responses->items) {
         for (const char *const *header = response->headers; header && *header; header++)
             free((void *)(uintptr_t)*header);
         free((void *)(uintptr_t)response->headers);

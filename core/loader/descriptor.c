@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -113,11 +114,9 @@ static enum load_failure copy_ops(const char *path, const struct memories_plugin
 static enum load_failure check_slots(const char *path, const struct plugin *plugin, memories_error **error)
 {
     struct buffer missing = { 0 };
-    for (size_t i = 0; i < loader_slot_count; i++) {
-        const struct slot *slot = &loader_slots[i];
+    array_each(loader_slots, loader_slot_count, slot)
         if (slot->kind == plugin->kind && slot->required && !slot_is_filled(plugin, slot))
             buffer_printf(&missing, "%s%s", missing.length ? ", " : "", slot->name);
-    }
     AUTO_FREE char *names = buffer_take(&missing);
     if (names && !*names)
         return LOAD_OK;

@@ -1,6 +1,7 @@
 /* deployments.c - the records of deployments */
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
@@ -258,10 +259,7 @@ json_object *store_deployment_list(struct store *store, bool brief, memories_err
 
 static const struct column *find_column(const char *name)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(columns); i++)
-        if (!strcmp(columns[i].name, name))
-            return &columns[i];
-    return NULL;
+    return ARRAY_FIND(columns, ARRAY_COUNT(columns), name, name);
 }
 
 static int update_column(struct store *store, const char *id, const struct column *column, json_object *value,

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/digits.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
@@ -220,10 +221,7 @@ static const struct format formats[] = {
 
 const struct format *format_find(const char *name)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(formats); i++)
-        if (!strcmp(formats[i].name, name))
-            return &formats[i];
-    return NULL;
+    return ARRAY_FIND(formats, ARRAY_COUNT(formats), name, name);
 }
 
 const char *format_names(void)

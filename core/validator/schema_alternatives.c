@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -22,8 +23,7 @@ struct attempt {
 
 static void judge(const struct checker *checker, struct attempt *attempt)
 {
-    for (size_t i = 0; i < attempt->problems.count; i++) {
-        const struct schema_problem *problem = &attempt->problems.items[i];
+    array_each(attempt->problems.items, attempt->problems.count, problem) {
         const char *below = problem->path + checker->path.length;
         if (problem->expected && !*below)
             attempt->wrong_kind = true;

@@ -220,10 +220,8 @@ static int compile_properties(struct compiler *compiler, struct node *node, json
 static int compile_patterns(struct compiler *compiler, struct node *node, json_object *value, void *place)
 {
     int failed = compile_named(compiler, node, value, place);
-    for (size_t i = 0; !failed && i < node->patterns.count; i++) {
-        struct named_node *item = &node->patterns.items[i];
+    array_each_while(node->patterns.items, node->patterns.count, item, !failed)
         failed = compile_regex(compiler, item->name, &item->pattern, &item->has_pattern);
-    }
     return failed;
 }
 

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
@@ -201,8 +202,7 @@ static bool supply_pairs(const struct certificate_store *store, const char *dire
 static uint64_t digest_pairs(const struct certificate_store *store, const struct acme_settings *settings)
 {
     uint64_t digest = settings->digest;
-    for (size_t i = 0; i < settings->certificate_count; i++) {
-        const struct wanted_certificate *wanted = &settings->certificates[i];
+    array_each(settings->certificates, settings->certificate_count, wanted) {
         const struct record *own = certificate_store_find(store, settings->directory, wanted);
         for (size_t k = 0; k < wanted->names.count; k++) {
             const struct record *record = certificate_store_find_serving(store, settings->directory, own,

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/program/sockets.h"
@@ -238,8 +239,7 @@ int acme_settings_read(const struct json_member *member, struct arena *arena, st
 
 const char *acme_find_pair(const struct acme_settings *settings, const char *name)
 {
-    for (size_t i = 0; i < settings->certificate_count; i++) {
-        const struct wanted_certificate *wanted = &settings->certificates[i];
+    array_each(settings->certificates, settings->certificate_count, wanted) {
         for (size_t k = 0; wanted->pairs && k < wanted->names.count; k++)
             if (!strcmp(wanted->names.items[k], name))
                 return wanted->pairs[k];

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/support/problem.h"
@@ -199,8 +200,7 @@ static int reconcile_backend(struct generation *generation, const struct backend
 
 static int list_kept_servers(struct generation *generation, struct problem *problem)
 {
-    for (size_t i = 0; i < generation->stats.backend_count; i++) {
-        const struct backend *backend = &generation->stats.backends[i];
+    array_each(generation->stats.backends, generation->stats.backend_count, backend) {
         struct known_route *known = backend->mode == MODE_ENTRY ? find_known(generation, backend) : NULL;
         if (known && entry_list_servers(generation->scratch.path, backend, &known->listed, problem))
             return problem->status;

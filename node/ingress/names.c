@@ -7,6 +7,7 @@
 #include <sys/random.h>
 #include <sys/socket.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/program/sockets.h"
@@ -20,10 +21,7 @@
 
 static struct name *find(const struct names *names, const char *host)
 {
-    for (size_t i = 0; i < names->count; i++)
-        if (!strcmp(names->items[i].host, host))
-            return &names->items[i];
-    return NULL;
+    return ARRAY_FIND(names->items, names->count, host, host);
 }
 
 const struct name *names_find(const struct names *names, const char *host)
@@ -175,8 +173,7 @@ bool names_refresh(struct names *names)
 {
     int64_t now_ms = clock_monotonic_ms();
     bool has_changed = take_answers(names);
-    for (size_t i = 0; i < names->count; i++) {
-        struct name *name = &names->items[i];
+    array_each(names->items, names->count, name) {
         if (name->count && name->silent_since_ms && now_ms - name->silent_since_ms >= SILENCE_MAX_MS) {
             name->count = 0;
             has_changed = true;

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/gateway/haproxy.h"
@@ -121,8 +122,7 @@ static struct pair_file file_of_name(const struct sites *sites, size_t index)
 static size_t list_files(const struct settings *settings, struct pair_file files[FILES_MAX])
 {
     size_t count = 0;
-    for (size_t i = 0; i < settings->route_count; i++) {
-        const struct ingress_route *route = &settings->routes[i];
+    array_each(settings->routes, settings->route_count, route) {
         if (!route->certificate)
             continue;
         files[count] = (struct pair_file){ .text = route->certificate, .public_port = route->public_port };

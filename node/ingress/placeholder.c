@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/support/local_socket.h"
@@ -87,12 +88,10 @@ int placeholders_feed(struct placeholders *placeholders, struct problem *problem
     if (clock_monotonic_ms() - placeholders->fed_ms < FEED_EVERY_MS)
         return 0;
     placeholders->fed_ms = clock_monotonic_ms();
-    for (size_t i = 0; i < placeholders->count; i++) {
-        const struct placeholder *placeholder = &placeholders->items[i];
+    array_each(placeholders->items, placeholders->count, placeholder)
         if (!recv(placeholder->server, dropped, sizeof dropped, 0) ||
             (send(placeholder->client, ".", 1, MSG_NOSIGNAL) < 0 && errno != EAGAIN))
             return FAIL(problem, "HAProxy does not hold requests any more");
-    }
     return 0;
 }
 

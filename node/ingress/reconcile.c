@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "node/ingress/configuration.h"
 #include "node/ingress/entry.h"
@@ -110,8 +111,7 @@ int reconcile_servers(const char *directory, const struct backend *backend, cons
     AUTO_FREE bool *is_there = calloc(wanted->count + 1, sizeof *is_there);
     if (!is_there)
         return problem_no_memory(problem);
-    for (size_t i = 0; i < backend->slot_count; i++) {
-        const struct slot *slot = &backend->slots[i];
+    array_each(backend->slots, backend->slot_count, slot) {
         if (slot->number >= pass.next_number)
             pass.next_number = slot->number + 1;
         if (slot->state == SLOT_UNUSED)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/text.h"
 
 static bool is_within(const char *path, const char *prefix)
@@ -14,12 +15,10 @@ static bool is_within(const char *path, const char *prefix)
 const struct ingress_route *route_find_by_name(const struct settings *settings, const char *name, const char *path)
 {
     const struct ingress_route *best = NULL;
-    for (size_t i = 0; i < settings->route_count; i++) {
-        const struct ingress_route *route = &settings->routes[i];
+    array_each(settings->routes, settings->route_count, route)
         if (text_is_among(name, route->names, route->name_count) && is_within(path, route->path) &&
             (!best || strlen(route->path) > strlen(best->path)))
             best = route;
-    }
     return best;
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
@@ -302,11 +303,9 @@ static int read_own_certificate(const struct json_member *member, struct setting
     if (read_certificate(member, settings, &pair, problem) &&
         !(fault = arena_copy(&settings->arena, problem->message, strlen(problem->message))))
         return problem_no_memory(problem);
-    for (size_t i = 0; i < settings->sites.name_count; i++) {
-        struct site_name *name = &settings->sites.names[i];
+    array_each(settings->sites.names, settings->sites.name_count, name)
         if (!name->is_own && text_is_among(name->name, route->names, route->name_count))
             *name = (struct site_name){ .name = name->name, .is_own = true, .wanted = pair, .fault = fault };
-    }
     return 0;
 }
 
@@ -512,8 +511,5 @@ const unsigned *settings_find_port(const struct settings *settings, unsigned por
 
 const struct site_name *sites_find_name(const struct sites *sites, const char *name)
 {
-    for (size_t i = 0; i < sites->name_count; i++)
-        if (!strcmp(sites->names[i].name, name))
-            return &sites->names[i];
-    return NULL;
+    return ARRAY_FIND(sites->names, sites->name_count, name, name);
 }

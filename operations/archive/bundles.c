@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 
@@ -17,8 +18,7 @@ static int each_object(const struct manifest *manifest, object_fn *visit, void *
 {
     AUTO_JSON json_object *seen = json_object_new_object();
     int failed = 0;
-    for (size_t i = 0; !failed && i < manifest->count; i++) {
-        const struct entry *entry = &manifest->entries[i];
+    array_each_while(manifest->entries, manifest->count, entry, !failed) {
         if (!entry_has_object(entry) || json_get_int(seen, entry->sha256, -1) == (int64_t)entry->bytes)
             continue;
         failed = json_set_int(seen, entry->sha256, (int64_t)entry->bytes) ? error_no_memory(error)

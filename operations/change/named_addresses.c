@@ -1,6 +1,7 @@
 /* named_addresses.c - an address that DNS names is kept until the record has moved, see named_addresses.h */
 #include "operations/change/named_addresses.h"
 
+#include "common/base/array.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -82,11 +83,9 @@ static bool is_internal(json_object *spec)
 
 static bool is_deleted(const struct judge *judge, const char *key)
 {
-    for (size_t i = 0; i < judge->plan->count; i++) {
-        const struct plan_operation *operation = &judge->plan->operations[i];
+    array_each(judge->plan->operations, judge->plan->count, operation)
         if (operation->kind == OPERATION_DELETE && operation->why != REASON_BROKEN && text_equals(operation->key, key))
             return true;
-    }
     return false;
 }
 

@@ -1,6 +1,7 @@
 /* new_keys.c - new keys for nodes that replace others, see new_keys.h */
 #include "operations/converge/new_keys.h"
 
+#include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -37,8 +38,7 @@ static json_object *spec_of(json_object *spec, json_object *names)
 static json_object *resources_of(const struct plan *plan)
 {
     AUTO_JSON json_object *resources = json_object_new_array();
-    for (size_t i = 0; i < plan->count; i++) {
-        const struct plan_operation *operation = &plan->operations[i];
+    array_each(plan->operations, plan->count, operation) {
         json_object *resource = operation->inputs ? json_object_new_object() : NULL;
         if (operation->inputs &&
             (json_add(resources, resource) || json_set(resource, "inputs", json_ref(operation->inputs)) ||

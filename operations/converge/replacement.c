@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
@@ -88,8 +89,7 @@ static int add_losses(struct session *session, json_object *spec, const struct p
 {
     AUTO_JSON json_object *staying = json_index(json_get_array(spec, "nodes"), "name");
     int failed = staying ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; !failed && i < plan->count; i++) {
-        const struct plan_operation *operation = &plan->operations[i];
+    array_each_while(plan->operations, plan->count, operation, !failed) {
         const char *node = disk_taken_from(session, staying, operation);
         if (!node)
             continue;
@@ -98,8 +98,7 @@ static int add_losses(struct session *session, json_object *spec, const struct p
             failed = json_add(losses, loss_of(session, node, operation, json_get(keeping->by_node, node)));
         failed |= json_set_bool(keeping->settled, node, true);
     }
-    for (size_t i = 0; !failed && i < plan->count; i++) {
-        const struct plan_operation *operation = &plan->operations[i];
+    array_each_while(plan->operations, plan->count, operation, !failed) {
         const char *node = operation->node;
         if (operation->replaces && loses_data(keeping, node, operation))
             failed = json_add(losses, loss_of(session, node, operation, json_get(keeping->by_node, node)));
@@ -131,8 +130,7 @@ json_object *replacement_deletions(struct session *session, const struct plan *p
     AUTO_JSON json_object *by_node = json_object_new_object();
     AUTO_JSON json_object *deletions = json_object_new_array();
     int failed = !by_node || !deletions || add_data(by_node, record_spec(session->record));
-    for (size_t i = 0; !failed && i < plan->count; i++) {
-        const struct plan_operation *operation = &plan->operations[i];
+    array_each_while(plan->operations, plan->count, operation, !failed) {
         json_object *data = operation->node ? json_get(by_node, operation->node) : NULL;
         if (data && operation->kind == OPERATION_DELETE && operation->why == REASON_UNWANTED)
             failed = json_add(deletions, loss_of(session, operation->node, operation, data));

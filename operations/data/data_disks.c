@@ -1,6 +1,7 @@
 /* data_disks.c - the disks that outlive their machines, see data_disks.h */
 #include "operations/data/data_disks.h"
 
+#include "common/base/array.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -55,8 +56,7 @@ int data_disks_judge_status(const struct session *session, json_object *recorded
 
 int data_disks_note_plan(struct session *session, const struct plan *plan, memories_error **error)
 {
-    for (size_t i = 0; i < plan->count; i++) {
-        const struct plan_operation *operation = &plan->operations[i];
+    array_each(plan->operations, plan->count, operation) {
         session->has_successors |= operation->kind == OPERATION_CREATE && operation->node && operation->generation > 1;
         if (operation->kind != OPERATION_CREATE ||
             !json_get_bool(engine_type_of(session->provider, operation->type), "is_data_disk", false))

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
@@ -79,8 +80,7 @@ void catalog_remove_log(struct catalog *catalog, struct log *row)
 struct log *catalog_find(const struct catalog *catalog, const char *id_or_name)
 {
     struct log *named = NULL;
-    for (size_t i = 0; id_or_name[0] && i < catalog->log_count; i++) {
-        struct log *row = &catalog->logs[i];
+    array_each_while(catalog->logs, catalog->log_count, row, id_or_name[0]) {
         if (text_equals(row->id, id_or_name))
             return row;
         if (row->end == LOG_LIVE && text_equals(row->name, id_or_name))
@@ -211,8 +211,7 @@ json_object *catalog_to_json(const struct catalog *catalog)
         failed |= set_hex(key, "key", catalog->keys[i].key.bytes, KEY_BYTES);
         failed |= set_hex(key, "for_backups", catalog->keys[i].for_backups, KEY_BYTES);
     }
-    for (size_t i = 0; i < catalog->log_count; i++) {
-        const struct log *row = &catalog->logs[i];
+    array_each(catalog->logs, catalog->log_count, row) {
         json_object *log = json_add_new_object(logs);
         failed |= json_set_string(log, "id", row->id);
         if (row->name[0])

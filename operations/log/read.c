@@ -8,6 +8,7 @@
 #include <openssl/sha.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/log/lock.h"
@@ -86,8 +87,7 @@ static int take_listing(struct reading *reading, const char *folder)
     if (!read->entries)
         return error_no_memory(&read->error);
     int64_t room = READ_BYTES_MAX;
-    for (size_t i = 0; i < reading->listing->object_count; i++) {
-        const struct place_object *object = &reading->listing->objects[i];
+    array_each(reading->listing->objects, reading->listing->object_count, object) {
         int64_t number = layout_number(object->name, folder, LAYOUT_ENTRY);
         if (number < oldest_entry(read) || number > reading->last)
             continue;

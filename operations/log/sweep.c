@@ -3,6 +3,7 @@
  *
  * Their writer may only be slow. So a new epoch begins first, after which it can't enter its log any more.
  */
+#include "common/base/array.h"
 #include "core/base/error.h"
 #include "operations/log/objects.h"
 #include "operations/log/team_private.h"
@@ -22,8 +23,7 @@ static int find_orphans(struct team *team, const struct object_batch *lists, boo
     AUTO_CATALOG struct catalog catalog = { 0 };
     int code = team_catalog(team, &catalog, error);
     for (const struct place_request *list = lists->requests; !code && list < lists->requests + lists->count; list++) {
-        for (size_t i = 0; i < list->object_count; i++) {
-            const struct place_object *object = &list->objects[i];
+        array_each(list->objects, list->object_count, object) {
             char mark[TEAM_MARK_BYTES];
             if ((all || object->modified_ms < list->now_ms - ORPHAN_AGE_MS) && layout_mark_of(object->name, mark) &&
                 !catalog_find_mark(&catalog, mark))

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -71,8 +72,7 @@ static json_object *restarts_of(const struct plan *plan, json_object *spec)
 {
     AUTO_JSON json_object *restarts = json_object_new_array();
     int64_t together = json_get_int(json_get_object(spec, "rollout"), "max_unavailable", 0);
-    for (size_t i = 0; i < plan->count; i++) {
-        const struct plan_operation *operation = &plan->operations[i];
+    array_each(plan->operations, plan->count, operation) {
         if (!operation->unit || operation->kind == OPERATION_DELETE)
             continue;
         json_object *restart = json_object_new_object();

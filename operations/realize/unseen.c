@@ -1,6 +1,7 @@
 /* unseen.c - an update beside a node whose state is unknown, see unseen.h */
 #include "operations/realize/unseen.h"
 
+#include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -20,10 +21,8 @@ static bool must_change_nodes(struct session *session, json_object *resources)
                                           .can_update = session->provider->ops.provider.update != NULL };
     struct plan *plan = plan_make(&request, NULL);
     bool must = !plan;
-    for (size_t i = 0; !must && i < plan->count; i++) {
-        const struct plan_operation *operation = &plan->operations[i];
+    array_each_while(plan->operations, plan->count, operation, !must)
         must = operation->node && !(operation->kind == OPERATION_START && is_unseen(session, operation->key));
-    }
     plan_free(plan);
     return must;
 }

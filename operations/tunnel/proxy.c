@@ -101,8 +101,7 @@ static void tidy_channels(struct tunnels *tunnels)
     size_t kept = 0;
     for (size_t i = 0; i < tunnels->count; i++)
         tunnels->list[i]->channel_count = 0;
-    for (size_t i = 0; i < tunnels->channel_count; i++) {
-        struct channel *channel = &tunnels->channels[i];
+    array_each(tunnels->channels, tunnels->channel_count, channel) {
         if (channel->link && channel->link->state == LINK_DOWN)
             channel_end(channel);
         if (channel->link)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/io.h"
 #include "common/base/variadic.h"
@@ -184,10 +185,7 @@ const size_t check_document_slot_count = ARRAY_COUNT(check_document_slots);
 
 const struct check_document_slot *check_slot(const char *name)
 {
-    for (size_t i = 0; i < check_document_slot_count; i++)
-        if (!strcmp(check_document_slots[i].name, name))
-            return &check_document_slots[i];
-    return NULL;
+    return ARRAY_FIND(check_document_slots, check_document_slot_count, name, name);
 }
 
 json_object *check_call(struct check *check, const struct check_document_slot *slot, void *instance,

@@ -92,8 +92,7 @@ static bool discover_agrees(struct rehearsal *rehearsal, const char *when)
     if (!check->plugin->ops.provider.discover)
         return true;
     AUTO_JSON json_object *found = rehearsal_discover(rehearsal, rehearsal->deployment, &count);
-    for (size_t i = 0; found && !check->failed && i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each_while(rehearsal->objects, rehearsal->count, object, found && !check->failed) {
         json_object *resource = json_get(found, object->key);
         existing += resource != NULL;
         compare(check, object, "discover", resource ? json_get_string(resource, "state") : "absent",

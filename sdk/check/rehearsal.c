@@ -47,8 +47,7 @@ json_object *rehearsal_lower_request(struct rehearsal *rehearsal)
 json_object *rehearsal_resources(struct rehearsal *rehearsal)
 {
     AUTO_JSON json_object *list = json_object_new_array();
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         json_object *entry = json_object_new_object();
         if (json_add(list, entry) || json_set_string(entry, "key", object->key) ||
             json_set_string(entry, "type", object->type) || json_set_string(entry, "node", object->node) ||

@@ -8,6 +8,7 @@
 #ifndef SDK_CHECK_REHEARSAL_H
 #define SDK_CHECK_REHEARSAL_H
 
+#include "common/base/array.h"
 #include "common/product/state.h"
 #include "sdk/check/check.h"
 

@@ -26,8 +26,7 @@ static bool look_up(struct rehearsal *rehearsal, json_object *found, size_t *cou
 {
     const struct batch_request read = { .slot = "read", .token = "", .under_way = true };
     bool good = true;
-    for (size_t i = 0; good && i < rehearsal->count; i++) {
-        struct object *object = &rehearsal->objects[i];
+    array_each_while(rehearsal->objects, rehearsal->count, object, good) {
         struct operation_answer answer = { 0 };
         if (!object->inputs || is_discovered(rehearsal, object) || json_get(found, object->key))
             continue;

@@ -48,8 +48,7 @@ static size_t gather_pending(struct rehearsal *rehearsal, struct object **object
 {
     size_t count = 0;
     *wait_ms = POLL_MS_MAX;
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         if (object->state != MEMORIES_STATE_PENDING || (count && strcmp(object->type, objects[0]->type)))
             continue;
         uint32_t wanted_ms = object->poll_after_ms ? object->poll_after_ms : DEFAULT_POLL_MS;
@@ -90,8 +89,7 @@ bool rehearsal_wait(struct rehearsal *rehearsal)
 bool rehearsal_expect(struct rehearsal *rehearsal, const char *slot, uint32_t state, bool nodes_only)
 {
     bool good = true;
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         if ((nodes_only && !object->power) || object->state == state)
             continue;
         check_fail(rehearsal->check, slot, NULL, "%s is %s, expected %s", object->key, state_name(object->state),

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -97,8 +98,7 @@ static int run_cases(struct run *run, check_progress_fn *on_case, void *user_dat
     if (json_set(run->document, "plugin", json_ref(plugin)) || json_set(run->document, "slots", slots))
         return error_no_memory(run->error);
     uint32_t kind = plugin_kind_of(json_get_string(plugin, "kind"));
-    for (size_t i = 0; !failed && i < check_case_count; i++) {
-        const struct check_case *check_case = &check_cases[i];
+    array_each_while(check_cases, check_case_count, check_case, !failed) {
         struct case_work work = { &run->subject, check_case };
         if ((check_case->kind && check_case->kind != kind) || !is_wanted(run->options, check_case->name))
             continue;

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "sdk/kit/balancer.h"
@@ -262,10 +263,7 @@ void spec_open_bypass(struct spec *spec, int port, int known)
 
 static bool has_operators(const struct spec_opening *openings, size_t count)
 {
-    for (size_t i = 0; i < count; i++)
-        if (!strcmp(openings[i].source, SPEC_OPERATORS))
-            return true;
-    return false;
+    return ARRAY_FIND(openings, count, source, SPEC_OPERATORS);
 }
 
 static void add_placement(struct spec *spec, json_object *network, json_object *document)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
 
@@ -146,8 +147,7 @@ static int read_sections(struct reader *reader)
     if (!reader->sections || reader->header->e_shentsize != sizeof *reader->sections)
         return damaged(reader, "section table");
     int failed = 0;
-    for (size_t i = 0; !failed && i < reader->header->e_shnum; i++) {
-        const elf_section *section = &reader->sections[i];
+    array_each_while(reader->sections, reader->header->e_shnum, section, !failed) {
         if (section->sh_type == SHT_DYNAMIC)
             failed = read_dynamic(reader, section);
         else if (section->sh_type == SHT_DYNSYM)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/utf8.h"
@@ -110,11 +111,9 @@ struct load {
 /* A server that knows no embeddings leaves their keys when it replaces or deletes a note. */
 static void drop_stale_embeddings(struct etcd *etcd, const struct batch *applied)
 {
-    for (size_t i = 0; i < applied->count; i++) {
-        const struct change *change = &applied->changes[i];
+    array_each(applied->changes, applied->count, change)
         if (change->is_embedding && !change->is_deletion && !change->existed)
             etcd_drop_embedding(etcd, &change->note);
-    }
 }
 
 static int take_page(struct etcd *etcd, json_object *reply, struct load *load, struct problem *problem)

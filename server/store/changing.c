@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "server/store/embeddings.h"
 #include "server/store/history.h"
 #include "server/store/rows.h"
@@ -21,8 +22,7 @@ static int check_role(const struct store *store, enum store_role role, struct pr
 static void write_changes(struct transaction *transaction, const struct job *job)
 {
     struct change_run run = { 0 };
-    for (size_t i = 0; i < job->count; i++) {
-        struct change *change = &job->changes[i];
+    array_each(job->changes, job->count, change) {
         struct effect effect = change->is_embedding
                                    ? embeddings_write(transaction->database, change)
                                    : rows_write_change(transaction->database, &transaction->state, &run, change);

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/service/http/space.h"
@@ -68,10 +69,7 @@ const struct token *tokens_find(const struct tokens *tokens, const char *authori
 
 static struct token *find_name(const struct tokens *tokens, const char *name)
 {
-    for (size_t i = 0; i < tokens->count; i++)
-        if (!strcmp(tokens->items[i].name, name))
-            return &tokens->items[i];
-    return NULL;
+    return ARRAY_FIND(tokens->items, tokens->count, name, name);
 }
 
 static int append(struct tokens *tokens, const struct token *token, struct problem *problem)
@@ -165,8 +163,7 @@ int tokens_parse_digests(struct tokens *tokens, const char *text, struct problem
 
 int tokens_check(const struct tokens *tokens, struct problem *problem)
 {
-    for (size_t i = 0; i < tokens->count; i++) {
-        const struct token *token = &tokens->items[i];
+    array_each(tokens->items, tokens->count, token) {
         if (!token->has_digest)
             return problem_invalid(problem, NULL, "the token \"%s\" has no hash: give one in its line or in --digests",
                                    token->name);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
@@ -146,8 +147,7 @@ static void note_outcome(struct recorder *recorder, json_object *entry, const st
 {
     json_object *answers = json_set_new_array(entry, "answers");
     int failed = !answers;
-    for (size_t i = 0; !failed && i < call->count; i++) {
-        const struct operation_answer *answer = &call->answers[i];
+    array_each_while(call->answers, call->count, answer, !failed) {
         int32_t outcome = answer->error ? memories_error_code(answer->error) : (int32_t)answer->state;
         failed = json_add(answers, json_object_new_int(answer->answered ? outcome : code));
     }

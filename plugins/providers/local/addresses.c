@@ -401,8 +401,7 @@ static enum port_state ports_state(struct chooser *chooser, json_object *node, u
 
 static bool next_candidate(struct chooser *chooser, uint32_t *address)
 {
-    for (size_t i = 0; i < chooser->block_count; i++) {
-        struct address_block *one = &chooser->blocks[i];
+    array_each(chooser->blocks, chooser->block_count, one) {
         for (; one->next <= LOCAL_LAST_HOST; one->next++) {
             if (one->used[one->next])
                 continue;

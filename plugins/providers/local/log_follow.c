@@ -55,10 +55,7 @@ static struct watched *find_watched(const struct watching *watching, int watch)
 
 static struct watched *find_node(const struct watching *watching, const char *node)
 {
-    for (size_t i = 0; i < watching->count; i++)
-        if (!strcmp(watching->items[i].node, node))
-            return &watching->items[i];
-    return NULL;
+    return ARRAY_FIND(watching->items, watching->count, node, node);
 }
 
 static struct watched *add_node(struct watching *watching, const char *node)

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/definition.h"
@@ -44,8 +45,7 @@ struct reading {
 
 static void finish_period(struct reading *reading)
 {
-    for (size_t i = 0; i < METRIC_COUNT; i++) {
-        struct series *series = &reading->series[i];
+    array_each(reading->series, METRIC_COUNT, series) {
         if (series->points && series->weight > 0) {
             json_object *point = json_add_new_object(series->points);
             reading->failed |= json_set_int(point, "timestamp_ms", reading->start_ms + reading->period * reading->period_ms);

@@ -81,8 +81,7 @@ static int add_probes(struct cluster *cluster, const struct member *chosen, json
 {
     static const char without_log[] = "for log in etcd/member/wal/*.wal; do :; done; [ ! -s \"$log\" ] || exit\n";
     int failed = 0;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (!is_silent_source(cluster, member))
             continue;
         const char *script = plugin_format(cluster->call, "%s%s%s", condition_for_reading(cluster, member),
@@ -101,11 +100,9 @@ static uint64_t probed_index(const struct cluster *cluster, const struct member 
 
 static const struct member *find_furthest(const struct cluster *cluster, const struct member *furthest)
 {
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
         if (is_silent_source(cluster, member) && probed_index(cluster, member) > probed_index(cluster, furthest))
             furthest = member;
-    }
     return furthest;
 }
 
@@ -132,8 +129,7 @@ static int32_t name_database(struct cluster *cluster, const struct member *membe
 static const struct member *find_silent_source(const struct cluster *cluster)
 {
     const struct member *ended = NULL;
-    for (size_t i = 0; cluster_has_majority_down(cluster) && i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, cluster_has_majority_down(cluster)) {
         if (!is_silent_source(cluster, member))
             continue;
         if (member->is_mute)
@@ -170,8 +166,7 @@ static const struct member *find_source(const struct cluster *cluster)
     if (source && !data_are_damaged(cluster, source))
         return source;
     source = NULL;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         bool can_give = member->answered && !member->learner && !member->is_stranger;
         if (can_give && !data_are_damaged(cluster, member) && is_better_source(cluster, member, source))
             source = member;

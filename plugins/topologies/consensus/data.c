@@ -59,8 +59,7 @@ const struct member *data_find_outvoted(const struct cluster *cluster)
     const struct member *witness = find_witness(cluster), *silent = NULL;
     if (!witness || lineage_has_recorded_id(cluster, witness))
         return NULL;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         bool is_of_other = member->answered && member->cluster_id != witness->cluster_id;
         if (data_record(cluster) ? lineage_has_recorded_id(cluster, member) : is_of_other)
             return member;
@@ -74,8 +73,7 @@ const struct member *data_find_outvoted(const struct cluster *cluster)
 void data_find_strangers(struct cluster *cluster)
 {
     const struct member *outvoted = data_find_outvoted(cluster);
-    for (size_t i = 0; outvoted && i < cluster->count; i++) {
-        struct member *member = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, outvoted) {
         if (!member->answered || member->cluster_id == outvoted->cluster_id)
             continue;
         member->is_stranger = true;

@@ -14,8 +14,7 @@
 static const struct member *find_successor(const struct cluster *cluster, const char *name)
 {
     const struct member *best = NULL;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         bool fits =
             name ? text_equals(member->name, name) : member != cluster->leader && member->healthy && !member->learner;
         if (fits && (!best || member->index > best->index))

@@ -173,10 +173,8 @@ static bool has_recorded_lineage(const struct cluster *cluster, const struct mem
 static void set_survivors_apart(struct cluster *cluster)
 {
     bool is_split = false;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
         is_split |= member->is_current && member->lineage && !has_recorded_lineage(cluster, member);
-    }
     for (size_t i = 0; is_split && i < cluster->count; i++)
         if (has_recorded_lineage(cluster, &cluster->members[i]))
             cluster->members[i].is_current = false;
@@ -187,8 +185,7 @@ int32_t lineage_ask(struct cluster *cluster)
     const struct member *speaker = find_speaker(cluster);
     const char *lineage = NULL;
     int32_t code = speaker ? find_lineage(cluster, speaker, &lineage) : MEMORIES_OK;
-    for (size_t i = 0; !code && i < cluster->count; i++) {
-        struct member *member = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, !code) {
         if (!member->answered)
             continue;
         if (!speaker || !works_with(member, speaker))

@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/program.h"
@@ -133,8 +134,7 @@ int32_t consensus_restore(struct memories_call *call, const char *request)
     int64_t now_ms = plugin_host->now_ms(call);
     if (!members)
         return plugin_no_memory(call);
-    for (size_t i = 0; !code && i < cluster.count; i++) {
-        const struct member *member = &cluster.members[i];
+    array_each_while(cluster.members, cluster.count, member, !code) {
         const char *directory = json_get_string(json_get_object(targets, member->name), DATA);
         if (!file || !token || !directory || !member->peer_url)
             return plugin_fail(call, MEMORIES_INTERNAL, member->name, NULL,

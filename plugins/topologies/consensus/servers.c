@@ -70,8 +70,7 @@ static int32_t ask_servers(struct cluster *cluster, struct servers *servers)
     const struct memories_http_response **responses = plugin_host->allocate(call, room * sizeof *responses);
     if (!requests || !servers->names || !servers->authorities || !servers->health || !responses)
         return plugin_no_memory(call);
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (!member->answered)
             continue;
         const char *authority = cluster_keep(cluster, http_authority(call, member->address, port));

@@ -76,8 +76,7 @@ struct judgement {
 static const struct member *find_failed(const struct cluster *cluster)
 {
     const struct member *silent = NULL;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (!member->answered && !member->is_mute)
             return member;
         if (!member->answered && !silent)
@@ -184,8 +183,7 @@ static int add_room(const struct cluster *cluster, json_object *document)
 static int add_environment(struct cluster *cluster, json_object *document)
 {
     const char *endpoints = "";
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (member->url)
             endpoints = cluster_keep(cluster, plugin_format(cluster->call, "%s%shttps://%%{%s}%s", endpoints,
                                                             *endpoints ? "," : "", member->name,

@@ -82,8 +82,7 @@ static void take_sample(struct sample *sample, int64_t revision, const struct me
 static enum verdict judge(const struct comparison *comparison, const struct sample *sample)
 {
     size_t comparable = 0, equal = 0;
-    for (size_t i = 0; sample->is_taken && i < comparison->count; i++) {
-        const struct sample *other = &comparison->samples[i];
+    array_each_while(comparison->samples, comparison->count, other, sample->is_taken) {
         if (!other->is_taken || other->revision != sample->revision || other->compacted != sample->compacted)
             continue;
         comparable++;
@@ -171,12 +170,10 @@ static int32_t comparison_open(struct comparison *comparison, struct cluster *cl
     };
     if (!comparison->samples || !comparison->questions || !comparison->responses)
         return plugin_no_memory(call);
-    for (size_t i = 0; cluster->spokesman && i < cluster->count; i++) {
-        struct member *member = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, cluster->spokesman)
         if (member->healthy && !member->learner && member->cluster_id == cluster->spokesman->cluster_id)
             comparison->samples[comparison->count++] =
                 (struct sample){ .member = member, .present = member_revision(member) };
-    }
     return MEMORIES_OK;
 }
 

@@ -48,10 +48,7 @@ static bool is_new(const struct check *check, const char *key)
 
 static bool is_switched_on(const struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++)
-        if (!strcmp(swarm->nodes[i].state, "ready"))
-            return true;
-    return false;
+    return ARRAY_FIND(swarm->nodes, swarm->count, state, "ready");
 }
 
 /* Another network replaces all nodes, and the swarm begins again. */

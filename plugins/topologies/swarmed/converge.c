@@ -40,8 +40,7 @@ static int add_endpoints(struct swarm *swarm, json_object *result)
     if (gateways_service(swarm))
         return balancer_add_endpoints(swarm->call, swarm->request, endpoints);
     int failed = endpoints ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!node->connect || !swarm_wants_manager(node))
             continue;
         failed |= json_add_string(endpoints, plugin_format(swarm->call, "https://%s", node->connect));

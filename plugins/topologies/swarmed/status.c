@@ -85,8 +85,7 @@ struct count {
 static struct count count_nodes(struct swarm *swarm)
 {
     struct count count = { 0 };
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         bool is_manager = swarm_wants_manager(node), is_well = !node_problem(swarm, node);
         count.managers += is_manager;
         count.workers += !is_manager;
@@ -218,8 +217,7 @@ static int add_exec(json_object *document)
 static int warn_of_versions(struct swarm *swarm, json_object *document)
 {
     const struct swarm_node *first = NULL;
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         const char *version = json_get_string(node->info, "ServerVersion");
         if (!version)
             continue;

@@ -65,10 +65,7 @@ bool swarm_comes_back(const struct swarm *swarm)
 
 struct swarm_node *swarm_find(struct swarm *swarm, const char *name)
 {
-    for (size_t i = 0; name && i < swarm->count; i++)
-        if (!strcmp(swarm->nodes[i].name, name))
-            return &swarm->nodes[i];
-    return NULL;
+    return ARRAY_FIND(swarm->nodes, swarm->count, name, name);
 }
 
 bool swarm_wants_manager(const struct swarm_node *node)
@@ -96,8 +93,7 @@ const struct swarm_node *swarm_node_of(const struct swarm *swarm, json_object *t
 struct managers swarm_count_managers(const struct swarm *swarm)
 {
     struct managers managers = { 0 };
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!swarm_wants_manager(node))
             continue;
         managers.count++;
@@ -177,8 +173,7 @@ static int32_t ask_all(struct swarm *swarm)
 /* A manager without complaint; else one that has a complaint, so that somebody can say what is wrong. */
 static void find_manager(struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!node->is_manager || strcmp(node->swarm_state, "active"))
             continue;
         if (!swarm->manager || (swarm->manager->problem && !node->problem))

@@ -24,6 +24,7 @@
 
 #include <memories/plugin.h>
 
+#include "common/base/array.h"
 #include "plugins/common/server.h"
 #include "plugins/common/tar.h"
 #include "plugins/common/worker.h"

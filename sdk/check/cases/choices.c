@@ -46,8 +46,7 @@ static bool change_nodes(struct rehearsal *rehearsal, const char *const *names, 
         return false;
     if (check->plugin->ops.provider.prepare)
         check_addresses(check, rehearsal->planned, rehearsal->choices);
-    for (size_t i = 0; !check->failed && i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each_while(rehearsal->objects, rehearsal->count, object, !check->failed) {
         if (!object->is_node || !json_find(resources, "node", object->node))
             continue;
         compare_choices(check, object->node, json_get(chosen, object->node),

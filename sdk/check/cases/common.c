@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -98,11 +99,9 @@ typedef void slot_visitor(struct check *check, struct scene *scene, const struct
 /* Calls back for each slot of this plugin that takes a document. */
 static void for_each_slot(struct check *check, struct scene *scene, slot_visitor *visit)
 {
-    for (size_t i = 0; i < check_document_slot_count; i++) {
-        const struct check_document_slot *slot = &check_document_slots[i];
+    array_each(check_document_slots, check_document_slot_count, slot)
         if (check_has_slot(check, slot))
             visit(check, scene, slot);
-    }
 }
 
 static void refuse_version(struct check *check, struct scene *scene, const struct check_document_slot *slot)
@@ -228,8 +227,7 @@ static json_object *ask_pure(struct check *check, struct scene *scene)
     AUTO_JSON json_object *description = check_describe(check);
     if (!description || json_set(answers, "describe", STEAL(description)))
         return NULL;
-    for (size_t i = 0; i < check_document_slot_count; i++) {
-        const struct check_document_slot *slot = &check_document_slots[i];
+    array_each(check_document_slots, check_document_slot_count, slot) {
         if (!slot->pure || slot->kind != check->plugin->kind)
             continue;
         AUTO_JSON json_object *request = scene_request(scene, slot->name);

@@ -30,8 +30,7 @@ void case_instances(struct check *check)
 static void check_found(struct rehearsal *rehearsal, json_object *found)
 {
     struct check *check = rehearsal->check;
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         json_object *resource = json_get(found, object->key);
         if (!resource)
             check_fail(check, "discover", "mark each object with deployment and key in the call that makes it",

@@ -1,6 +1,7 @@
 /* failures.c - cases that lead a plugin down its error paths, where the watch sees what it tells and does */
 #include <string.h>
 
+#include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -191,8 +192,7 @@ void case_outage(struct check *check)
 
 static void try_slots(struct check *check, struct scene *scene)
 {
-    for (size_t i = 0; i < check_document_slot_count; i++) {
-        const struct check_document_slot *slot = &check_document_slots[i];
+    array_each(check_document_slots, check_document_slot_count, slot) {
         AUTO_JSON json_object *request = check_has_slot(check, slot) ? scene_request(scene, slot->name) : NULL;
         if (request)
             check_try(check, slot, scene->rehearsal.instance, request);

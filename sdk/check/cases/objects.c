@@ -38,8 +38,7 @@ static void check_private_address(struct check *check, struct rehearsal *rehears
 static void check_node_outputs(struct check *check, struct rehearsal *rehearsal)
 {
     AUTO_JSON json_object *seen = json_object_new_object();
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         const char *id = json_get_string(object->outputs, "instance_id");
         if (!object->is_node)
             continue;
@@ -90,8 +89,7 @@ static json_object *essence(json_object *outputs)
 
 static void compare_remembered(struct rehearsal *rehearsal, json_object *before, const char *slot, const char *rule)
 {
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         AUTO_JSON json_object *had_outputs = essence(json_get(before, object->key));
         AUTO_JSON json_object *has_outputs = essence(object->outputs);
         AUTO_FREE char *had = json_text(had_outputs);
@@ -230,8 +228,7 @@ static void switch_and_look(struct rehearsal *rehearsal)
     if (!power_all(rehearsal, false) || !power_all(rehearsal, false) || !read_back(rehearsal, MEMORIES_STATE_STOPPED) ||
         !power_all(rehearsal, true) || !power_all(rehearsal, true))
         return;
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         const char *had = json_get_string(json_get(before, object->key), "instance_id");
         if (had && strcmp(had, identity(object)))
             check_fail(rehearsal->check, "power", "data and identity are kept",
@@ -305,8 +302,7 @@ static bool is_untouched(struct rehearsal *rehearsal, json_object *before, const
 {
     struct batch_request read = { .slot = "read", .known = true, .record = true };
     bool good = rehearsal_all(rehearsal, &read, false);
-    for (size_t i = 0; good && i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each_while(rehearsal->objects, rehearsal->count, object, good) {
         AUTO_JSON json_object *had = essence(json_get(before, object->key));
         AUTO_JSON json_object *has = essence(object->outputs);
         bool is_ready = object->state == MEMORIES_STATE_READY;

@@ -9,6 +9,8 @@
 
 #include <memories/kit/etcd.h>
 
+#include "common/base/array.h"
+
 /* etcd's own defaults. */
 #define ETCD_QUOTA_MIB 2048
 #define ETCD_HEARTBEAT_INTERVAL_MS 100

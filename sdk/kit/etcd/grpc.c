@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "sdk/kit/header.h"
@@ -89,10 +90,7 @@ static const struct method {
 
 static const struct method *find_method(const char *path)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(methods); i++)
-        if (!strcmp(methods[i].path, path))
-            return &methods[i];
-    return NULL;
+    return ARRAY_FIND(methods, ARRAY_COUNT(methods), path, path);
 }
 
 /* ---- Requests ---- */

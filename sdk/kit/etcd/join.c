@@ -79,8 +79,7 @@ static int32_t join(struct cluster *cluster, const struct cluster_check *check, 
     const struct member *missing = NULL;
     if (check->unclaimed)
         return withdraw(cluster, check->unclaimed, waiting);
-    for (size_t i = 0; check->list && i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, check->list) {
         json_object *entry = cluster_find_listed(check->list, member);
         if (!entry && !missing && member->peer_url)
             missing = member;

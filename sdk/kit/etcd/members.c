@@ -141,8 +141,7 @@ static bool has_alarm(const struct member *member)
  */
 void cluster_find_leader(struct cluster *cluster)
 {
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (!member->answered || member->leader != member->id || member->is_stranger ||
             !(member->healthy || has_alarm(member)))
             continue;
@@ -151,8 +150,7 @@ void cluster_find_leader(struct cluster *cluster)
     }
     cluster->agreed = cluster->leader != NULL;
     cluster->spokesman = cluster->leader;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         cluster->healthy += member->healthy;
         if (!cluster->spokesman && member->healthy && !member->learner)
             cluster->spokesman = member;
@@ -170,8 +168,7 @@ int32_t cluster_ask(struct cluster *cluster)
         plugin_host->allocate(cluster->call, 2 * cluster->count * sizeof *responses);
     if (!questions || !responses)
         return plugin_no_memory(cluster->call);
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (!can_ask(member))
             continue;
         questions[asked++] = (struct question){ .member = member, .path = "/v3/maintenance/status", .body = "{}" };
@@ -181,8 +178,7 @@ int32_t cluster_ask(struct cluster *cluster)
     if (code)
         return code;
     asked = 0;
-    for (size_t i = 0; i < cluster->count; i++) {
-        struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (!can_ask(member)) {
             const char *state = member->connect ? member->state : "not there";
             member->problem = cluster_keep(cluster, plugin_format(cluster->call, "the node is %s", state));
@@ -223,10 +219,7 @@ bool cluster_is_for(const struct cluster *cluster, const char *reason)
 
 const struct member *cluster_find_member(const struct cluster *cluster, const char *name)
 {
-    for (size_t i = 0; name && i < cluster->count; i++)
-        if (!strcmp(cluster->members[i].name, name))
-            return &cluster->members[i];
-    return NULL;
+    return ARRAY_FIND(cluster->members, cluster->count, name, name);
 }
 
 bool cluster_is_stopped(const struct cluster *cluster)
@@ -248,8 +241,7 @@ const struct member *cluster_find_sick(const struct cluster *cluster)
 const struct member *cluster_find_best_informed(const struct cluster *cluster)
 {
     const struct member *best = cluster->leader;
-    for (size_t i = 0; !cluster->leader && i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, !cluster->leader) {
         bool is_better =
             !best || member->index > best->index || (member->index == best->index && member->term > best->term);
         if (member->answered && !member->learner && !member->is_stranger && is_better)
@@ -274,10 +266,8 @@ bool cluster_has_lost_majority(const struct cluster *cluster)
 bool cluster_has_majority_down(const struct cluster *cluster)
 {
     size_t down = 0;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
         down += is_gone(member) || (can_ask(member) && !member->answered && !member->is_mute);
-    }
     return !cluster->spokesman && cluster->count - down <= cluster->count / 2;
 }
 
@@ -338,22 +328,18 @@ json_object *cluster_find_listed(json_object *list, const struct member *member)
 /* The list has a member's client URLs from the time when it first serves. */
 const struct member *cluster_find_fallen(const struct cluster *cluster, json_object *list)
 {
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
         if (!member->healthy && can_ask(member) &&
             json_count(json_get_array(cluster_find_listed(list, member), "clientURLs")))
             return member;
-    }
     return NULL;
 }
 
 const struct member *cluster_find_late(const struct cluster *cluster, json_object *list)
 {
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
         if (!member->healthy && can_ask(member) && json_get_bool(cluster_find_listed(list, member), "isLearner", false))
             return member;
-    }
     return NULL;
 }
 
@@ -368,11 +354,9 @@ int32_t cluster_reconfigure(struct cluster *cluster, const struct member *concer
                             const struct memories_http_response **response)
 {
     int32_t code = cluster_post(cluster, cluster->spokesman, path, body, response);
-    for (size_t i = 0; !code && says_unhealthy(*response) && i < cluster->count; i++) {
-        const struct member *other = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, other, !code && says_unhealthy(*response))
         if (other != cluster->spokesman && other != concerned && other->healthy && !other->learner)
             code = cluster_post(cluster, other, path, body, response);
-    }
     return code;
 }
 

@@ -69,8 +69,7 @@ static void take_metrics(struct cluster *cluster, json_object *list, const struc
 {
     if (response->status != 200 || !response->body || !strstr(response->body, METRIC))
         return;
-    for (size_t i = 0; i < cluster->count; i++) {
-        struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (!is_silent(member))
             continue;
         member->peers_have_told = true;

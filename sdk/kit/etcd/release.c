@@ -51,11 +51,9 @@ static size_t staying(const struct release *release)
 static const char *first_problem(const struct release *release)
 {
     const struct cluster *cluster = release->cluster;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
         if (!can_decide(cluster, member) && !json_has_string(release->leaving, member->name) && member->problem)
             return plugin_format(cluster->call, "; %s: %s", member->name, member->problem);
-    }
     return "";
 }
 
@@ -153,8 +151,7 @@ static bool is_led_by(const struct cluster *cluster, json_object *nodes)
 int32_t cluster_hand_over(struct cluster *cluster, json_object *nodes, const char **waiting)
 {
     *waiting = NULL;
-    for (size_t i = 0; is_led_by(cluster, nodes) && i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, is_led_by(cluster, nodes)) {
         if (!member->healthy || member->learner || json_has_string(nodes, member->name))
             continue;
         const struct memories_http_response *response;

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -29,10 +30,7 @@ const char *setup_name_of(json_object *element)
 
 bool setup_brings(const char *package)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(own_packages); i++)
-        if (!strcmp(own_packages[i].package, package))
-            return true;
-    return false;
+    return ARRAY_FIND(own_packages, ARRAY_COUNT(own_packages), package, package);
 }
 
 bool setup_has_docker(json_object *bootstrap)

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 
 #define SENTINEL_REFLECTANCE 0.0001, -0.1, true
@@ -77,10 +78,7 @@ static const struct preset presets[] = {
 
 const struct preset *preset_find(const char *name)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(presets); i++)
-        if (!strcmp(presets[i].name, name))
-            return &presets[i];
-    return NULL;
+    return ARRAY_FIND(presets, ARRAY_COUNT(presets), name, name);
 }
 
 /* Also with an ending, as in SR_B4.TIF and B04_10m. */

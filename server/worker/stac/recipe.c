@@ -4,6 +4,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "server/worker/settings/source_kind.h"
@@ -28,10 +29,7 @@ const char *formula_name(enum formula formula)
 
 const struct measure *recipe_find_measure(const struct recipe *recipe, const char *name)
 {
-    for (size_t i = 0; i < recipe->measure_count; i++)
-        if (!strcmp(recipe->measures[i].name, name))
-            return &recipe->measures[i];
-    return NULL;
+    return ARRAY_FIND(recipe->measures, recipe->measure_count, name, name);
 }
 
 /* NULL unless it is a string with something in it. */

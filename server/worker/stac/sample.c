@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "server/worker/stac/calibration.h"
 
 #define READINGS_MAX 8 /* at once, for all requests and sources: each holds a window's pixels */
@@ -75,8 +76,7 @@ static void write_key(const struct sample *sample, int size, struct buffer *key)
                   reading->mask.clear_classes, reading->mask.bad_bits);
     buffer_add(key, reading->outline ? reading->outline->place : "");
     buffer_add_string(key, reading->mask.url);
-    for (size_t i = 0; i < sample->measure->band_count; i++) {
-        const struct band *band = &reading->bands[i];
+    array_each(reading->bands, sample->measure->band_count, band) {
         buffer_printf(key, "%a %a %d %a", band->scale, band->offset, band->has_nodata, band->nodata);
         buffer_add_string(key, band->url);
     }

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
@@ -81,10 +82,7 @@ int fields_read(OGRLayerH layer, struct arena *arena, struct fields *fields, str
 
 const struct field *fields_find(const struct fields *fields, const char *name)
 {
-    for (size_t i = 0; i < fields->count; i++)
-        if (!strcmp(fields->items[i].name, name))
-            return &fields->items[i];
-    return NULL;
+    return ARRAY_FIND(fields->items, fields->count, name, name);
 }
 
 void fields_describe(struct buffer *buffer, const struct fields *fields)

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "common/base/array.h"
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -181,8 +182,7 @@ static int32_t carry_out(const struct bucket_call *bucket, struct operations *op
     }
     /* Once a file is given up, the others do not each wait for a bucket that is away. */
     struct bucket_request given_up = { 0 };
-    for (size_t i = 0; !code && i < operations->count; i++) {
-        struct bucket_operation *operation = &operations->items[i];
+    array_each_while(operations->items, operations->count, operation, !code) {
         if (bucket_is_settled(operation))
             continue;
         code = given_up.error.code             ? bucket_settle(bucket, operation, &given_up)

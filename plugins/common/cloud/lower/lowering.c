@@ -1,6 +1,7 @@
 /* lowering.c - the slot `lower` of a cloud's provider, see lowering.h */
 #include "plugins/common/cloud/lower/lowering.h"
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/prepare/disks.h"
@@ -132,8 +133,7 @@ bool lowering_is_member(const struct lowering *lowering, const struct placed_nod
 void lowering_add_members(struct lowering *lowering, const char *type, lowering_member_fn *complete)
 {
     struct resources *resources = &lowering->resources;
-    for (size_t i = 0; i < lowering->node_count; i++) {
-        const struct placed_node *node = &lowering->nodes[i];
+    array_each(lowering->nodes, lowering->node_count, node) {
         if (!lowering_is_member(lowering, node))
             continue;
         json_object *inputs =

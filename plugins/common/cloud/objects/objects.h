@@ -11,6 +11,7 @@
 #include <json-c/json.h>
 #include <pthread.h>
 
+#include "common/base/array.h"
 #include "plugins/common/cloud/bucket/address.h"
 #include "plugins/common/cloud/objects/doubt.h"
 #include "sdk/kit/plugin.h"

@@ -120,8 +120,7 @@ static int32_t check_disk(struct preparation *preparation, const char *where, js
 int32_t disks_check(struct preparation *preparation)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         code = check_disk(preparation, plugin_format(preparation->call, "node %s: first disk", demand->name),
                           disk_asked_root(demand->node), true);
         if (!code)
@@ -206,8 +205,7 @@ int32_t disks_choose(struct preparation *preparation)
 void disks_note_choices(struct preparation *preparation)
 {
     json_object *nodes = json_get_object(preparation->choices, "nodes");
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         json_object *choice = json_get(nodes, demand->name);
         if (demand->has_data_disk)
             preparation->failed |= json_set_bool(choice, "data_disk", true);

@@ -51,8 +51,7 @@ int32_t images_keep_earlier(struct preparation *preparation)
     const char *key = preparation->terms->image_key;
     json_object *images = json_get_object(preparation->choices, "images");
     json_object *nodes = json_get_object(preparation->choices, "nodes");
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *architecture = json_get_string(demand->earlier, "architecture");
         json_object *before = former_image(preparation, demand);
         json_object *now = json_get_object(images, demand->architecture);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/json.h"
 #include "sdk/kit/plugin.h"
 
@@ -30,8 +31,7 @@ static const char *gpu_lacks(struct memories_call *call, const struct machine *m
     int64_t wanted_count = json_get_int(wanted, "count", 1);
     if (wanted_count == 0)
         return NULL;
-    for (size_t i = 0; i < machine->gpu_count; i++) {
-        const struct machine_gpu *gpu = &machine->gpus[i];
+    array_each(machine->gpus, machine->gpu_count, gpu) {
         if (!gpu->name || (model && !machine_same_gpu(model, gpu->name)))
             continue;
         found = gpu->name;

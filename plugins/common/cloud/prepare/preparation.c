@@ -235,8 +235,7 @@ static bool can_move(const struct preparation *preparation, const struct demand 
     const char *subnet = json_get_string(demand->earlier, "subnet");
     if (!demand->displaced || !demand->has_address || preparation->terms->is_regional)
         return demand->displaced;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *other = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, other) {
         const char *others = json_get_string(other->earlier, "subnet");
         if (others && subnet && !strcmp(others, subnet) && !place_is_lost(preparation->cloud, other->name))
             return false;
@@ -246,8 +245,7 @@ static bool can_move(const struct preparation *preparation, const struct demand 
 
 static void settle_displaced(struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         demand->displaced = can_move(preparation, demand);
         if (demand->displaced)
             demand->zone = NULL;

@@ -7,6 +7,7 @@
 #ifndef PLUGINS_COMMON_CLOUD_PREPARATION_H
 #define PLUGINS_COMMON_CLOUD_PREPARATION_H
 
+#include "common/base/array.h"
 #include "plugins/common/cloud/objects/objects.h"
 
 /* A node's own demands. */

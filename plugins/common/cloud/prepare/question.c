@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/client.h"
 #include "plugins/common/cloud/inspect/calls.h"
@@ -10,8 +11,7 @@
 /* Takes the answer of the same question among those that were asked ahead; false: it is not among them. */
 static bool take_ready(const struct preparation *preparation, struct question *question)
 {
-    for (size_t i = 0; i < preparation->ahead_count; i++) {
-        const struct question *ready = &preparation->ahead[i];
+    array_each(preparation->ahead, preparation->ahead_count, ready) {
         if (strcmp(ready->path, question->path) != 0)
             continue;
         question->answer = ready->answer;

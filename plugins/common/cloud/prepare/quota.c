@@ -57,8 +57,7 @@ static size_t keep_counts(struct reduction *reduction)
     size_t count = 0;
     for (size_t i = 0; i < reduction->role_count; i++)
         reduction->roles[i].placed = reduction->roles[i].existing;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         struct role *role = role_of(reduction, demand);
         if (demand->earlier || role->placed++ < role->count)
             reduction->kept[count++] = *demand;
@@ -105,8 +104,7 @@ static const char *key_of(const struct preparation *preparation, const struct ro
 static const char *tell_counts(const struct reduction *reduction)
 {
     struct buffer text = plugin_buffer(reduction->preparation->call);
-    for (size_t i = 0; i < reduction->role_count; i++) {
-        const struct role *role = &reduction->roles[i];
+    array_each(reduction->roles, reduction->role_count, role) {
         const char *key = key_of(reduction->preparation, role);
         if (role->count == role->asked)
             continue;
@@ -138,11 +136,9 @@ static const char *advise_fewer(struct reduction *reduction)
 
 bool quota_may_change_type(const struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand)
         if (text_equals(json_get_string(demand->earlier, preparation->terms->type_key), demand->chosen_type))
             return false;
-    }
     return true;
 }
 

@@ -36,8 +36,7 @@ static bool is_in(const struct demand *demand, const struct range *range)
 static size_t count_nodes(const struct preparation *preparation, const struct range *range, bool pool)
 {
     size_t count = 0;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *earlier = json_get_string(demand->earlier, "subnet");
         count += is_in(demand, range) && demand->has_address != pool &&
                  !json_find(chosen_subnets(preparation), "key", earlier);

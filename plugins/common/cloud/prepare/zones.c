@@ -82,8 +82,7 @@ static int32_t place_where_wanted(struct placing *placing)
 {
     struct preparation *preparation = placing->preparation;
     const char *existing = preparation->terms->existing_key;
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         if (!demand->zone)
             continue;
         if (is_available(placing, demand->zone)) {
@@ -137,8 +136,7 @@ static size_t count_alike(const struct preparation *preparation, const struct de
 static void note_majority(const struct placing *placing)
 {
     struct preparation *preparation = placing->preparation;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         if (!demand->displaced || !demand->has_address || !demand->chosen_zone)
             continue;
         size_t all = count_alike(preparation, demand), there = alike_in(placing, demand, demand->chosen_zone);
@@ -157,8 +155,7 @@ int32_t preparation_choose_zones(struct preparation *preparation, const char **a
     struct placing placing = { preparation, available, count };
     qsort(available, count, sizeof *available, text_compare_elements);
     int32_t code = place_where_wanted(&placing);
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         if (demand->chosen_zone)
             continue;
         const char *with_others = zone_of_companions(preparation, demand);

@@ -193,8 +193,7 @@ static int32_t compare_objects(struct discovery *discovery, struct objects *obje
 {
     struct snapshot snapshot = { 0 };
     int32_t code = objects_snapshot(objects, &snapshot);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        const struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         const struct memories_error_detail *error = &snapshot.lists[object->kind->list].error;
         AUTO_JSON json_object *names = json_object_new_array();
         if (error->code)

@@ -208,8 +208,7 @@ static int32_t take_step(struct objects *objects, const struct step *step)
     json_each_member(by_group, group, parameters)
         requests[count++] = (struct aws_request){ &aws_elb, step->action, parameters };
     int32_t code = count ? objects_send(objects, requests, count, replies) : MEMORIES_OK;
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         if (!code && !object->answered)
             take_replies(objects, object, step, requests, replies, count);
         else if (code == MEMORIES_CANCELLED && !object->outputs)

@@ -58,8 +58,7 @@ static void choose_place(struct aws *aws, struct launch *launch)
 
 static void join_launch(struct launch *launches, size_t *count, struct object *object, char *likeness)
 {
-    for (size_t i = 0; likeness && i < *count; i++) {
-        struct launch *launch = &launches[i];
+    array_each_while(launches, *count, launch, likeness) {
         if (launch->count == LAUNCHED_AT_ONCE || !launch->likeness || strcmp(launch->likeness, likeness) != 0)
             continue;
         launch->members[launch->count++] = object;
@@ -236,11 +235,9 @@ int32_t instances_create(struct objects *objects)
     if (!launches)
         return plugin_no_memory(objects->call);
     int32_t code = objects_look_for(objects, object_is_in_doubt, adopt_launched);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code)
         if (!object->answered && !launch_repeat(objects, launches, &count, object))
             join_launch(launches, &count, object, likeness_now(objects, object));
-    }
     if (!code)
         code = send_launches(objects, launches, count);
     for (size_t i = 0; i < count; i++) {

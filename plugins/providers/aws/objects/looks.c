@@ -22,8 +22,7 @@ static int32_t add_recorded(const struct objects *objects, struct snapshot *snap
     for (int list = 0; !code && list < LIST_COUNT; list++) {
         AUTO_JSON json_object *wanted = json_object_new_object();
         int failed = !wanted;
-        for (size_t i = 0; wanted && i < objects->count; i++) {
-            const struct object *object = &objects->items[i];
+        array_each_while(objects->items, objects->count, object, wanted) {
             if (object->kind->want && object->inputs && object->outputs)
                 failed |= object->kind->want(objects, snapshot, object, list, wanted);
             const char *id = recorded_id(object), *zone = json_get_string(object->outputs, "zone");
@@ -53,8 +52,7 @@ int32_t objects_snapshot(struct objects *objects, struct snapshot *snapshot)
 {
     struct snapshot_scope scope = { .deployment = objects->cloud->deployment };
     int failed = 0;
-    for (size_t i = 0; i < objects->count; i++) {
-        const struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         const struct kind *kind = object->kind;
         snapshot->wanted[kind->list] = true;
         if (kind->listed_by && !scope.names[kind->list])
@@ -202,8 +200,7 @@ int32_t objects_look_for(struct objects *objects,
     if (!snapshot)
         return plugin_no_memory(objects->call);
     int32_t code = objects_snapshot(objects, snapshot);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         struct observed observed = { .state = MEMORIES_STATE_ABSENT };
         if (!is_sought(objects, object) || list_failed(objects, snapshot, object))
             continue;

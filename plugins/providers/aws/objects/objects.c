@@ -104,8 +104,7 @@ int32_t objects_ask(struct objects *objects, const struct errand *errand)
     struct object **asked = plugin_host->allocate(call, (objects->count + 1) * sizeof(struct object *));
     size_t count = 0;
     int32_t code = requests && replies && asked ? MEMORIES_OK : plugin_no_memory(call);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         if (object->answered || !errand->compose(objects, object, &requests[count]))
             continue;
         asked[count] = object;

@@ -240,8 +240,7 @@ int32_t images_check(struct preparation *preparation)
 {
     json_object *images = json_get_object(preparation->choices, "images");
     const char *image = asked_image(preparation);
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         json_object *choice = json_get_object(images, demand->architecture);
         int32_t code = check_data_disk(preparation, demand, choice);
         if (code)
@@ -265,8 +264,7 @@ int32_t images_keep(struct preparation *preparation)
 {
     json_object *images = json_get_object(preparation->choices, "images");
     json_object *nodes = json_get_object(preparation->choices, "nodes");
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         json_object *former = is_to_be_made(preparation, demand) ? NULL : images_former(preparation, demand);
         if (former && strcmp(id_of(former), id_of(json_get_object(images, demand->architecture))) != 0)
             preparation->failed |= json_set(json_get_object(nodes, demand->name), "image", json_ref(former));

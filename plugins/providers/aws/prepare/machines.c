@@ -282,8 +282,7 @@ int32_t machines_choose(struct preparation *preparation)
         code = ask_about_fitting(preparation);
     if (!code)
         code = machines_fail_question(preparation, ASK_OFFERS, NULL);
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         code = demand->type ? check_type(preparation, demand) : choose_by_hardware(preparation, demand);
         if (code)
             break;
@@ -298,8 +297,7 @@ int32_t machines_choose(struct preparation *preparation)
 
 static bool suits_all(struct preparation *preparation, json_object *type)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         if (!machine_has_architecture(type, demand->architecture) ||
             machine_shortcoming(preparation->call, type, demand->hardware) ||
             !machine_is_offered(preparation, machine_name(type), demand->zone))

@@ -67,8 +67,7 @@ static bool changes_volumes(struct preparation *preparation, const struct demand
 int32_t modified_choose(struct preparation *preparation)
 {
     bool profile = changes_profile(preparation), groups = changes_key(preparation, "security_group_ids");
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         json_object *choice = json_get_object(json_get_object(preparation->choices, "nodes"), demand->name);
         const struct {
             const char *name;

@@ -116,8 +116,7 @@ static const char *free_key(struct preparation *preparation, const char *name, c
 /* Where a subnet has to move with its nodes; NULL: it stays. */
 static const char *new_zone_of(const struct preparation *preparation, const char *key)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *subnet = json_get_string(demand->earlier, "subnet");
         if (demand->displaced && demand->has_address && subnet && !strcmp(subnet, key))
             return demand->chosen_zone;
@@ -147,8 +146,7 @@ static const struct range *range_of(const struct ranges *ranges, json_object *su
     for (size_t i = 0; i < ranges->count; i++)
         if (block_holds(ranges->items[i].block, block))
             return &ranges->items[i];
-    for (size_t i = 0; i < ranges->count; i++) {
-        const struct range *range = &ranges->items[i];
+    array_each(ranges->items, ranges->count, range) {
         if (range->is_fixed)
             continue;
         if (name && !strcmp(name, range->name))
@@ -235,12 +233,10 @@ static bool is_taken(const struct preparation *preparation, const struct ranges 
         if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &subnet) && block_overlaps(subnet, block))
             return true;
     }
-    for (size_t i = 0; i < ranges->count; i++) {
-        const struct range *other = &ranges->items[i];
+    array_each(ranges->items, ranges->count, other)
         if (other != range && (other->is_fixed || other->block.prefix <= AWS_BLOCK_BITS_MOST) &&
             block_overlaps(other->block, block))
             return true;
-    }
     return is_of_balancer(preparation, block);
 }
 

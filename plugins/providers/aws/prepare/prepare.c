@@ -176,8 +176,7 @@ static int32_t judge_marks(struct preparation *preparation)
 /* The quota is not checked here: the addresses are allocated first, so AWS refuses before anything else is created. */
 static int32_t name_static_addresses(struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         if (!json_get_bool(demand->node, "static_ip", false))
             continue;
         const char *key = plugin_format(preparation->call, ADDRESS_PREFIX "%s", demand->name);

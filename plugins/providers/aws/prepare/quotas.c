@@ -64,8 +64,7 @@ static double limit_of(const struct questions *questions, size_t which)
 static double processors_needed(struct preparation *preparation, const char *quota)
 {
     double needed = 0;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *code = machine_quota(demand->chosen_type);
         if (!demand->earlier && code && !strcmp(code, quota))
             needed += machine_processors(machine_type(preparation, demand->chosen_type));
@@ -116,11 +115,9 @@ static struct usage usage_of(struct preparation *preparation, const char *quota)
     AUTO_JSON json_object *resized = json_object_new_object();
     struct usage usage = { processors_running(questions_of(preparation), quota),
                            processors_needed(preparation, quota) };
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand)
         if (demand->earlier && machine_is_new(demand))
             preparation->failed |= json_set_string(resized, demand->name, demand->chosen_type);
-    }
     json_each(reservations, reservation)
         json_each(json_get_array(reservation, "instancesSet"), instance)
             usage.needed += processors_added(preparation, resized, instance, quota);

@@ -70,8 +70,7 @@ int32_t volumes_check_speed(struct preparation *preparation)
 {
     json_object *images = json_get_object(preparation->choices, "images");
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         int64_t least = json_get_int(json_get_object(images, demand->architecture), "size", 1);
         AUTO_JSON json_object *volumes = disks_of(aws_disks_for(preparation->choices), demand->node, least);
         AUTO_JSON json_object *data = demand->has_data_disk ? disks_lasting(&aws_disks, demand->node)

@@ -89,12 +89,10 @@ static void judge(struct step *step, const struct member *member)
 /* A new node may have got the address of one that is gone, whose entry then has to yield. */
 static bool is_displaced(const struct step *step, json_object *entry)
 {
-    for (size_t i = 0; i < step->changed_count; i++) {
-        const struct member *member = &step->changed[i];
+    array_each(step->changed, step->changed_count, member)
         if (is_same_id(json_get_string(entry, "name"), member->name) ||
             (member->address && text_equals(entry_address(entry), member->address)))
             return true;
-    }
     return false;
 }
 
@@ -132,8 +130,7 @@ static int32_t change_pool(const struct step *step)
     if (fill_pool(step, body))
         return plugin_no_memory(objects->call);
     int32_t code = objects_exchange(objects, &request, 1, &reply);
-    for (size_t i = 0; !code && i < step->changed_count; i++) {
-        const struct member *member = &step->changed[i];
+    array_each_while(step->changed, step->changed_count, member, !code) {
         if (reply.poll)
             object_answer_change(objects, member->object, outputs_of(member, member->address), &reply);
         else if (!reply.error.code || balancer_was_overtaken(&reply) || reply.reason == REASON_NOT_FOUND)
@@ -164,8 +161,7 @@ static int32_t take_step(struct objects *objects, const struct view *view, enum 
                          plugin_allocate(call, objects->count * sizeof *step.changed), 0 };
     if (!id || !step.changed)
         return plugin_no_memory(call);
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         if (object->answered || object->kind != &kind_member)
             continue;
         struct member member = { object, goal ? goal : goal_of_read(object),

@@ -198,8 +198,7 @@ static int32_t answer_look(struct objects *objects, struct object *object, const
 
 static void answer_ended(struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         if (object->answered || answer_removed(objects, object) || !object->has_ended || object_needs_look(object))
             continue;
         json_object *outputs = object_outputs_with(object, NULL);
@@ -212,12 +211,10 @@ static void answer_ended(struct objects *objects)
 /* A kind that looks by itself repeats a change that has failed for the moment. */
 static int32_t look_together(struct objects *objects, const struct view *view, const struct kind *kind)
 {
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object)
         if (object->kind == kind && !object->answered && object->error.code && object_is_under_way(object) &&
             object->error.code != MEMORIES_TRANSIENT)
             object_fail(objects, object, &object->error);
-    }
     return kind->look_all(objects, view);
 }
 
@@ -232,12 +229,10 @@ static int32_t look_at_rest(struct objects *objects)
     if (!any)
         return MEMORIES_OK;
     int32_t code = view_open_partly(&view, objects, wanted);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code)
         if (!object->answered)
             code = object->kind->look_all ? look_together(objects, &view, object->kind)
                                           : answer_look(objects, object, &view);
-    }
     view_clear(&view);
     return code;
 }

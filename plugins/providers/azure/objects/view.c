@@ -1,6 +1,7 @@
 /* view.c - the objects in a resource group, see view.h */
 #include "plugins/providers/azure/objects/view.h"
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/azure/objects/looks.h"
@@ -17,8 +18,7 @@ static bool needs_own_list(const struct kind *kind, bool whole)
  * created it together with others has failed, and the common list does not show for which of them. */
 static bool is_needed_whole(const struct objects *batch, const struct kind *kind)
 {
-    for (size_t i = 0; batch && i < batch->count; i++) {
-        const struct object *object = &batch->items[i];
+    array_each_while(batch->items, batch->count, object, batch) {
         bool is_for_steps = object->kind->advanced_with && object->kind->advanced_with(object) == kind;
         if (!object->answered && (is_for_steps || (object->kind == kind && kind->create_all && object->error.code)))
             return true;
@@ -77,11 +77,9 @@ static bool lacks_status(const struct view *view, json_object *item)
 {
     if (status_of(item))
         return false;
-    for (size_t i = 0; view->batch && i < view->batch->count; i++) {
-        const struct object *object = &view->batch->items[i];
+    array_each_while(view->batch->items, view->batch->count, object, view->batch)
         if (!object->answered && is_same_id(object_id(view->batch, object), json_get_string(item, "id")))
             return true;
-    }
     return !view->batch;
 }
 

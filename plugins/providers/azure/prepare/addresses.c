@@ -43,11 +43,9 @@ static int32_t choose(struct preparation *preparation, const struct demand *dema
 
 int32_t addresses_demand_interfaces(struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand)
         if (!demand->earlier && json_get_bool(demand->node, "static_ip", false))
             demand->has_address = true;
-    }
     return MEMORIES_OK;
 }
 
@@ -55,10 +53,8 @@ int32_t addresses_choose(struct preparation *preparation)
 {
     json_object *nodes = json_get_object(preparation->choices, "nodes");
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code)
         if (json_get_bool(demand->node, "public_ip", false))
             code = choose(preparation, demand, json_get_object(nodes, demand->name));
-    }
     return code;
 }

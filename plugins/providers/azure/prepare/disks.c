@@ -109,8 +109,7 @@ static int32_t choose_change(struct preparation *preparation, const struct deman
 int32_t disks_check_changes(struct preparation *preparation)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         if (!demand->has_data_disk && !disk_asked_data(demand->node))
             continue;
         AUTO_JSON json_object *wanted = disks_lasting(&azure_disks, demand->node);

@@ -113,8 +113,7 @@ static int32_t take_feature(struct preparation *preparation, const struct questi
  * ("Standard_D2ps_v5"). */
 static void guess_architectures(struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *features = demand->type ? strpbrk(demand->type, "0123456789") : NULL;
         const char *p = features ? strchr(features, 'p') : NULL;
         bool is_arm = p && p < features + strcspn(features, "_");
@@ -387,8 +386,7 @@ const char *size_alternative(struct preparation *preparation, const struct deman
 
 static bool suits_all(struct preparation *preparation, json_object *size)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         if (strcmp(architecture_of(size), demand->architecture) != 0 ||
             !machine_is_usual(true, size_number(size, "MemoryGB") * MIB_PER_GIB, demand->hardware) ||
             !suits(preparation, demand, size))
@@ -494,8 +492,7 @@ static int32_t check_size(struct preparation *preparation, struct demand *demand
 int32_t machines_choose(struct preparation *preparation)
 {
     int32_t code = ask(preparation);
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         if (demand->type == preparation->terms->default_type)
             choose_default(preparation, demand);
         if (!demand->chosen_type)
@@ -518,8 +515,7 @@ int32_t zones_choose(struct preparation *preparation)
 {
     const char *zones[ZONES_MAX] = { "" };
     size_t count = 1;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         json_object *size = size_find(preparation, demand->chosen_type), *own = zones_of(size);
         for (size_t k = 0; k < json_count(own); k++)
             count = add_zone(zones, count, json_string_at(own, k));
@@ -536,8 +532,7 @@ int32_t zones_choose(struct preparation *preparation)
 int32_t encryption_choose(struct preparation *preparation)
 {
     json_object *nodes = json_get_object(preparation->choices, "nodes");
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *able = size_capability(size_find(preparation, demand->chosen_type), "EncryptionAtHostSupported");
         bool encrypted = demand->earlier
                              ? json_get_bool(demand->earlier, "encrypted", false)

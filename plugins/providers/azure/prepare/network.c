@@ -63,8 +63,7 @@ int32_t network_choose(struct preparation *preparation)
         return plugin_no_memory(preparation->call);
     int32_t code = existing ? take_existing(preparation, existing, taken) : subnets_choose(preparation);
     json_object *nodes = code ? NULL : json_set_new_object(preparation->choices, "nodes");
-    for (size_t i = 0; !code && !preparation->failed && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code && !preparation->failed) {
         json_object *choice = json_set_new_object(nodes, demand->name);
         preparation->failed |= json_set_string(choice, "zone", demand->chosen_zone);
         code = subnets_place_node(preparation, demand, taken, choice);

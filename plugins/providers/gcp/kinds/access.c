@@ -217,8 +217,7 @@ static int32_t write_policy(struct objects *objects, struct object *object, json
 static int32_t settle_roles(struct objects *objects, bool wanted)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         AUTO_REPLY struct rest_reply reply = { 0 };
         const char *member = member_of(objects, object);
         if (object->answered)
@@ -258,8 +257,7 @@ static int32_t roles_read(struct objects *objects, json_object *referred)
 {
     int failed = 0;
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         AUTO_REPLY struct rest_reply reply = { 0 };
         if (object->answered || object->kind != &kind_roles)
             continue;

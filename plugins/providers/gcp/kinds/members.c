@@ -193,11 +193,9 @@ static void take_unchecked(struct objects *objects, struct object *member, bool 
 
 static bool any_has_changed(const struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++) {
-        const struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object)
         if (object->kind == &kind_member && !object->answered && json_get(object->outputs, "operation"))
             return true;
-    }
     return false;
 }
 

@@ -1,6 +1,7 @@
 /* watch.c - alerts of Cloud Monitoring: policies, and channels by which people are told */
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
@@ -58,10 +59,7 @@ static const struct watched {
 
 static const struct watched *find_watched(const char *name)
 {
-    for (size_t i = 0; name && i < ARRAY_COUNT(watched_things); i++)
-        if (!strcmp(watched_things[i].name, name))
-            return &watched_things[i];
-    return NULL;
+    return ARRAY_FIND(watched_things, ARRAY_COUNT(watched_things), name, name);
 }
 
 /* One policy watches all instances with the deployment's label, each by itself. */

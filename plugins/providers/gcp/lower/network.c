@@ -1,6 +1,7 @@
 /* network.c - the resources of a deployment's network: subnets, router and firewalls; see lower.h */
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/product/gateway.h"
@@ -122,8 +123,7 @@ static bool is_balanced(const struct lowering *lowering, const char *rule)
 static void open_for(struct openings *openings, const char *name, json_object *sources, json_object *allowed,
                      bool is_apart)
 {
-    for (size_t i = 0; !is_apart && i < openings->count; i++) {
-        struct opening *opening = &openings->items[i];
+    array_each_while(openings->items, openings->count, opening, !is_apart) {
         if (opening->is_apart || !json_object_equal(opening->sources, sources))
             continue;
         if (!json_has(opening->allowed, allowed))

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/objects/places.h"
@@ -30,8 +31,7 @@ static char *likeness_of(json_object *inputs)
 static void join(struct group *groups, size_t *count, struct object *object)
 {
     char *likeness = likeness_of(object->inputs);
-    for (size_t i = 0; likeness && i < *count; i++) {
-        struct group *group = &groups[i];
+    array_each_while(groups, *count, group, likeness) {
         if (group->count == CREATED_AT_ONCE || !group->likeness || strcmp(group->likeness, likeness) != 0)
             continue;
         group->members[group->count++] = object;
@@ -69,8 +69,7 @@ size_t instances_request_count(struct memories_call *call, json_object *operatio
 /* The description of several lists them; those for whom there is no room left are a group of their own. */
 static size_t describe(const struct objects *objects, struct group *groups, size_t count)
 {
-    for (size_t i = 0; i < count; i++) {
-        struct group *group = &groups[i];
+    array_each(groups, count, group) {
         struct buffer text = plugin_buffer(objects->call);
         marks_begin_members(&text, objects->cloud->deployment);
         for (size_t k = 0; k < group->count; k++) {

@@ -88,8 +88,7 @@ int32_t objects_look_for(struct objects *objects, sought_fn *is_sought)
     const struct kind *wanted[KINDS_COUNT];
     bool is_wanted[KINDS_COUNT] = { false };
     size_t count = 0;
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         object->is_sought = !object->answered && (!is_sought || is_sought(objects, object));
         is_wanted[kind_index(object->kind)] |= object->is_sought;
     }
@@ -136,8 +135,7 @@ static int32_t answer_look(struct objects *objects, struct object *object)
 /* An object whose operation has just ended need not be read, unless that would give more outputs. */
 static void answer_ended(struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         if (object->answered || !object->has_ended || object->kind->tell || object->kind->read_all)
             continue;
         json_object *outputs = object_copy_outputs(object);
@@ -175,8 +173,7 @@ static int32_t answer_referred(struct objects *objects, json_object *referred)
             failed |= objects->items[i].kind->refer(objects->items[i].seen, referred);
     if (failed)
         return plugin_no_memory(objects->call);
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         const char *path = json_get_string(object->outputs, "path");
         if (object->answered || !path || !json_get(referred, path) || !has_witness(objects, object))
             continue;

@@ -215,8 +215,7 @@ int32_t objects_adopt(struct objects *objects)
 static int32_t find_doubtful(struct objects *objects)
 {
     int32_t code = objects_look_for(objects, object_is_in_doubt);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         if (object->answered || !object->is_sought)
             continue;
         if (object->seen) {
@@ -267,8 +266,7 @@ static bool lacks_path(const struct objects *objects, const struct object *objec
 static int32_t find_unanswered(struct objects *objects)
 {
     int32_t code = objects_look_for(objects, lacks_path);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         if (object->answered || !object->is_sought)
             continue;
         /* The request was accepted, and its operation may still be at work. */
@@ -289,8 +287,7 @@ int32_t objects_destroy(struct objects *objects)
 {
     if (objects->items[0].kind->destroy_all)
         return objects->items[0].kind->destroy_all(objects);
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         /* Its creation was refused, perhaps by a service that refuses the search as well. */
         if (!object->answered && !object->outputs &&
             doubts_is_not_made(objects->cloud->doubts, object->operation->token))

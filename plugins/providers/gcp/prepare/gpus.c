@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/prepare/machine.h"
@@ -28,10 +29,7 @@ static const struct gpu gpus[] = {
 
 const struct gpu *gpu_find(const char *name)
 {
-    for (size_t i = 0; name && i < ARRAY_COUNT(gpus); i++)
-        if (!strcmp(gpus[i].name, name))
-            return &gpus[i];
-    return NULL;
+    return ARRAY_FIND(gpus, ARRAY_COUNT(gpus), name, name);
 }
 
 /* One, two, four or eight can be attached. */

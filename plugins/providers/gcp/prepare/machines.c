@@ -147,11 +147,9 @@ static int32_t take_answers(struct preparation *preparation, const struct questi
 /* The guess is used until Google has described the machine types. */
 static void guess_architectures(struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand)
         demand->architecture =
             demand->type ? architecture_by_name(demand->type) : hardware_architecture(demand->hardware);
-    }
 }
 
 /* Named types by one question about all places. */

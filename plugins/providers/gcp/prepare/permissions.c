@@ -119,10 +119,8 @@ int32_t permissions_check(struct preparation *preparation)
 {
     AUTO_JSON json_object *permissions = json_object_new_object();
     struct needs needs = { .permissions = permissions, .failed = !permissions };
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand)
         add_node(&needs, demand, json_get(json_get(preparation->choices, "nodes"), demand->name));
-    }
     if (needs.failed)
         return plugin_no_memory(preparation->call);
     bool needs_any = json_object_object_length(permissions) > 0;

@@ -157,8 +157,7 @@ static void add_all(struct preparation *preparation, const struct needs *needs)
         add_network(preparation, needs->global);
     if (json_get(preparation->choices, "load_balancer") && !json_get(preparation->earlier, "load_balancer"))
         add_balancer(preparation, needs->regional);
-    for (size_t i = 0; i < preparation->count && !preparation->failed; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !preparation->failed) {
         if (needs_new_address(preparation, demand))
             add(preparation, needs->regional, "STATIC_ADDRESSES", 1);
         add_disks(preparation, needs->regional, demand);
@@ -245,10 +244,8 @@ static int32_t refuse(struct preparation *preparation, const struct shortage *sh
 size_t quotas_ask_ahead(struct preparation *preparation, struct question *questions)
 {
     bool may_grow = false;
-    for (size_t i = 0; !may_grow && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !may_grow)
         may_grow = !demand->type || !text_equals(json_get_string(demand->earlier, "machine_type"), demand->type);
-    }
     if (!may_grow)
         return 0;
     questions[0] = (struct question){ .action = "projects.get" };

@@ -16,6 +16,7 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include "common/base/array.h"
 #include "common/base/fnv.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
@@ -31,10 +32,7 @@
 
 const struct account *accounts_find(const struct accounts *accounts, const char *name)
 {
-    for (size_t i = 0; name && i < accounts->count; i++)
-        if (!strcmp(accounts->items[i].name, name))
-            return &accounts->items[i];
-    return NULL;
+    return ARRAY_FIND(accounts->items, accounts->count, name, name);
 }
 
 static bool has_uid(const struct accounts *accounts, uid_t uid)
@@ -165,8 +163,7 @@ static int add_group(const struct accounts *accounts)
 static int add_users(const struct accounts *accounts)
 {
     AUTO_FD int file = -1;
-    for (size_t i = 0; i < accounts->count; i++) {
-        const struct account *account = &accounts->items[i];
+    array_each(accounts->items, accounts->count, account) {
         if (!account->is_added)
             continue;
         if (file < 0)
@@ -231,10 +228,7 @@ static const struct service_definition *find_owner(const struct node_definition 
         if (its_path && !strcmp(its_path, path))
             name = json_get_string(file, "service");
     }
-    for (size_t i = 0; name && i < definition->service_count; i++)
-        if (!strcmp(definition->services[i].name, name))
-            return &definition->services[i];
-    return NULL;
+    return ARRAY_FIND(definition->services, definition->service_count, name, name);
 }
 
 static int give_configuration(const struct accounts *accounts, const FTSENT *entry)

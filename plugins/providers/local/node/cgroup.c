@@ -11,6 +11,7 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/entries.h"
 #include "common/base/fs.h"
@@ -257,8 +258,7 @@ static void first_note(struct problem *note, int number, const char *what, const
 void cgroups_join(struct cgroups *groups, const char *path, struct cgroup_share share, struct problem *note)
 {
     note->code = MEMORIES_OK;
-    for (size_t i = 0; i < groups->count; i++) {
-        struct cgroup_hierarchy *hierarchy = &groups->items[i];
+    array_each(groups->items, groups->count, hierarchy) {
         hierarchy->is_flat = may_be_flat(hierarchy, path) && has_programs_in_root(hierarchy);
         char directory[PATH_MAX];
         locate(hierarchy, path, hierarchy->is_flat, directory);
@@ -278,8 +278,7 @@ void cgroups_join(struct cgroups *groups, const char *path, struct cgroup_share 
 
 void cgroups_step_down(const struct cgroups *groups, const char *path)
 {
-    for (size_t i = 0; i < groups->count; i++) {
-        const struct cgroup_hierarchy *hierarchy = &groups->items[i];
+    array_each(groups->items, groups->count, hierarchy) {
         if (!hierarchy->unified || !hierarchy->joined || !*hierarchy->controllers)
             continue;
         char directory[PATH_MAX], leaf[PATH_MAX + sizeof "/" LEAF];
@@ -296,8 +295,7 @@ void cgroups_step_down(const struct cgroups *groups, const char *path)
 /* Opens the node's cgroup in the hierarchy that has `controller`; -1: this process did not join such a hierarchy. */
 static int open_meter(const struct cgroups *groups, const char *path, const char *controller, bool *unified)
 {
-    for (size_t i = 0; i < groups->count; i++) {
-        const struct cgroup_hierarchy *hierarchy = &groups->items[i];
+    array_each(groups->items, groups->count, hierarchy) {
         if (!hierarchy->joined || !has_word(hierarchy->controllers, controller))
             continue;
         char directory[PATH_MAX];
@@ -367,8 +365,7 @@ static void thaw_at(const struct cgroup_hierarchy *hierarchy, const char *path, 
 
 void cgroups_thaw(const struct cgroups *groups, const char *path)
 {
-    for (size_t i = 0; i < groups->count; i++) {
-        const struct cgroup_hierarchy *hierarchy = &groups->items[i];
+    array_each(groups->items, groups->count, hierarchy) {
         if (!has_word(hierarchy->controllers, "freezer"))
             continue;
         thaw_at(hierarchy, path, false);
@@ -424,8 +421,7 @@ static int32_t remove_at(const struct cgroup_hierarchy *hierarchy, const char *p
 int32_t cgroups_remove(const struct cgroups *groups, const char *path, int64_t deadline_ms, struct problem *error)
 {
     int32_t failed = MEMORIES_OK;
-    for (size_t i = 0; i < groups->count && !failed; i++) {
-        const struct cgroup_hierarchy *hierarchy = &groups->items[i];
+    array_each_while(groups->items, groups->count, hierarchy, !failed) {
         failed = remove_at(hierarchy, path, false, deadline_ms, error);
         if (!failed && may_be_flat(hierarchy, path))
             failed = remove_at(hierarchy, path, true, deadline_ms, error);

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "plugins/providers/local/node/base.h"
 
@@ -62,8 +63,7 @@ static bool may_command(int fd)
 static struct control_client *make_room(struct control *control)
 {
     struct control_client *oldest = &control->clients[0];
-    for (size_t i = 0; i < CONTROL_CLIENTS_MAX; i++) {
-        struct control_client *client = &control->clients[i];
+    array_each(control->clients, CONTROL_CLIENTS_MAX, client) {
         if (client->fd < 0)
             return client;
         if (client->since_ms < oldest->since_ms)

@@ -6,6 +6,7 @@
 #include <sys/sysinfo.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "common/base/fs.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
@@ -47,11 +48,9 @@ static bool read_alert(json_object *from, struct alert *alert)
 /* What an alert like this one has seen so far. */
 static void keep_state(const struct monitoring *monitoring, struct alert *alert)
 {
-    for (size_t i = 0; i < monitoring->alert_count; i++) {
-        const struct alert *old = &monitoring->alerts[i];
+    array_each(monitoring->alerts, monitoring->alert_count, old)
         if (old->type == alert->type && old->threshold == alert->threshold && old->duration_ms == alert->duration_ms)
             *alert = *old;
-    }
 }
 
 static bool has_changed(struct monitoring *monitoring, int directory)
@@ -172,8 +171,7 @@ json_object *monitoring_describe(const struct monitoring *monitoring)
 {
     AUTO_JSON json_object *raised = json_object_new_array();
     int failed = !raised;
-    for (size_t i = 0; i < monitoring->alert_count; i++) {
-        const struct alert *alert = &monitoring->alerts[i];
+    array_each(monitoring->alerts, monitoring->alert_count, alert) {
         json_object *entry = alert->is_raised ? json_add_new_object(raised) : NULL;
         if (!alert->is_raised)
             continue;

@@ -10,6 +10,7 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 
+#include "common/base/array.h"
 #include "common/base/entries.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
@@ -250,8 +251,7 @@ static int32_t mount_sys(const struct cgroups *groups, bool rootless, json_objec
     if (rootless && former)
         keep_cgroups(dirfd(former), notes);
     bool covered = false;
-    for (size_t i = 0; i < groups->count; i++) {
-        const struct cgroup_hierarchy *hierarchy = &groups->items[i];
+    array_each(groups->items, groups->count, hierarchy) {
         if (!hierarchy->joined || strncmp(hierarchy->mount, CGROUP_ROOT, sizeof CGROUP_ROOT - 1))
             continue;
         /* Several hierarchies are mounted in directories of a tmpfs; a single v2 hierarchy is mounted on the root. */

@@ -11,6 +11,7 @@
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -149,19 +150,16 @@ static struct service *service_of(struct supervisor *supervisor, pid_t pid)
 
 static bool is_still_needed(const struct supervisor *supervisor, const struct service *service)
 {
-    for (size_t i = 0; i < supervisor->service_count; i++) {
-        const struct service *other = &supervisor->services[i];
+    array_each(supervisor->services, supervisor->service_count, other)
         if (other->state == SERVICE_RUNNING && other->definition->stops_before == service->definition)
             return true;
-    }
     return false;
 }
 
 /* For the node's stop, and again whenever a service has ended. Each gets its stop signal once. */
 static void stop_services(struct supervisor *supervisor)
 {
-    for (size_t i = 0; i < supervisor->service_count; i++) {
-        struct service *service = &supervisor->services[i];
+    array_each(supervisor->services, supervisor->service_count, service) {
         bool is_ending = service->state == SERVICE_RUNNING && service->kill_at_ms != INT64_MAX;
         if (!is_ending && !is_still_needed(supervisor, service))
             service_stop(service);
@@ -255,11 +253,9 @@ static int32_t start_first_services(struct supervisor *supervisor, struct proble
     if (failed)
         return failed;
     begin_services(supervisor);
-    for (size_t i = 0; i < supervisor->service_count && !failed; i++) {
-        struct service *service = &supervisor->services[i];
+    array_each_while(supervisor->services, supervisor->service_count, service, !failed)
         if (!service->definition->start_delay_ms)
             failed = start_service(supervisor, service, error);
-    }
     return failed;
 }
 
@@ -293,8 +289,7 @@ static void run_timers(struct supervisor *supervisor)
         commands->kill_at_ms = INT64_MAX;
         kill(-commands->pid, SIGKILL);
     }
-    for (size_t i = 0; i < supervisor->service_count; i++) {
-        struct service *service = &supervisor->services[i];
+    array_each(supervisor->services, supervisor->service_count, service) {
         struct problem error;
         if (service->kill_at_ms <= now)
             service_kill(service);
@@ -312,8 +307,7 @@ static int time_left(const struct supervisor *supervisor)
     int64_t next = supervisor->metrics.next_ms;
     if (supervisor->commands.kill_at_ms < next)
         next = supervisor->commands.kill_at_ms;
-    for (size_t i = 0; i < supervisor->service_count; i++) {
-        const struct service *service = &supervisor->services[i];
+    array_each(supervisor->services, supervisor->service_count, service) {
         if (service->kill_at_ms < next)
             next = service->kill_at_ms;
         if (!supervisor->stopping && service->state == SERVICE_WAITING && service->start_at_ms < next)
@@ -392,8 +386,7 @@ static char *status_text(const struct supervisor *supervisor)
 /* The answer tells how often the service has been started again before: its status counts on from there. */
 static char *restart(struct supervisor *supervisor, const char *name)
 {
-    for (size_t i = 0; name && !supervisor->stopping && i < supervisor->service_count; i++) {
-        struct service *service = &supervisor->services[i];
+    array_each_while(supervisor->services, supervisor->service_count, service, name && !supervisor->stopping) {
         if (strcmp(service->definition->name, name) != 0)
             continue;
         if (!service->started_before)

@@ -1,6 +1,7 @@
 /* gateway_reports.c - what the gateways tell of themselves and of their targets (GET /status in docs/gateway.md) */
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
@@ -97,8 +98,7 @@ int32_t gateway_reports_judge(struct swarm *swarm, json_object *service, struct 
     size_t route_count = gateways_checked_routes(swarm, service, routes);
     *verdict = (struct verdict){ 0 };
     int32_t code = route_count ? gateway_reports_read(swarm) : MEMORIES_OK;
-    for (size_t i = 0; !code && route_count && i < swarm->gateway_count; i++) {
-        const struct gateway_report *report = &swarm->gateways[i];
+    array_each_while(swarm->gateways, swarm->gateway_count, report, !code && route_count) {
         verdict->silent = report->silence ? report : verdict->silent;
         for (size_t k = 0; report->is_serving && k < route_count; k++) {
             int64_t working = gateway_report_working(report, routes[k]);

@@ -266,8 +266,7 @@ bool gateways_need_label(const struct swarm *swarm, const struct swarm_node *nod
  * tasks would find nobody. */
 int32_t gateways_await_gossip(struct swarm *swarm)
 {
-    for (size_t i = 0; balancer_of(swarm) && i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each_while(swarm->nodes, swarm->count, node, balancer_of(swarm)) {
         if (!node->role || !node->is_manager || !listed_is_leaving(node->listed))
             continue;
         bool is_alone;

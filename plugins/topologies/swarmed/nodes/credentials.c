@@ -51,11 +51,9 @@ static void await_rotation(struct swarm *swarm, json_object *cluster)
         swarm_wait(swarm, "waiting until all nodes have certificates of the swarm's new authority");
         return;
     }
-    for (size_t i = 0; !swarm->waiting && i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each_while(swarm->nodes, swarm->count, node, !swarm->waiting)
         if (node->listed && strcmp(trust_root(json_get_object(node->listed, "Description")), trust_root(cluster)))
             swarm_wait(swarm, "waiting until %s trusts the swarm's new authority only", node->name);
-    }
 }
 
 int32_t credentials_rotate_authority(struct swarm *swarm)

@@ -102,8 +102,7 @@ int32_t form_await_engines(struct swarm *swarm)
 {
     size_t wanted = 0, answering = 0;
     const struct swarm_node *silent = NULL;
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!stays(node))
             continue;
         int32_t code = check_engine(swarm, node);
@@ -234,8 +233,7 @@ static json_object *join_request(struct swarm *swarm, const struct swarm_node *n
     int failed = form_set_addresses(swarm, node, body);
     failed |= json_set_string(body, "JoinToken", swarm_wants_manager(node) ? tokens->manager : tokens->worker);
     json_object *remotes = json_set_new_array(body, "RemoteAddrs");
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *other = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, other) {
         if (!other->is_manager || other->problem)
             continue;
         failed |= json_add_string(remotes, swarm_format(swarm, "%s:%d", other->private_address, SWARM_PORT));
@@ -251,8 +249,7 @@ static size_t choose_joiners(struct swarm *swarm, const struct swarm_node **join
     bool manager_under_way = false;
     for (size_t i = 0; i < swarm->count; i++)
         manager_under_way |= swarm_wants_manager(&swarm->nodes[i]) && is_state(&swarm->nodes[i], "pending");
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!stays(node) || (!is_state(node, "inactive") && !is_state(node, "error")))
             continue;
         if (swarm_wants_manager(node) && manager_under_way)
@@ -397,8 +394,7 @@ static int32_t forget_lost(struct swarm *swarm)
  * and the balancer's members get their label. */
 static int32_t correct(struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!node->listed || !stays(node))
             continue;
         bool other_role = strcmp(listed_role(node->listed), node->role);
@@ -438,8 +434,7 @@ static int32_t await_nodes(struct swarm *swarm)
 {
     size_t wanted = 0, ready = 0;
     const struct swarm_node *missing = NULL;
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!stays(node))
             continue;
         wanted++;

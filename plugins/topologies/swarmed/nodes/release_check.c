@@ -166,8 +166,7 @@ static int32_t check_placement(const struct check *check, bool *named, json_obje
         return MEMORIES_OK;
     AUTO_JSON json_object *nodes = placement_nodes(swarm->spec, service, NULL);
     int32_t code = nodes ? MEMORIES_OK : plugin_no_memory(swarm->call);
-    for (size_t i = 0; !code && i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each_while(swarm->nodes, swarm->count, node, !code) {
         bool is_bound = !placement_is_loose(service, nodes) && json_get_bool(nodes, node->name, false);
         if (has_lists(swarm) ? is_bound && swarm_node_is_gone(node) : json_get(nodes, node->name) != NULL)
             code = lose_first_volume(check, named, node, volume);

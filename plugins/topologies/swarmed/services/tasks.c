@@ -153,12 +153,10 @@ static int64_t eligible_nodes(const struct swarm *swarm, json_object *service, j
     bool needs_label = service == gateways_service(swarm);
     if (json_count(json_get_array(placement, "constraints")))
         return json_get_int(status, "DesiredTasks", 1);
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node)
         count += node->listed && !strcmp(listed_availability(node->listed), "active") &&
                  (!needs_label || listed_has_gateway(node->listed)) &&
                  (!role || !strcmp(role, listed_role(node->listed))) && (!name || !strcmp(name, node->name));
-    }
     return count;
 }
 

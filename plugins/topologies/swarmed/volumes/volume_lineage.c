@@ -7,6 +7,7 @@
  */
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
@@ -76,8 +77,7 @@ int32_t volumes_begin(struct swarm *swarm)
     AUTO_PLACES struct places places;
     struct batch batch = { .swarm = swarm };
     int32_t code = find_places(swarm, &places);
-    for (size_t i = 0; !code && i < places.count; i++) {
-        const struct volume_place *place = &places.items[i];
+    array_each_while(places.items, places.count, place, !code) {
         if (json_get(recorded(swarm, place), "lineage") || !place->node->swarm_state)
             continue;
         AUTO_JSON json_object *body = json_object_new_object();
@@ -118,10 +118,8 @@ int32_t volumes_report(struct swarm *swarm, json_object *document)
             batch_ask(&batch, places.items[i].node, "GET", swarm_format(swarm, "/volumes/%s", places.items[i].volume));
     if (!code)
         code = batch_send(&batch);
-    for (size_t i = 0; !code && i < places.count; i++) {
-        const struct volume_place *place = &places.items[i];
+    array_each_while(places.items, places.count, place, !code)
         if (add_set(swarm, place, place->node->swarm_state ? batch.responses[taken++] : NULL, document))
             code = plugin_no_memory(swarm->call);
-    }
     return code;
 }
