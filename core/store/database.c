@@ -535,3 +535,23 @@ int statement_run(struct store *store, sqlite3_stmt *statement, const char *doin
     sqlite3_reset(statement);
     return failed;
 }
+
+int database_run_with(struct store *store, const char *sql, const struct sql_value *values, int count,
+                      const char *doing, memories_error **error)
+{
+    sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
+    if (!statement)
+        return MEMORIES_FAILED;
+    int failed = 0;
+    for (int i = 0; i < count; i++) {
+        if (values[i].is_number)
+            sqlite3_bind_int64(statement, i + 1, values[i].number);
+        else if (values[i].json)
+            failed |= bind_json(statement, i + 1, values[i].json);
+        else
+            bind_text(statement, i + 1, values[i].text);
+    }
+    failed = failed ? error_no_memory(error) : statement_run(store, statement, doing, error);
+    sqlite3_clear_bindings(statement);
+    return failed;
+}

@@ -12,6 +12,7 @@
 #include <sqlite3.h>
 #include <stdint.h>
 
+#include "common/base/cleanup.h"
 #include "core/store/replica.h"
 #include "core/store/store.h"
 
@@ -99,6 +100,24 @@ int put_column_json(json_object *object, const char *name, sqlite3_stmt *stateme
 
 /* Runs a statement that returns no rows, and resets it so that it can be used again. */
 int statement_run(struct store *store, sqlite3_stmt *statement, const char *doing, memories_error **error);
+
+/* The value of a parameter, borrowed. A text or document that is NULL stands for SQL's NULL. */
+struct sql_value {
+    const char *text;
+    json_object *json;
+    bool is_number;
+    int64_t number;
+};
+#define SQL_TEXT(value) ((struct sql_value){ .text = (value) })
+#define SQL_JSON(value) ((struct sql_value){ .json = (value) })
+#define SQL_INT(value) ((struct sql_value){ .is_number = true, .number = (value) })
+
+/* Runs `sql`, which returns no rows, with these values for ?1, ?2, … The statement is kept, but not the values. */
+#define DATABASE_RUN(store, doing, error, sql, ...)                    \
+    database_run_with(store, sql, (struct sql_value[]){ __VA_ARGS__ }, \
+                      ARRAY_COUNT(((struct sql_value[]){ __VA_ARGS__ })), doing, error)
+int database_run_with(struct store *store, const char *sql, const struct sql_value *values, int count,
+                      const char *doing, memories_error **error);
 
 /* To be called within a transaction: 0 as long as `fence` belongs to the deployment's present lease. */
 int lease_check(struct store *store, const char *deployment, int64_t fence, memories_error **error);

@@ -314,11 +314,8 @@ static int remove_deployment(struct store *store, const char *id, int64_t fence,
     int failed = lease_check(store, id, fence, error);
     if (failed)
         return failed;
-    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(store, "DELETE FROM deployments WHERE id = ?1", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, id);
-    return statement_run(store, statement, "remove the deployment's record", error);
+    return DATABASE_RUN(store, "remove the deployment's record", error, "DELETE FROM deployments WHERE id = ?1",
+                        SQL_TEXT(id));
 }
 
 int store_deployment_delete(struct store *store, const char *id, int64_t fence, memories_error **error)

@@ -38,15 +38,10 @@ int files_change(struct store *store, const char *deployment, int64_t fence, jso
                               " SET sealed_content = excluded.sealed_content WHERE unseal(sealed_content) <> ?3";
     static const char removal[] = "DELETE FROM files WHERE deployment = ?1 AND name = ?2 AND ?3 IS NULL";
     int failed = fence == STORE_WITHOUT_LEASE ? 0 : lease_check(store, deployment, fence, error);
-    json_each_member(files, name, text) {
-        sqlite3_stmt *statement = failed ? NULL : database_prepare_kept(store, text ? put : removal, error);
-        if (!statement)
-            return failed ? failed : MEMORIES_FAILED;
-        bind_text(statement, 1, deployment);
-        bind_text(statement, 2, name);
-        bind_text(statement, 3, json_object_get_string(text));
-        failed = statement_run(store, statement, "record the deployment's files", error);
-    }
+    json_each_member(files, name, text)
+        if (!failed)
+            failed = DATABASE_RUN(store, "record the deployment's files", error, text ? put : removal,
+                                  SQL_TEXT(deployment), SQL_TEXT(name), SQL_TEXT(json_object_get_string(text)));
     return failed;
 }
 

@@ -8,6 +8,8 @@
 #include "core/store/database.h"
 #include "core/store/history.h"
 
+#define WRITING "write the journal"
+
 /* ---- Reading ---- */
 
 static json_object *resource_row(sqlite3_stmt *statement)
@@ -217,43 +219,16 @@ json_object *store_generation_map(struct store *store, const char *deployment, m
 
 /* ---- Intents ---- */
 
-static int write_line(struct store *store, sqlite3_stmt *statement, const char *deployment,
-                      struct journal_entry *entry, memories_error **error)
+static int write_line(struct store *store, const char *deployment, struct journal_entry *entry, memories_error **error)
 {
-    bind_text(statement, 1, deployment);
-    bind_text(statement, 2, entry->key);
-    bind_text(statement, 3, entry->operation);
-    bind_text(statement, 4, entry->token);
-    sqlite3_bind_int64(statement, 5, entry->generation);
-    sqlite3_bind_int64(statement, 6, entry->attempt);
-    sqlite3_bind_int64(statement, 7, store_now_ms(store));
-    int failed = statement_run(store, statement, "write the journal", error);
+    int failed =
+        DATABASE_RUN(store, WRITING, error,
+                     "INSERT INTO journal (deployment, key, operation, token, generation, attempt, state, at_ms)"
+                     " VALUES (?1, ?2, ?3, ?4, ?5, ?6, 'intent', ?7)",
+                     SQL_TEXT(deployment), SQL_TEXT(entry->key), SQL_TEXT(entry->operation), SQL_TEXT(entry->token),
+                     SQL_INT(entry->generation), SQL_INT(entry->attempt), SQL_INT(store_now_ms(store)));
     entry->sequence = sqlite3_last_insert_rowid(store->database);
     return failed;
-}
-
-/* Operations with desired inputs record them. Other operations only mark the resource as in doubt. */
-static int mark_resource(struct store *store, sqlite3_stmt *record, sqlite3_stmt *doubt, const char *deployment,
-                         const struct journal_entry *entry, memories_error **error)
-{
-    if (entry->is_aside)
-        return 0;
-    if (!entry->inputs) {
-        bind_text(doubt, 1, entry->operation);
-        bind_text(doubt, 2, deployment);
-        bind_text(doubt, 3, entry->key);
-        return statement_run(store, doubt, "write the journal", error);
-    }
-    bind_text(record, 1, deployment);
-    bind_text(record, 2, entry->key);
-    bind_text(record, 3, entry->type);
-    bind_text(record, 4, entry->node);
-    sqlite3_bind_int64(record, 5, entry->generation);
-    bind_text(record, 6, entry->token);
-    if (bind_json(record, 7, entry->inputs) || bind_json(record, 8, entry->depends_on))
-        return error_no_memory(error);
-    bind_text(record, 9, entry->operation);
-    return statement_run(store, record, "write the journal", error);
 }
 
 /* An update keeps the row's state, token and outputs. A creation replaces them. */
@@ -267,26 +242,29 @@ static const char record_sql[] =
     "  generation = excluded.generation, token = iif(excluded.doubt = 'create', excluded.token, token),"
     "  sealed_inputs = excluded.sealed_inputs, depends_on = excluded.depends_on, doubt = excluded.doubt";
 
+/* Operations with desired inputs record them. Other operations only mark the resource as in doubt. */
+static int mark_resource(struct store *store, const char *deployment, const struct journal_entry *entry,
+                         memories_error **error)
+{
+    if (entry->is_aside)
+        return 0;
+    if (!entry->inputs)
+        return DATABASE_RUN(store, WRITING, error, "UPDATE resources SET doubt = ?1 WHERE deployment = ?2 AND key = ?3",
+                            SQL_TEXT(entry->operation), SQL_TEXT(deployment), SQL_TEXT(entry->key));
+    return DATABASE_RUN(store, WRITING, error, record_sql, SQL_TEXT(deployment), SQL_TEXT(entry->key),
+                        SQL_TEXT(entry->type), SQL_TEXT(entry->node), SQL_INT(entry->generation),
+                        SQL_TEXT(entry->token), SQL_JSON(entry->inputs), SQL_JSON(entry->depends_on),
+                        SQL_TEXT(entry->operation));
+}
+
 static int write_intents(struct store *store, const char *deployment, int64_t fence, struct journal_entry *entries,
                          size_t count, memories_error **error)
 {
     int failed = lease_check(store, deployment, fence, error);
-    if (failed)
-        return failed;
-    AUTO_STATEMENT sqlite3_stmt *line = database_prepare(
-        store,
-        "INSERT INTO journal (deployment, key, operation, token, generation, attempt, state, at_ms)"
-        " VALUES (?1, ?2, ?3, ?4, ?5, ?6, 'intent', ?7)",
-        error);
-    AUTO_STATEMENT sqlite3_stmt *record = database_prepare(store, record_sql, error);
-    AUTO_STATEMENT sqlite3_stmt *doubt = database_prepare(
-        store, "UPDATE resources SET doubt = ?1 WHERE deployment = ?2 AND key = ?3", error);
-    if (!line || !record || !doubt)
-        return MEMORIES_FAILED;
     for (size_t i = 0; !failed && i < count; i++) {
-        failed = write_line(store, line, deployment, &entries[i], error);
+        failed = write_line(store, deployment, &entries[i], error);
         if (!failed)
-            failed = mark_resource(store, record, doubt, deployment, &entries[i], error);
+            failed = mark_resource(store, deployment, &entries[i], error);
     }
     return failed;
 }
@@ -344,13 +322,6 @@ int store_resource_adopt(struct store *store, const char *deployment, int64_t fe
 
 /* ---- Outcomes ---- */
 
-struct outcome_statements {
-    sqlite3_stmt *line;
-    sqlite3_stmt *seen;
-    sqlite3_stmt *resource;
-    sqlite3_stmt *removal;
-};
-
 /* The state of the journal's line. One that stays "intent" is in doubt. */
 static const char *line_state(const struct journal_outcome *outcome)
 {
@@ -359,77 +330,50 @@ static const char *line_state(const struct journal_outcome *outcome)
     return outcome->keep_doubt ? "pending" : "done";
 }
 
-static int write_line_end(struct store *store, const struct outcome_statements *statements,
-                          const struct journal_outcome *outcome, memories_error **error)
+static int write_line_end(struct store *store, const struct journal_outcome *outcome, memories_error **error)
 {
     AUTO_FREE char *text = outcome->error ? memories_error_text(outcome->error) : NULL;
-    bind_text(statements->line, 1, line_state(outcome));
-    bind_text(statements->line, 2, text);
-    if (outcome->keep_doubt)
-        sqlite3_bind_null(statements->line, 3);
-    else
-        sqlite3_bind_int64(statements->line, 3, store_now_ms(store));
-    sqlite3_bind_int64(statements->line, 4, outcome->sequence);
-    return statement_run(store, statements->line, "write the journal", error);
+    return DATABASE_RUN(
+        store, WRITING, error, "UPDATE journal SET state = ?1, error = ?2, finished_at_ms = ?3 WHERE sequence = ?4",
+        SQL_TEXT(line_state(outcome)), SQL_TEXT(text),
+        outcome->keep_doubt ? SQL_TEXT(NULL) : SQL_INT(store_now_ms(store)), SQL_INT(outcome->sequence));
 }
 
-static int write_seen(struct store *store, const struct outcome_statements *statements, const char *deployment,
-                      const struct journal_outcome *outcome, memories_error **error)
+static int write_seen(struct store *store, const char *deployment, const struct journal_outcome *outcome,
+                      memories_error **error)
 {
-    sqlite3_bind_int64(statements->seen, 1, store_now_ms(store));
-    bind_text(statements->seen, 2, deployment);
-    bind_text(statements->seen, 3, outcome->key);
-    return statement_run(store, statements->seen, "write the journal", error);
+    return DATABASE_RUN(store, WRITING, error,
+                        "UPDATE journal SET state = 'done', finished_at_ms = ?1 WHERE deployment = ?2 AND key = ?3"
+                        " AND operation = 'create' AND state = 'intent'"
+                        " AND token = (SELECT token FROM resources WHERE deployment = ?2 AND key = ?3)",
+                        SQL_INT(store_now_ms(store)), SQL_TEXT(deployment), SQL_TEXT(outcome->key));
 }
 
-static int write_outcome(struct store *store, const struct outcome_statements *statements, const char *deployment,
-                         const struct journal_outcome *outcome, memories_error **error)
+static int write_outcome(struct store *store, const char *deployment, const struct journal_outcome *outcome,
+                         memories_error **error)
 {
-    int failed = outcome->sequence ? write_line_end(store, statements, outcome, error) : 0;
+    int failed = outcome->sequence ? write_line_end(store, outcome, error) : 0;
     if (!failed && outcome->seen)
-        failed = write_seen(store, statements, deployment, outcome, error);
+        failed = write_seen(store, deployment, outcome, error);
     if (failed || !outcome->state)
         return failed;
-    if (!strcmp(outcome->state, "absent")) {
-        bind_text(statements->removal, 1, deployment);
-        bind_text(statements->removal, 2, outcome->key);
-        return statement_run(store, statements->removal, "write the journal", error);
-    }
-    bind_text(statements->resource, 1, outcome->state);
-    if (bind_json(statements->resource, 2, outcome->outputs))
-        return error_no_memory(error);
-    sqlite3_bind_int(statements->resource, 3, outcome->keep_doubt || outcome->is_aside);
-    bind_text(statements->resource, 4, deployment);
-    bind_text(statements->resource, 5, outcome->key);
-    return statement_run(store, statements->resource, "write the journal", error);
+    if (!strcmp(outcome->state, "absent"))
+        return DATABASE_RUN(store, WRITING, error, "DELETE FROM resources WHERE deployment = ?1 AND key = ?2",
+                            SQL_TEXT(deployment), SQL_TEXT(outcome->key));
+    return DATABASE_RUN(store, WRITING, error,
+                        "UPDATE resources SET state = ?1, outputs = coalesce(?2, outputs),"
+                        " doubt = iif(?3, doubt, NULL) WHERE deployment = ?4 AND key = ?5",
+                        SQL_TEXT(outcome->state), SQL_JSON(outcome->outputs),
+                        SQL_INT(outcome->keep_doubt || outcome->is_aside), SQL_TEXT(deployment),
+                        SQL_TEXT(outcome->key));
 }
 
 static int write_outcomes(struct store *store, const char *deployment, int64_t fence,
                           const struct journal_outcome *outcomes, size_t count, memories_error **error)
 {
     int failed = lease_check(store, deployment, fence, error);
-    if (failed)
-        return failed;
-    AUTO_STATEMENT sqlite3_stmt *line = database_prepare(
-        store, "UPDATE journal SET state = ?1, error = ?2, finished_at_ms = ?3 WHERE sequence = ?4", error);
-    AUTO_STATEMENT sqlite3_stmt *seen = database_prepare(
-        store,
-        "UPDATE journal SET state = 'done', finished_at_ms = ?1 WHERE deployment = ?2 AND key = ?3"
-        " AND operation = 'create' AND state = 'intent'"
-        " AND token = (SELECT token FROM resources WHERE deployment = ?2 AND key = ?3)",
-        error);
-    AUTO_STATEMENT sqlite3_stmt *resource =
-        database_prepare(store,
-                         "UPDATE resources SET state = ?1, outputs = coalesce(?2, outputs),"
-                         " doubt = iif(?3, doubt, NULL) WHERE deployment = ?4 AND key = ?5",
-                         error);
-    AUTO_STATEMENT sqlite3_stmt *removal =
-        database_prepare(store, "DELETE FROM resources WHERE deployment = ?1 AND key = ?2", error);
-    const struct outcome_statements statements = { line, seen, resource, removal };
-    if (!line || !seen || !resource || !removal)
-        return MEMORIES_FAILED;
     for (size_t i = 0; !failed && i < count; i++)
-        failed = write_outcome(store, &statements, deployment, &outcomes[i], error);
+        failed = write_outcome(store, deployment, &outcomes[i], error);
     return failed;
 }
 
@@ -445,21 +389,12 @@ static int end_doubts(struct store *store, const char *deployment, int64_t fence
                       memories_error **error)
 {
     int failed = lease_check(store, deployment, fence, error);
-    if (failed)
-        return failed;
-    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(
-        store,
-        "UPDATE journal SET state = 'failed', finished_at_ms = coalesce(finished_at_ms, ?1)"
-        " WHERE deployment = ?2 AND token = ?3 AND operation = 'create' AND state = 'intent'",
-        error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    json_each_while(doubts, doubt, !failed) {
-        sqlite3_bind_int64(statement, 1, store_now_ms(store));
-        bind_text(statement, 2, deployment);
-        bind_text(statement, 3, json_get_string(doubt, "token"));
-        failed = statement_run(store, statement, "write the journal", error);
-    }
+    json_each_while(doubts, doubt, !failed)
+        failed =
+            DATABASE_RUN(store, WRITING, error,
+                         "UPDATE journal SET state = 'failed', finished_at_ms = coalesce(finished_at_ms, ?1)"
+                         " WHERE deployment = ?2 AND token = ?3 AND operation = 'create' AND state = 'intent'",
+                         SQL_INT(store_now_ms(store)), SQL_TEXT(deployment), SQL_TEXT(json_get_string(doubt, "token")));
     return failed;
 }
 
@@ -481,17 +416,10 @@ const char *store_actor(const struct store *store)
 static int add_audit(struct store *store, const char *deployment, const char *event, json_object *detail,
                      memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(
-        store, "INSERT INTO audit (deployment, at_ms, actor, event, detail) VALUES (?1, ?2, ?3, ?4, ?5)", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, deployment);
-    sqlite3_bind_int64(statement, 2, store_now_ms(store));
-    bind_text(statement, 3, store->actor);
-    bind_text(statement, 4, event);
-    if (bind_json(statement, 5, detail))
-        return error_no_memory(error);
-    return statement_run(store, statement, "write the audit trail", error);
+    return DATABASE_RUN(store, "write the audit trail", error,
+                        "INSERT INTO audit (deployment, at_ms, actor, event, detail) VALUES (?1, ?2, ?3, ?4, ?5)",
+                        SQL_TEXT(deployment), SQL_INT(store_now_ms(store)), SQL_TEXT(store->actor), SQL_TEXT(event),
+                        SQL_JSON(detail));
 }
 
 int store_audit_add(struct store *store, const char *deployment, const char *event, json_object *detail,

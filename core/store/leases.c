@@ -203,20 +203,11 @@ static int check_free(struct store *store, const char *deployment, int64_t *fenc
 static int write_lease(struct store *store, const char *deployment, const char *owner, int64_t ttl_ms, int64_t fence,
                        memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store,
-                         "UPDATE deployments SET lease_owner = ?1, lease_since_ms = ?2, lease_expires_ms = ?3,"
-                         " lease_fence = ?4 WHERE id = ?5",
-                         error);
-    if (!statement)
-        return MEMORIES_FAILED;
     int64_t now = store_now_ms(store);
-    bind_text(statement, 1, owner);
-    sqlite3_bind_int64(statement, 2, now);
-    sqlite3_bind_int64(statement, 3, now + ttl_ms);
-    sqlite3_bind_int64(statement, 4, fence);
-    bind_text(statement, 5, deployment);
-    return statement_run(store, statement, "take the lease", error);
+    return DATABASE_RUN(store, "take the lease", error,
+                        "UPDATE deployments SET lease_owner = ?1, lease_since_ms = ?2, lease_expires_ms = ?3,"
+                        " lease_fence = ?4 WHERE id = ?5",
+                        SQL_TEXT(owner), SQL_INT(now), SQL_INT(now + ttl_ms), SQL_INT(fence), SQL_TEXT(deployment));
 }
 
 static int check_revision(const struct lease *lease, int64_t revision, memories_error **error)
@@ -310,13 +301,8 @@ static int renew(struct store *store, const struct lease *lease, int64_t ttl_ms,
     int failed = lease_check(store, lease->deployment, lease->fence, error);
     if (failed)
         return failed;
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store, "UPDATE deployments SET lease_expires_ms = ?1 WHERE id = ?2", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    sqlite3_bind_int64(statement, 1, store_now_ms(store) + ttl_ms);
-    bind_text(statement, 2, lease->deployment);
-    return statement_run(store, statement, "renew the lease", error);
+    return DATABASE_RUN(store, "renew the lease", error, "UPDATE deployments SET lease_expires_ms = ?1 WHERE id = ?2",
+                        SQL_INT(store_now_ms(store) + ttl_ms), SQL_TEXT(lease->deployment));
 }
 
 /* The request is stored in the owner's text, so that it ends together with the lease. Older versions ignore it. */
@@ -324,9 +310,7 @@ static int request_end(struct store *store, const char *deployment, memories_err
 {
     AUTO_STATEMENT sqlite3_stmt *read =
         database_prepare(store, "SELECT lease_owner, lease_expires_ms FROM deployments WHERE id = ?1", error);
-    AUTO_STATEMENT sqlite3_stmt *write =
-        read ? database_prepare(store, "UPDATE deployments SET lease_owner = ?1 WHERE id = ?2", error) : NULL;
-    if (!write)
+    if (!read)
         return MEMORIES_FAILED;
     bind_text(read, 1, deployment);
     int code = sqlite3_step(read);
@@ -339,9 +323,8 @@ static int request_end(struct store *store, const char *deployment, memories_err
     AUTO_FREE char *asked = parsed && !json_set_bool(parsed, "interrupt", true) ? json_text(parsed) : NULL;
     if (!asked)
         return parsed ? error_no_memory(error) : MEMORIES_FAILED;
-    bind_text(write, 1, asked);
-    bind_text(write, 2, deployment);
-    return statement_run(store, write, "ask for an end of the work", error);
+    return DATABASE_RUN(store, "ask for an end of the work", error,
+                        "UPDATE deployments SET lease_owner = ?1 WHERE id = ?2", SQL_TEXT(asked), SQL_TEXT(deployment));
 }
 
 int store_lease_interrupt(struct store *store, const char *deployment, memories_error **error)
@@ -374,13 +357,9 @@ int store_lease_renew(struct store *store, const struct lease *lease, int64_t tt
 /* The owner stays on record, for lease_last_work. */
 int lease_give_back(struct store *store, const struct lease *lease, memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(
-        store, "UPDATE deployments SET lease_expires_ms = 0 WHERE id = ?1 AND lease_fence = ?2", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, lease->deployment);
-    sqlite3_bind_int64(statement, 2, lease->fence);
-    return statement_run(store, statement, "give the lease back", error);
+    return DATABASE_RUN(store, "give the lease back", error,
+                        "UPDATE deployments SET lease_expires_ms = 0 WHERE id = ?1 AND lease_fence = ?2",
+                        SQL_TEXT(lease->deployment), SQL_INT(lease->fence));
 }
 
 void lease_end(struct store *store, struct lease *lease)

@@ -45,13 +45,8 @@ static int put(struct store *store, const char *deployment, json_object *lineage
 {
     if (sqlite3_exec(store->database, CREATE_LINEAGES, NULL, NULL, NULL) != SQLITE_OK)
         return database_error(store, "record the lineages", error);
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store, "INSERT OR REPLACE INTO lineages VALUES (?1, ?2)", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, deployment);
-    return bind_json(statement, 2, lineages) ? error_no_memory(error)
-                                             : statement_run(store, statement, "record the lineages", error);
+    return DATABASE_RUN(store, "record the lineages", error, "INSERT OR REPLACE INTO lineages VALUES (?1, ?2)",
+                        SQL_TEXT(deployment), SQL_JSON(lineages));
 }
 
 static int replace(struct store *store, const char *deployment, int64_t revision, json_object *former,

@@ -57,31 +57,19 @@ static int insert(struct store *store, const char *deployment, json_object *rele
     static const char *const members[] = { "config", "secrets", "spec", "choices", NULL };
     json_object *origin = json_get_object(release, "origin");
     AUTO_JSON json_object *content = json_object_new_object();
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store, "INSERT OR REPLACE INTO releases VALUES (?1, ?2, ?3, seal(?4))", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, deployment);
-    sqlite3_bind_int64(statement, 2, json_get_int(origin, "number", 1));
-    if (!content || json_take_members(content, release, members) || bind_json(statement, 3, origin) ||
-        bind_json(statement, 4, content))
+    if (!content || json_take_members(content, release, members))
         return error_no_memory(error);
-    return statement_run(store, statement, "keep the release", error);
+    return DATABASE_RUN(store, "keep the release", error,
+                        "INSERT OR REPLACE INTO releases VALUES (?1, ?2, ?3, seal(?4))", SQL_TEXT(deployment),
+                        SQL_INT(json_get_int(origin, "number", 1)), SQL_JSON(origin), SQL_JSON(content));
 }
 
 static int prune(struct store *store, const char *deployment, int64_t spared, memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store,
-                         "DELETE FROM releases WHERE deployment = ?1 AND number != ?2"
-                         " AND number <= (SELECT max(number) FROM releases WHERE deployment = ?1) - ?3",
-                         error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, deployment);
-    sqlite3_bind_int64(statement, 2, spared);
-    sqlite3_bind_int64(statement, 3, STORE_RELEASES_MAX);
-    return statement_run(store, statement, "remove old releases", error);
+    return DATABASE_RUN(store, "remove old releases", error,
+                        "DELETE FROM releases WHERE deployment = ?1 AND number != ?2"
+                        " AND number <= (SELECT max(number) FROM releases WHERE deployment = ?1) - ?3",
+                        SQL_TEXT(deployment), SQL_INT(spared), SQL_INT(STORE_RELEASES_MAX));
 }
 
 static int keep(struct store *store, const char *deployment, int64_t fence, json_object *release, int64_t spared,

@@ -197,12 +197,8 @@ int rows_redo(struct store *store, const void *changes, size_t bytes, memories_e
 
 int rows_raise_fence(struct store *store, int64_t fence, memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store, "UPDATE deployments SET lease_fence = max(lease_fence, ?1 + 1)", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    sqlite3_bind_int64(statement, 1, fence);
-    return statement_run(store, statement, DOING, error);
+    return DATABASE_RUN(store, DOING, error, "UPDATE deployments SET lease_fence = max(lease_fence, ?1 + 1)",
+                        SQL_INT(fence));
 }
 
 /* ---- All rows ---- */
