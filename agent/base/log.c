@@ -7,6 +7,7 @@
 
 #include "agent/base/clock.h"
 #include "common/base/cleanup.h"
+#include "common/base/variadic.h"
 
 #define LINE_BYTES_MAX 4000
 
@@ -22,10 +23,7 @@ static bool goes_to_journal(void)
 
 void log_line(int level, const char *deployment, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat_line(LINE_BYTES_MAX, format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_RESULT(format, text_vformat_line, LINE_BYTES_MAX);
     if (!text)
         return;
     const char *about = deployment ? deployment : "", *colon = deployment ? ": " : "";

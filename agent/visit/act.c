@@ -55,10 +55,7 @@ bool act_begin(struct visit *visit, const char *format, ...)
 {
     if (*visit->is_ending || act_is_paused(visit))
         return false;
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *reason = text_vformat_line(MEMORIES_REMARK_BYTES_MAX, format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *reason = VARIADIC_RESULT(format, text_vformat_line, MEMORIES_REMARK_BYTES_MAX);
     if (!reason)
         return false;
     struct memories_purpose purpose = MEMORIES_PURPOSE_INIT;

@@ -4,6 +4,7 @@
 #include <sys/statvfs.h>
 
 #include "common/base/json.h"
+#include "common/base/variadic.h"
 
 /* With less room a disk counts as full: etcd takes so much at once for its log. */
 #define ROOM_LEAST_BYTES (UINT64_C(64) << 20)
@@ -27,10 +28,7 @@ void visit_expect(const struct visit *visit, int64_t ms)
 
 void visit_remark(const struct visit *visit, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *text = text_vformat_line(MEMORIES_REMARK_BYTES_MAX, format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *text = VARIADIC_RESULT(format, text_vformat_line, MEMORIES_REMARK_BYTES_MAX);
     if (!text)
         return;
     log_line(LOG_INFO, visit->id, "%s", text);

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/variadic.h"
+
 #define CAPACITY_MIN 256
 
 void buffer_clear(struct buffer *buffer)
@@ -115,10 +117,7 @@ void buffer_vprintf(struct buffer *buffer, const char *format, va_list arguments
 
 void buffer_printf(struct buffer *buffer, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(buffer, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, buffer_vprintf, buffer);
 }
 
 static bool needs_backslash(char byte)

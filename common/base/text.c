@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/variadic.h"
+
 char *text_vformat(const char *format, va_list arguments)
 {
     va_list measured;
@@ -19,11 +21,7 @@ char *text_vformat(const char *format, va_list arguments)
 
 char *text_format(const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    char *text = text_vformat(format, arguments);
-    va_end(arguments);
-    return text;
+    return VARIADIC_TEXT(format);
 }
 
 bool text_equals(const char *one, const char *other)

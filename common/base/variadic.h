@@ -6,6 +6,25 @@
 
 #include "common/base/text.h"
 
+/* Calls a function like vprintf: with the given arguments, then `format` and the va_list. */
+#define VARIADIC_CALL(format, function, ...)       \
+    do {                                           \
+        va_list arguments_;                        \
+        va_start(arguments_, format);              \
+        function(__VA_ARGS__, format, arguments_); \
+        va_end(arguments_);                        \
+    } while (0)
+
+/* The same, as an expression with the function's result. */
+#define VARIADIC_RESULT(format, function, ...)                           \
+    __extension__({                                                      \
+        va_list arguments_;                                              \
+        va_start(arguments_, format);                                    \
+        __auto_type result_ = function(__VA_ARGS__, format, arguments_); \
+        va_end(arguments_);                                              \
+        result_;                                                         \
+    })
+
 /* A new string, as from text_format. */
 #define VARIADIC_TEXT(format)                           \
     __extension__({                                     \
@@ -17,12 +36,6 @@
     })
 
 /* Writes as much of it as fits into an array of so many bytes. */
-#define VARIADIC_WRITE(array, bytes, format)         \
-    do {                                             \
-        va_list arguments_;                          \
-        va_start(arguments_, format);                \
-        vsnprintf(array, bytes, format, arguments_); \
-        va_end(arguments_);                          \
-    } while (0)
+#define VARIADIC_WRITE(array, bytes, format) VARIADIC_CALL(format, vsnprintf, array, bytes)
 
 #endif

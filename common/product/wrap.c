@@ -1,7 +1,6 @@
 /* wrap.c - breaks help and messages between words, to the width of a terminal, see wrap.h */
 #include "common/product/wrap.h"
 
-#include <stdarg.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +8,7 @@
 #include <wchar.h>
 
 #include "common/base/utf8.h"
+#include "common/base/variadic.h"
 #include "common/product/names.h"
 
 /* ---- Commands within a text ---- */
@@ -168,9 +168,6 @@ void wrap_end(struct wrap *wrap)
 void wrap_printf(FILE *stream, const char *format, ...)
 {
     struct wrap wrap;
-    va_list arguments;
-    va_start(arguments, format);
-    vfprintf(wrap_begin(&wrap, stream, WRAP_MESSAGE), format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, vfprintf, wrap_begin(&wrap, stream, WRAP_MESSAGE));
     wrap_end(&wrap);
 }

@@ -9,6 +9,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/utf8.h"
+#include "common/base/variadic.h"
 #include "core/base/cleanup.h"
 #include "core/base/holder.h"
 #include "core/base/json.h"
@@ -48,19 +49,13 @@ static bool set_message(memories_error **error, int code, const char *format, va
 
 int error_set(memories_error **error, int code, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    set_message(error, code, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, set_message, error, code);
     return code;
 }
 
 int error_with_hint(memories_error **error, int code, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    set_message(error, code, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, set_message, error, code);
     error_hint(error, "%s", hint);
     return code;
 }
@@ -114,13 +109,10 @@ static void add_part(memories_error **error, size_t offset, const char *format, 
         *part = format_part(format, arguments);
 }
 
-#define DEFINE_PART(name)                                                          \
-    void error_##name(memories_error **error, const char *format, ...)             \
-    {                                                                              \
-        va_list arguments;                                                         \
-        va_start(arguments, format);                                               \
-        add_part(error, offsetof(struct memories_error, name), format, arguments); \
-        va_end(arguments);                                                         \
+#define DEFINE_PART(name)                                                              \
+    void error_##name(memories_error **error, const char *format, ...)                 \
+    {                                                                                  \
+        VARIADIC_CALL(format, add_part, error, offsetof(struct memories_error, name)); \
     }
 DEFINE_PART(where)
 DEFINE_PART(cause)

@@ -8,6 +8,7 @@
 #include "common/base/clock.h"
 #include "common/base/json_strict.h"
 #include "common/base/text.h"
+#include "common/base/variadic.h"
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -122,19 +123,12 @@ static memories_error *defect_error(const struct memories_call *call, const char
 
 memories_error *call_defect_error(const struct memories_call *call, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    memories_error *error = defect_error(call, format, arguments);
-    va_end(arguments);
-    return error;
+    return VARIADIC_RESULT(format, defect_error, call);
 }
 
 void call_defect(struct memories_call *call, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    memories_error *error = defect_error(call, format, arguments);
-    va_end(arguments);
+    memories_error *error = VARIADIC_RESULT(format, defect_error, call);
     LOCK_SCOPE(&call->lock);
     error_move(&call->defect, error);
 }

@@ -1,8 +1,8 @@
 /* schema_report.c - adds problems at the present path, with hints from the schema's author */
-#include <stdarg.h>
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/variadic.h"
 #include "core/base/json.h"
 #include "core/validator/schema_checker.h"
 
@@ -36,10 +36,7 @@ void checker_report(struct checker *checker, json_object *value, const char *for
     struct buffer message = { 0 };
     if (!checker_wants_message(checker))
         return;
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(&message, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, buffer_vprintf, &message);
     checker_add(checker, value, &message, NULL);
 }
 

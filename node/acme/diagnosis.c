@@ -2,8 +2,9 @@
 #include "node/acme/diagnosis.h"
 
 #include <ctype.h>
-#include <stdarg.h>
 #include <stdio.h>
+
+#include "common/base/variadic.h"
 
 const char *cause_name(enum cause cause)
 {
@@ -15,10 +16,7 @@ const char *cause_name(enum cause cause)
 bool diagnosis_set(struct diagnosis *diagnosis, enum cause cause, const char *format, ...)
 {
     char raw[sizeof diagnosis->text], *end = diagnosis->text;
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(raw, sizeof raw, format, arguments);
-    va_end(arguments);
+    VARIADIC_WRITE(raw, sizeof raw, format);
     for (const unsigned char *at = (unsigned char *)raw; *at; at++) {
         if (!isspace(*at))
             *end++ = *at > ' ' && *at <= '~' ? (char)*at : '?';

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/variadic.h"
 #include "common/product/haproxy_cli.h"
 
 #define ANSWER_TIMEOUT_S 20
@@ -12,10 +13,7 @@
 int runtime_run(const char *directory, struct buffer *answer, struct problem *problem, const char *format, ...)
 {
     AUTO_BUFFER struct buffer dropped = { 0 };
-    va_list arguments;
-    va_start(arguments, format);
-    AUTO_FREE char *commands = text_vformat(format, arguments);
-    va_end(arguments);
+    AUTO_FREE char *commands = VARIADIC_TEXT(format);
     struct haproxy_request request = { directory, RUNTIME_SOCKET, commands, .timeout_s = ANSWER_TIMEOUT_S };
     int error = commands ? haproxy_ask(&request, answer ? answer : &dropped) : ENOMEM;
     if (error == EAGAIN)

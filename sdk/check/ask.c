@@ -20,10 +20,7 @@
 void check_report(int report, const char *format, ...)
 {
     struct buffer line = { 0 };
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(&line, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, buffer_vprintf, &line);
     buffer_add(&line, "\n");
     size_t length = line.length;
     AUTO_FREE char *text = buffer_take(&line);
@@ -55,19 +52,13 @@ static void say_finding(struct check *check, const char *severity, const char *r
 
 void check_fail(struct check *check, const char *slot, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    say_finding(check, "failure", NULL, slot, hint, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, say_finding, check, "failure", NULL, slot, hint);
     check->failed = true;
 }
 
 void check_break(struct check *check, const char *rule, const char *slot, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    say_finding(check, "failure", rule, slot, hint, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, say_finding, check, "failure", rule, slot, hint);
     check->failed = true;
 }
 
@@ -79,10 +70,7 @@ bool check_no_memory(struct check *check)
 
 void check_advise(struct check *check, const char *slot, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    say_finding(check, "advice", NULL, slot, hint, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, say_finding, check, "advice", NULL, slot, hint);
 }
 
 void check_skip(struct check *check, const char *format, ...)

@@ -9,6 +9,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/json_strict.h"
+#include "common/base/variadic.h"
 
 #define REQUEST_DEPTH_MAX 64
 
@@ -109,11 +110,7 @@ static char *format_arguments(struct memories_call *call, const char *format, va
 
 char *plugin_format(struct memories_call *call, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    char *text = format_arguments(call, format, arguments);
-    va_end(arguments);
-    return text;
+    return VARIADIC_RESULT(format, format_arguments, call);
 }
 
 char *plugin_copy(struct memories_call *call, const char *text)
@@ -159,10 +156,7 @@ int32_t plugin_fail(struct memories_call *call, int32_t code, const char *where,
                     ...)
 {
     struct memories_error_detail detail = make_detail(code, where, hint);
-    va_list arguments;
-    va_start(arguments, format);
-    set_message(call, &detail, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, set_message, call, &detail);
     return plugin_host->fail(call, &detail);
 }
 
@@ -170,10 +164,7 @@ int32_t plugin_fail_errno(struct memories_call *call, int number, const char *wh
                           const char *format, ...)
 {
     struct memories_error_detail detail = make_errno_detail(number, where, hint);
-    va_list arguments;
-    va_start(arguments, format);
-    set_message(call, &detail, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, set_message, call, &detail);
     return plugin_host->fail(call, &detail);
 }
 
@@ -186,10 +177,7 @@ int32_t plugin_operation_fail(struct memories_call *call, size_t index, int32_t 
                               const char *hint, const char *format, ...)
 {
     struct memories_error_detail detail = make_detail(code, where, hint);
-    va_list arguments;
-    va_start(arguments, format);
-    set_message(call, &detail, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, set_message, call, &detail);
     return plugin_host->operation_failed(call, index, &detail);
 }
 
@@ -197,19 +185,13 @@ int32_t plugin_operation_fail_errno(struct memories_call *call, size_t index, in
                                     const char *hint, const char *format, ...)
 {
     struct memories_error_detail detail = make_errno_detail(number, where, hint);
-    va_list arguments;
-    va_start(arguments, format);
-    set_message(call, &detail, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, set_message, call, &detail);
     return plugin_host->operation_failed(call, index, &detail);
 }
 
 void plugin_log(struct memories_call *call, int32_t level, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    const char *text = format_arguments(call, format, arguments);
-    va_end(arguments);
+    const char *text = VARIADIC_RESULT(format, format_arguments, call);
     if (text)
         plugin_host->log(call, level, text);
 }

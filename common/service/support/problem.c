@@ -27,19 +27,13 @@ __attribute__((format(printf, 4, 0))) static int fill(struct problem *problem, i
 
 int problem_set(struct problem *problem, int status, const char *code, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    fill(problem, status, code, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, fill, problem, status, code);
     return status;
 }
 
 int problem_invalid(struct problem *problem, const char *where, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    fill(problem, 400, "invalid_value", format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, fill, problem, 400, "invalid_value");
     return where ? problem_within(problem, "%s", where) : problem->status;
 }
 

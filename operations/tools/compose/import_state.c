@@ -66,10 +66,7 @@ const char *import_finish(struct import *import, struct buffer *text)
 const char *import_format(struct import *import, const char *format, ...)
 {
     struct buffer text = { 0 };
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(&text, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, buffer_vprintf, &text);
     return import_finish(import, &text);
 }
 

@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/variadic.h"
+
 __attribute__((format(printf, 2, 0))) static void format_text(char text[PROBLEM_TEXT_BYTES], const char *format,
                                                               va_list arguments)
 {
@@ -26,10 +28,7 @@ int32_t problem_set(struct problem *problem, int32_t code, const char *format, .
     if (!problem)
         return code;
     *problem = (struct problem){ .code = code };
-    va_list arguments;
-    va_start(arguments, format);
-    format_text(problem->message, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, format_text, problem->message);
     return code;
 }
 
@@ -56,10 +55,7 @@ int32_t problem_set_errno(struct problem *problem, int number, const char *forma
     if (!problem)
         return code_of_errno(number);
     *problem = (struct problem){ .code = code_of_errno(number) };
-    va_list arguments;
-    va_start(arguments, format);
-    format_text(problem->message, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, format_text, problem->message);
     problem_cause(problem, "%s", strerrordesc_np(number) ? strerrordesc_np(number) : "unknown error");
     return problem->code;
 }
@@ -74,10 +70,7 @@ int32_t problem_no_memory(struct problem *problem)
     {                                                                     \
         if (!problem)                                                     \
             return;                                                       \
-        va_list arguments;                                                \
-        va_start(arguments, format);                                      \
-        format_text(problem->part, format, arguments);                    \
-        va_end(arguments);                                                \
+        VARIADIC_CALL(format, format_text, problem->part);                \
         trim(problem->part);                                              \
     }
 DEFINE_PART(where)

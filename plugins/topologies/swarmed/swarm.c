@@ -1,5 +1,4 @@
 /* swarm.c - asking the nodes' Docker Engines, see swarmed.h */
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,10 +26,7 @@ const char *swarm_keep(struct swarm *swarm, const char *text)
 const char *swarm_format(struct swarm *swarm, const char *format, ...)
 {
     struct buffer text = plugin_buffer(swarm->call);
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(&text, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, buffer_vprintf, &text);
     return swarm_keep(swarm, buffer_text(&text));
 }
 

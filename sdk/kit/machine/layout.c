@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/variadic.h"
 
 #define NAME_LENGTH_MAX 8
 
@@ -99,10 +100,7 @@ void layout_add(struct buffer *text, const struct layout *layout, const char *pa
 void layout_printf(struct buffer *text, const struct layout *layout, const char *format, ...)
 {
     AUTO_BUFFER struct buffer pattern = { 0 };
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(&pattern, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, buffer_vprintf, &pattern);
     const char *whole = buffer_text(&pattern);
     text->failed |= !whole;
     layout_add(text, layout, whole ? whole : "");

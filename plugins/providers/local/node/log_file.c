@@ -2,13 +2,13 @@
 #include "plugins/providers/local/node/log_file.h"
 
 #include <fcntl.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "common/base/clock.h"
 #include "common/base/io.h"
+#include "common/base/variadic.h"
 #include "plugins/providers/local/node/base.h"
 
 /* A service may have laid a link or a FIFO where a log is to be. */
@@ -143,10 +143,7 @@ void log_file_printf(struct log_file *log, const char *format, ...)
     clock_format(clock_now_ms(), true, line);
     size_t length = strlen(line);
     line[length++] = ' ';
-    va_list arguments;
-    va_start(arguments, format);
-    int text = vsnprintf(line + length, sizeof line - length - 1, format, arguments);
-    va_end(arguments);
+    int text = VARIADIC_RESULT(format, vsnprintf, line + length, sizeof line - length - 1);
     length += text < 0 ? 0 : (size_t)text;
     if (length > sizeof line - 2)
         length = sizeof line - 2;
