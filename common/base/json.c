@@ -143,6 +143,16 @@ int json_set_string(json_object *object, const char *key, const char *value)
     return value ? json_set_new(object, key, json_object_new_string(value)) : json_set(object, key, NULL);
 }
 
+int json_set_optional_string(json_object *object, const char *key, const char *value)
+{
+    return value ? json_set_string(object, key, value) : 0;
+}
+
+int json_set_optional_ref(json_object *object, const char *key, json_object *value)
+{
+    return value ? json_set(object, key, json_ref(value)) : 0;
+}
+
 int json_set_int(json_object *object, const char *key, int64_t value)
 {
     return json_set_new(object, key, json_object_new_int64(value));

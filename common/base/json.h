@@ -23,6 +23,9 @@ json_object *json_find_true(json_object *array, const char *key);
 /* As json_find, for a member that is a number. */
 json_object *json_find_int(json_object *array, const char *key, int64_t number);
 
+/* As json_set_string, and as json_set with another reference; but for NULL they leave the object as it is. */
+int json_set_optional_string(json_object *object, const char *key, const char *value);
+int json_set_optional_ref(json_object *object, const char *key, json_object *value);
 /* Gives `target` a reference to each member of `source`, which may be NULL. 0 or MEMORIES_NO_MEMORY. */
 int json_set_all(json_object *target, json_object *source);
 /* As json_add_all, for the elements that the array does not have yet. */

@@ -265,9 +265,8 @@ const char *engine_node_of(const struct plugin *provider, json_object *resource)
 static bool is_excepted(const struct engine *engine, json_object *resource, json_object *keys)
 {
     const char *node = engine_node_of(engine->provider, resource);
-    json_object *needed = json_get_array(resource, "depends_on");
     bool is = node && json_get(engine->except.nodes, node);
-    json_each_string_while(needed, dependency, !is)
+    json_each_string_while(json_get_array(resource, "depends_on"), dependency, !is)
         is = json_get(keys, dependency);
     return is;
 }

@@ -13,8 +13,7 @@
 
 bool resource_in_doubt(json_object *resource, enum operation_kind kind)
 {
-    const char *doubt = json_get_string(resource, "doubt");
-    return doubt && !strcmp(doubt, operation_name(kind));
+    return json_says(resource, "doubt", operation_name(kind));
 }
 
 /* Whether a resource was never seen to exist. When it is not in doubt either, its creation was refused. */

@@ -230,8 +230,7 @@ json_object *store_deployment_find(struct store *store, const char *id, memories
     if (!found)
         return NULL;
     json_object *first = json_count(found) ? json_object_array_get_idx(found, 0) : NULL;
-    const char *name = json_get_string(first, "name");
-    bool exact = first && (!strcmp(json_get_string(first, "id"), id) || (name && !strcmp(name, id)));
+    bool exact = first && (!strcmp(json_get_string(first, "id"), id) || json_says(first, "name", id));
     if (!first || !*id)
         return none_found(id, false, error);
     bool is_gone = false;

@@ -134,10 +134,9 @@ static int write_bundle(struct writing *writing, const char *digest, memories_er
 int backup_bundles_write(struct backup_writer *writer, json_object *header, const char *state_dir,
                          const atomic_int *cancel, bool *is_damaged, memories_error **error)
 {
-    json_object *list = json_get_array(header, "bundles");
     struct writing writing = { writer, state_dir, cancel, false };
     int failed = 0;
-    json_each_while(list, element, !failed)
+    json_each_while(json_get_array(header, "bundles"), element, !failed)
         failed = write_bundle(&writing, json_get_string(element, "digest"), error);
     *is_damaged = writing.is_damaged;
     return failed;
@@ -186,14 +185,12 @@ static int read_manifest(struct part *part, int64_t bytes, const char *digest, s
 int backup_bundles_read(const struct backup_file *file, const char *digest, struct intake *intake,
                         const atomic_int *cancel, struct manifest *manifest, memories_error **error)
 {
-    json_object *list = json_get_array(file->header, "bundles");
     struct reading reading = { { .fd = file->fd, .name = file->name, .end = file->bundles_at, .cancel = cancel },
                                intake };
-    json_each(list, bundle) {
-        const char *listed = json_get_string(bundle, "digest");
+    json_each(json_get_array(file->header, "bundles"), bundle) {
         reading.part.at = reading.part.end;
         reading.part.end += (uint64_t)json_get_int(bundle, "bytes", 0);
-        if (!listed || strcmp(listed, digest))
+        if (!json_says(bundle, "digest", digest))
             continue;
         int failed = read_manifest(&reading.part, json_get_int(bundle, "manifest_bytes", 0), digest, manifest, error);
         if (!failed)

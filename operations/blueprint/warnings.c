@@ -81,9 +81,8 @@ int warnings_of_choices(struct blueprint *blueprint)
 {
     AUTO_JSON json_object *earlier = json_index(json_get_array(blueprint->earlier, "nodes"), "name");
     AUTO_JSON json_object *kept = json_object_new_object();
-    json_object *nodes = json_get_array(blueprint->spec, "nodes");
     int failed = !earlier || !kept;
-    json_each_while(nodes, node, !failed) {
+    json_each_while(json_get_array(blueprint->spec, "nodes"), node, !failed) {
         const char *name = json_get_string(node, "name");
         failed = add_kept(kept, json_get_object(json_get(earlier, name), "machine"), json_get_object(node, "machine"),
                           json_get(json_get_object(blueprint->choices, "nodes"), name));

@@ -189,8 +189,7 @@ static char *event_json(const struct memories_event *event, const memories_error
                   { "type", event->type },
                   { "text", event->text } };
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
-        if (parts[i].value)
-            json_set_string(json, parts[i].name, parts[i].value);
+        json_set_optional_string(json, parts[i].name, parts[i].value);
     if (event->total) {
         json_set_int(json, "done", event->done);
         json_set_int(json, "total", event->total);

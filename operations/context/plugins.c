@@ -16,8 +16,7 @@
 /* Whether the configuration's "isolate" is true or names this kind of plugin. */
 static bool config_isolates(json_object *config, const char *kind)
 {
-    const char *one = json_get_string(config, "isolate");
-    return json_get_bool(config, "isolate", false) || (one && !strcmp(one, kind));
+    return json_get_bool(config, "isolate", false) || json_says(config, "isolate", kind);
 }
 
 static bool is_isolated(const memories_context *context, uint32_t kind, const char *name, json_object *config)

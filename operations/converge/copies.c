@@ -248,9 +248,8 @@ static int add_once(json_object *names, const char *node)
 static int add_damaged(json_object *status, json_object *names)
 {
     AUTO_JSON json_object *damaged = json_object_new_array();
-    json_object *programs = json_get_array(status, "programs");
     int failed = damaged ? 0 : MEMORIES_NO_MEMORY;
-    json_each(programs, program)
+    json_each(json_get_array(status, "programs"), program)
         if (json_get_bool(program, "damaged", false))
             failed |= add_once(damaged, json_get_string(program, "node"));
     json_each_member(json_get_object(status, "data"), name, set) {

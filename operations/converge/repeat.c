@@ -22,9 +22,8 @@
 /* How long the nodes may take to work together or to leave, if the caller has set no limit. */
 static int64_t default_limit_ms(struct session *session)
 {
-    json_object *types = json_get_object(session->provider->description, "resource_types");
     int64_t seconds = 0;
-    json_each_member(types, name, type) {
+    json_each_member(json_get_object(session->provider->description, "resource_types"), name, type) {
         if (json_get_bool(type, "is_node", false) && json_get_int(type, "timeout_s", 0) > seconds)
             seconds = json_get_int(type, "timeout_s", 0);
     }

@@ -123,7 +123,7 @@ static void drop_unnamed(const struct session *session, json_object *sets, json_
 static int add_set(json_object *lineages, const char *name, json_object *set)
 {
     json_object *origin = json_get(lineages, "origin");
-    return (origin ? json_set(set, "backup", json_ref(origin)) : 0) |
+    return json_set_optional_ref(set, "backup", origin) |
            json_set(json_ensure_object(lineages, "sets"), name, json_ref(set));
 }
 

@@ -43,10 +43,9 @@ static bool serves_only(json_object *spec, json_object *node)
 /* A node has a pair of its own, unless its files say that it shares one. */
 static int add_node(json_object *holders, json_object *spec, json_object *node, json_object *choices)
 {
-    json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
     const char *name = json_get_string(node, "name");
     bool shares = false;
-    json_each(files, file) {
+    json_each(json_get_array(json_get_object(node, "bootstrap"), "files"), file) {
         AUTO_FREE char *group = group_of(json_get_string(file, "secret"));
         if (group && add_holder(holders, "group", group, ""))
             return MEMORIES_NO_MEMORY;
@@ -66,9 +65,8 @@ static int add_node(json_object *holders, json_object *spec, json_object *node, 
 static json_object *holders_of(json_object *spec, json_object *choices)
 {
     AUTO_JSON json_object *holders = json_object_new_object();
-    json_object *nodes = json_get_array(spec, "nodes");
     int failed = holders ? 0 : MEMORIES_NO_MEMORY;
-    json_each_while(nodes, node, !failed)
+    json_each_while(json_get_array(spec, "nodes"), node, !failed)
         failed = add_node(holders, spec, node, choices);
     return failed ? NULL : STEAL(holders);
 }

@@ -115,8 +115,7 @@ static int sort_out(struct search *search, json_object *resources)
     AUTO_JSON json_object *known = json_index(search->recorded, "key");
     int failed = known ? 0 : MEMORIES_NO_MEMORY;
     json_each_while(resources, found, !failed) {
-        const char *of = json_get_string(found, "deployment");
-        if (!of || strcmp(of, search->session->id) != 0 || !is_whole(found))
+        if (!json_says(found, "deployment", search->session->id) || !is_whole(found))
             continue;
         json_object *doubt = doubt_about(search->doubts, found);
         if (doubt)
@@ -456,9 +455,8 @@ static int retire_all(struct session *session, bool deletes, memories_error **er
     if (json_count(abandoned) && session->provider->ops.provider.power &&
         !(answer = provider_discover(session->provider, session->instance, &session->environment, NULL, error)))
         return MEMORIES_FAILED;
-    json_object *found = json_get_array(answer, "resources");
     int failed = 0, count = 0;
-    json_each_while(found, node, !failed) {
+    json_each_while(json_get_array(answer, "resources"), node, !failed) {
         const char *address = json_get_string(json_get(node, "outputs"), "private_address");
         if (!address || !json_has_string(abandoned, address) || !json_says(node, "deployment", session->id) ||
             !json_get_string(node, "key") || !session_type_is(session, node, "is_node"))

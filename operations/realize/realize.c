@@ -99,8 +99,7 @@ static const char *degraded_reason(const struct session *session, bool has_its_d
         return "its data needs attention";
     if (!json_get_bool(session->converged, "degraded", false))
         return json_get_string(dead, "message");
-    const char *reason = json_get_string(session->converged, "degraded_reason");
-    return reason ? reason : "the topology gave no reason";
+    return json_get_string_or(session->converged, "degraded_reason", "the topology gave no reason");
 }
 
 static void audit_running(struct session *session, const char *reason)

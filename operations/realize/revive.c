@@ -48,10 +48,9 @@ static json_object *find_silent(struct session *session, json_object *silent, me
     AUTO_JSON json_object *status =
         resources ? inspect_status_with(session, resources, silent ? 0 : INSPECT_CAUSES, error) : NULL;
     AUTO_JSON json_object *left = json_object_new_object();
-    json_object *members = json_get_array(status, "members");
     if (!status)
         return NULL;
-    json_each(members, member) {
+    json_each(json_get_array(status, "members"), member) {
         const char *name = json_get_string(member, "name");
         bool is_silent = name && !json_get_bool(member, "healthy", true) && (!silent || json_get(silent, name)) &&
                          !json_says(member, "program", "waiting") && !json_get_bool(member, "needs_copy", false);

@@ -68,8 +68,7 @@ const char *pending_action_name(json_object *record)
 
 bool pending_is_restoring(json_object *record, const char *phase)
 {
-    const char *present = json_get_string(pending_get(record, PENDING_RESTORING), "phase");
-    return present && !strcmp(present, phase);
+    return json_says(pending_get(record, PENDING_RESTORING), "phase", phase);
 }
 
 bool pending_changes_programs(json_object *record)

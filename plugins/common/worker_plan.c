@@ -208,8 +208,7 @@ static void place_model(struct spec *spec, const struct worker_places *places, j
 {
     static const char *const own_keys[] = { "key", "file", "sha256", "program", "package", "image", "arguments" };
     const char *file = json_get_string(model, "file"), *key_path = worker_key_path(spec, places, model);
-    if (key_path)
-        spec->failed |= json_set_string(model, "key_file", key_path);
+    spec->failed |= json_set_optional_string(model, "key_file", key_path);
     if (file)
         spec->failed |= json_set_string(model, "url", places->model_urls[index]) |
                         json_set_string(model, "digest", digest_of(spec, model));
@@ -234,9 +233,7 @@ const char *worker_settings(struct spec *spec, const struct worker_places *place
         if (model)
             place_model(spec, places, model, i);
     }
-    json_object *cache_mib = json_get(options_of(spec), "cache_mib");
-    if (cache_mib)
-        spec->failed |= json_set(settings, "cache_mib", json_ref(cache_mib));
+    spec->failed |= json_set_optional_ref(settings, "cache_mib", json_get(options_of(spec), "cache_mib"));
     const char *text =
         json_object_to_json_string_ext(settings, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
     return kept(spec, text ? plugin_format(spec->call, "%s\n", text) : NULL);

@@ -160,8 +160,7 @@ static int complete_failures(const struct outcome *outcome, const char *rule)
             continue;
         if (!json_get(finding, "rule"))
             failed |= json_set_string(finding, "rule", rule);
-        if (outcome->sample)
-            failed |= json_set(finding, "config", json_ref(outcome->sample));
+        failed |= json_set_optional_ref(finding, "config", outcome->sample);
     }
     return failed;
 }

@@ -264,8 +264,7 @@ static void add_route(struct planner *planner, json_object *asked, const struct 
     spec->failed |= json_set_int(route, "port", node_port) | json_set_int(route, "public_port", outer_port(asked));
     spec->failed |= json_set_string(route, "protocol", protocol_of(asked, offer));
     add_targets(spec, route, offer);
-    if (check)
-        spec->failed |= json_set_string(route, "check", check);
+    spec->failed |= json_set_optional_string(route, "check", check);
     if (check && host && !offer->is_server)
         spec->failed |= json_set_string(route, "check_host", host);
     if (offer->is_server || json_get_bool(asked, "proxy_protocol", false))

@@ -47,12 +47,11 @@ static const char *gateway_authority(struct memories_call *call, json_object *re
 const char *balancer_authority(struct memories_call *call, json_object *request, json_object *entry)
 {
     const char *balancer = json_get_string(json_get(request, "load_balancer"), "address"), *unseen = NULL;
-    json_object *nodes = json_get_array(request, "nodes");
     if (!entry)
         return NULL;
     if (balancer)
         return plugin_format(call, "%s:%d", balancer, (int)json_get_int(entry, "port", 0));
-    json_each(nodes, node) {
+    json_each(json_get_array(request, "nodes"), node) {
         const char *authority = gateway_authority(call, request, node, entry);
         if (authority && !json_get_bool(node, "unseen", false))
             return authority;
@@ -70,10 +69,9 @@ static int add_endpoint(struct memories_call *call, json_object *endpoints, json
 
 static int add_site(struct memories_call *call, json_object *endpoints, json_object *site)
 {
-    json_object *names = json_get_array(site, "names");
     const char *path = json_get_string(site, "path");
     int failed = 0;
-    json_each_string(names, name) {
+    json_each_string(json_get_array(site, "names"), name) {
         const char *url = plugin_format(call, "https://%s%s", name, path ? path : "");
         failed |= !url || json_add_string(endpoints, url);
     }

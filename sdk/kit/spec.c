@@ -42,7 +42,7 @@ static int copy_member(json_object *to, const char *key, json_object *first, jso
     json_object *value = json_get(first, key);
     if (!value)
         value = json_get(second, key);
-    return value ? json_set(to, key, json_ref(value)) : 0;
+    return json_set_optional_ref(to, key, value);
 }
 
 json_object *spec_add_node(struct spec *spec, const char *name, const char *role, json_object *node_spec)

@@ -28,8 +28,7 @@ static void add_subnet(struct spec *spec, json_object *list, const char *name, j
     spec->failed |= json_set_string(entry, "cidr", json_get_string(subnet, "cidr"));
     spec->failed |= json_set_bool(entry, "public", is_public);
     spec->failed |= json_set_string(entry, "zone", json_get_string(subnet, "zone"));
-    if (json_get_string(subnet, "region"))
-        spec->failed |= json_set_string(entry, "region", json_get_string(subnet, "region"));
+    spec->failed |= json_set_optional_string(entry, "region", json_get_string(subnet, "region"));
 }
 
 /* Whether DNS records will point at nodes whose addresses would change when they are stopped or replaced. */
@@ -149,8 +148,7 @@ static void admit_operators(struct spec *spec, json_object *rule, json_object *a
     if (!operators) {
         operators = json_set_new_object(spec->document, "operators");
         spec->failed |= !json_set_new_array(operators, "rules");
-        if (asked)
-            spec->failed |= json_set(operators, "source_ranges", json_ref(asked));
+        spec->failed |= json_set_optional_ref(operators, "source_ranges", asked);
     }
     spec->failed |= json_add_string(json_get_array(operators, "rules"), json_get_string(rule, "name"));
     if (asked)
@@ -272,8 +270,7 @@ static void add_placement(struct spec *spec, json_object *network, json_object *
     for (size_t i = 0; i < ARRAY_COUNT(placement_keys); i++) {
         const char *value = json_get_string(network, placement_keys[i]);
         value = value ? value : json_get_string(spec->config, placement_keys[i]);
-        if (value)
-            spec->failed |= json_set_string(placement, placement_keys[i], value);
+        spec->failed |= json_set_optional_string(placement, placement_keys[i], value);
     }
 }
 

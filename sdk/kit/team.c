@@ -69,7 +69,7 @@ int plugin_admit_team(json_object *request, json_object *own, json_object *choic
     if (json_get(json_get(json_get(request, "spec"), "operators"), "source_ranges"))
         return !json_set_new_object(choices, "team");
     if (!own)
-        return before ? json_set(choices, "team", json_ref(before)) : 0;
+        return json_set_optional_ref(choices, "team", before);
     int64_t now_s = json_get_int(machine, "now_s", 0);
     json_object *team = before ? json_copy(before) : json_object_new_object();
     if (json_set_new(choices, "team", team) ||

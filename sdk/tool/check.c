@@ -103,9 +103,8 @@ static void print_finding(const char *case_name, json_object *finding)
 static void print_findings(json_object *cases)
 {
     json_each(cases, one) {
-        json_object *findings = json_get_array(one, "findings");
         const char *reason = json_get_string(one, "reason");
-        json_each(findings, finding)
+        json_each(json_get_array(one, "findings"), finding)
             print_finding(json_get_string(one, "name"), finding);
         if (reason && !strcmp(json_get_string(one, "outcome"), "skipped"))
             text_format_line(stdout, "\n", "skipped %s: %s", json_get_string(one, "name"), reason);

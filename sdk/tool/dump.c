@@ -121,9 +121,8 @@ static char *resource_types(json_object *description)
 static char *what_it_takes(json_object *property)
 {
     struct buffer text = { 0 };
-    const char *type = json_get_string(property, "type");
     json_object *choices = json_get_array(property, "enum");
-    buffer_add(&text, type ? type : "see --schema");
+    buffer_add(&text, json_get_string_or(property, "type", "see --schema"));
     for (size_t i = 0; i < json_count(choices); i++)
         buffer_printf(&text, "%s%s", i ? ", " : ": ", json_string_at(choices, i));
     return buffer_take(&text);

@@ -54,9 +54,8 @@ static int64_t measured_ms(json_object *step, const char *operation)
         return -1;
     if (!operation)
         return json_get_int(step, "ms", -1);
-    json_object *phases = json_get_array(step, "phases");
     int64_t longest_ms = -1;
-    json_each(phases, phase) {
+    json_each(json_get_array(step, "phases"), phase) {
         int64_t ms = json_get_int(phase, "ms", -1);
         if (json_says(phase, "operation", operation) && ms > longest_ms)
             longest_ms = ms;

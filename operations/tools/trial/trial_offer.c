@@ -178,9 +178,8 @@ static int count_type(json_object *resources, json_object *types, const char *ty
 
 static int count_resources(json_object *resources, const struct plugin *provider, json_object *plan)
 {
-    json_object *operations = json_get_array(plan, "operations");
     json_object *types = json_get_object(provider->description, "resource_types");
-    json_each(operations, operation) {
+    json_each(json_get_array(plan, "operations"), operation) {
         const char *type = json_get_string(operation, "type");
         if (type && count_type(resources, types, type))
             return MEMORIES_NO_MEMORY;
@@ -326,11 +325,10 @@ static int check_keys(memories_context *context, const struct trial_target *targ
 /* Adds time and cost of the planned stages together. What is unknown of one of them is unknown of all. */
 static int add_totals(json_object *offer, const struct trial_target *target, int64_t limit_ms)
 {
-    json_object *stages = json_get_array(offer, "stages");
     int64_t minutes = 0, count = 0;
     double dearest = 0, total = 0;
     bool has_minutes = true, has_cost = target->cost;
-    json_each(stages, stage) {
+    json_each(json_get_array(offer, "stages"), stage) {
         if (!json_says(stage, "status", "planned"))
             continue;
         double per_hour = json_get_double(json_get(stage, "cost"), "per_hour");

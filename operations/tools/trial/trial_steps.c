@@ -93,10 +93,8 @@ static json_object *discover(struct trial *trial, memories_error **error)
 static size_t count_key(json_object *resources, const char *key)
 {
     size_t count = 0;
-    json_each(resources, resource) {
-        const char *its_key = json_get_string(resource, "key");
-        count += its_key && !strcmp(its_key, key);
-    }
+    json_each(resources, resource)
+        count += json_says(resource, "key", key);
     return count;
 }
 

@@ -495,9 +495,8 @@ static int32_t list_addresses(struct chooser *chooser)
 
 static int32_t choose_all(struct chooser *chooser)
 {
-    json_object *nodes = json_get_array(chooser->preparation->spec, "nodes");
     json_object *chosen = json_set_new_object(chooser->preparation->choices, "nodes");
-    json_each(nodes, node)
+    json_each(json_get_array(chooser->preparation->spec, "nodes"), node)
         if (!json_set_new_object(chosen, json_get_string(node, "name")))
             return problem_no_memory(&chooser->preparation->problem);
     if (chooser->preparation->has_namespaces && (choose_network(chooser) || choose_private_addresses(chooser)))

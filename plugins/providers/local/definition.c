@@ -199,10 +199,9 @@ static int settle_rootless(json_object *bootstrap, bool applies)
 /* The supervisor gets the accounts by their names, and none for root. */
 static int settle_users(json_object *bootstrap)
 {
-    json_object *services = json_get_array(bootstrap, "services");
     char account[SETUP_ACCOUNT_BYTES];
     int failed = 0;
-    json_each(services, service) {
+    json_each(json_get_array(bootstrap, "services"), service) {
         if (setup_account_of(&layout_default, service, account))
             failed |= json_set_string(service, "user", account);
         else
@@ -410,9 +409,8 @@ bool definition_plug(json_object *definition, struct fabric_plug *plug)
 
 uint32_t definition_stop_timeout_ms(json_object *definition)
 {
-    json_object *services = json_get_array(json_get_object(definition, "bootstrap"), "services");
     int64_t longest = 0, before_others = 0;
-    json_each(services, service) {
+    json_each(json_get_array(json_get_object(definition, "bootstrap"), "services"), service) {
         int64_t one = json_get_int(service, "stop_timeout_ms", STOP_TIMEOUT_MS);
         if (json_get(service, "stops_before"))
             before_others += one;

@@ -473,8 +473,7 @@ static bool is_connected(const struct fabric *fabric, const struct fabric_plug *
     port_name(plug->port, name);
     bridge_name(plug->subnet, bridge);
     json_object *link = json_get(links, name);
-    const char *master = json_get_string(link, "master");
-    return master && !strcmp(master, bridge) && json_get_bool(link, "up", false) && space_exists(fabric, plug->space);
+    return json_says(link, "master", bridge) && json_get_bool(link, "up", false) && space_exists(fabric, plug->space);
 }
 
 /* Creates a node's namespace, also when a crash has left parts of it. */

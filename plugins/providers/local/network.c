@@ -204,8 +204,7 @@ static int32_t create_one(const struct batch *batch, const struct memories_opera
     const struct local *local = batch->local;
     AUTO_JSON json_object *existing = NULL;
     uint32_t state = network_state(local, &existing);
-    const char *token = json_get_string(existing, "token");
-    if (state == MEMORIES_STATE_READY && token && !strcmp(token, operation->token)) {
+    if (state == MEMORIES_STATE_READY && json_says(existing, "token", operation->token)) {
         *record = STEAL(existing);
         return 0;
     }

@@ -33,9 +33,8 @@
 /* Whether gateways order certificates, and no joined deployment can be their authority. */
 static bool orders_outside(json_object *network)
 {
-    json_object *sites = json_get_array(network, "sites");
     bool orders = json_get(network, "domain");
-    json_each(sites, site)
+    json_each(json_get_array(network, "sites"), site)
         orders |= !json_get(site, "certificate");
     return orders && !json_count(json_get_array(network, "join"));
 }
@@ -237,10 +236,9 @@ static bool is_installed(struct missing *missing, const char *program)
 static void check_packages(struct missing *missing, json_object *bootstrap)
 {
     json_each(json_get_array(bootstrap, "packages"), package) {
-        json_object *commands = json_get_array(package, "commands");
         const char *name = json_get_string(package, "name");
         bool is_missing = false;
-        json_each_string(commands, program) {
+        json_each_string(json_get_array(package, "commands"), program) {
             bool is_news = !json_get(missing->checked, program);
             is_missing |= !is_installed(missing, program) && is_news;
         }

@@ -273,7 +273,7 @@ static int32_t answer(const struct purge *purge)
     if (purge->message) {
         failed |= json_set_string(document, "message", purge->message);
         failed |= json_set_int(document, "poll_after_ms", purge->pause_ms);
-        failed |= progress ? json_set(document, "progress", json_ref(progress)) : 0;
+        failed |= json_set_optional_ref(document, "progress", progress);
     } else {
         json_object *result = json_set_new_object(document, "result");
         failed |= json_set_int(result, "revision", recall(purge, "compacted_revision"));

@@ -93,9 +93,8 @@ static int32_t check_address_pool(struct check *check)
 
 static int32_t check_archives(struct check *check)
 {
-    json_object *services = json_get_array(check->wanted, "services");
     int32_t code = MEMORIES_OK;
-    json_each_while(services, service, !code && is_switched_on(check->swarm))
+    json_each_while(json_get_array(check->wanted, "services"), service, !code && is_switched_on(check->swarm))
         code = image_require(check->swarm, check->wanted, service);
     return code;
 }
@@ -129,11 +128,10 @@ static int32_t add_losses(struct check *check)
 static int32_t add_pinned(struct check *check)
 {
     struct swarm *swarm = check->swarm;
-    json_object *services = json_get_array(swarm->spec, "services");
     if (json_get(swarm->spec, "pinned") || !json_get(check->wanted, "pinned"))
         return MEMORIES_OK;
     int32_t code = MEMORIES_OK;
-    json_each_while(services, service, !code) {
+    json_each_while(json_get_array(swarm->spec, "services"), service, !code) {
         const char *name = json_get_string(service, "name");
         if (!json_get(service, "image_archive"))
             continue;

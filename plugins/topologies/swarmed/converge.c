@@ -85,8 +85,7 @@ static int32_t answer(struct swarm *swarm)
             failed |= json_set(json_ensure_object(document, "progress"), "stopped", json_ref(swarm->stopped));
         return plugin_result(swarm->call, failed ? NULL : STEAL(document));
     }
-    if (swarm->stopped)
-        failed |= json_set(document, "stopped", json_ref(swarm->stopped));
+    failed |= json_set_optional_ref(document, "stopped", swarm->stopped);
     json_object *result = json_set_new_object(document, "result");
     failed |= add_names(swarm, result, "manager_nodes", "manager");
     failed |= add_names(swarm, result, "worker_nodes", "worker");

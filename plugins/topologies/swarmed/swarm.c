@@ -281,8 +281,7 @@ const char *swarm_update_path(struct swarm *swarm, const char *kind, json_object
 
 const char *listed_hostname(json_object *listed)
 {
-    const char *name = json_get_string(json_get_object(listed, "Description"), "Hostname");
-    return name ? name : "";
+    return json_get_string_or(json_get_object(listed, "Description"), "Hostname", "");
 }
 
 const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *node)
@@ -298,20 +297,17 @@ const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *nod
 
 const char *listed_role(json_object *listed)
 {
-    const char *role = json_get_string(json_get_object(listed, "Spec"), "Role");
-    return role ? role : "";
+    return json_get_string_or(json_get_object(listed, "Spec"), "Role", "");
 }
 
 const char *listed_state(json_object *listed)
 {
-    const char *state = json_get_string(json_get_object(listed, "Status"), "State");
-    return state ? state : "unknown";
+    return json_get_string_or(json_get_object(listed, "Status"), "State", "unknown");
 }
 
 const char *listed_availability(json_object *listed)
 {
-    const char *availability = json_get_string(json_get_object(listed, "Spec"), "Availability");
-    return availability ? availability : "active";
+    return json_get_string_or(json_get_object(listed, "Spec"), "Availability", "active");
 }
 
 bool listed_is_member(json_object *listed)
@@ -338,9 +334,8 @@ bool listed_has_gateway(json_object *listed)
  * the entry that is not down. */
 static bool is_entry_of(const struct swarm_node *node, json_object *listed)
 {
-    const char *id = json_get_string(listed, "ID");
     if (node->node_id && *node->node_id)
-        return id && !strcmp(id, node->node_id);
+        return json_says(listed, "ID", node->node_id);
     return !node->listed || strcmp(listed_state(listed), "down") != 0;
 }
 

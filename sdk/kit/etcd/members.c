@@ -213,8 +213,7 @@ void cluster_release(struct cluster *cluster)
 
 bool cluster_is_for(const struct cluster *cluster, const char *reason)
 {
-    const char *given = json_get_string(cluster->request, "reason");
-    return given && !strcmp(given, reason);
+    return json_says(cluster->request, "reason", reason);
 }
 
 const struct member *cluster_find_member(const struct cluster *cluster, const char *name)

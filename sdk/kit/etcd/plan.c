@@ -127,8 +127,7 @@ static json_object *add_file(struct spec *spec, json_object *files, const char *
 static void add_key(struct spec *spec, json_object *files, const char *path, const char *node, const char *service)
 {
     json_object *file = add_file(spec, files, path, plugin_format(spec->call, "secret:node/%s/key", node));
-    if (service)
-        spec->failed |= json_set_string(file, "service", service);
+    spec->failed |= json_set_optional_string(file, "service", service);
 }
 
 static void add_files(struct spec *spec, json_object *files, const struct spec_etcd *etcd, const char *name)

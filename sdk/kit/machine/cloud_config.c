@@ -145,10 +145,9 @@ static void tell_large(struct buffer *text, const char *kind, const char *name, 
 const char *cloud_config_large_parts(struct memories_call *call, const struct cloud_config *config)
 {
     struct buffer text = plugin_buffer(call);
-    json_object *files = json_get_array(config->bootstrap, "files");
     json_object *commands = json_get_array(config->bootstrap, "commands");
     json_object *services = json_get_array(config->bootstrap, "services");
-    json_each(files, file) {
+    json_each(json_get_array(config->bootstrap, "files"), file) {
         const char *content = json_get_string(file, "content");
         tell_large(&text, "", json_get_string(file, "path"), content ? strlen(content) : 0);
     }
@@ -168,11 +167,9 @@ const char *cloud_config_large_parts(struct memories_call *call, const struct cl
 
 static const char *content_of(json_object *written, const char *path)
 {
-    json_each_while(written, file, path) {
-        const char *there = json_get_string(file, "path");
-        if (there && !strcmp(there, path))
+    json_each_while(written, file, path)
+        if (json_says(file, "path", path))
             return json_get_string(file, "content");
-    }
     return NULL;
 }
 
@@ -191,8 +188,7 @@ int cloud_config_secrets(struct memories_call *call, const char *text, json_obje
         const char *path = secret ? layout_expand(call, &layout_default, json_get_string(file, "path")) : NULL;
         const char *content = content_of(written, path);
         failed |= secret && !path;
-        if (content)
-            failed |= json_set_string(secrets, secret, content);
+        failed |= json_set_optional_string(secrets, secret, content);
     }
     return failed;
 }

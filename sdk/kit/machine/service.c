@@ -31,10 +31,9 @@ static json_object *expand_all(struct memories_call *call, const struct layout *
 static json_object *variables_of(struct memories_call *call, const struct layout *layout, json_object *service,
                                  bool in_file)
 {
-    json_object *environment = json_get_object(service, "environment");
     AUTO_JSON json_object *object = json_object_new_object();
     int failed = object ? 0 : MEMORIES_NO_MEMORY;
-    json_each_member(environment, name, value) {
+    json_each_member(json_get_object(service, "environment"), name, value) {
         const char *expanded = layout_expand(call, layout, json_object_get_string(value));
         if (!expanded)
             return NULL;

@@ -55,8 +55,7 @@ void discovery_add(struct discovery *discovery, const struct found_resource *fou
         json_set_new(resource, "outputs", outputs) | json_set_string(resource, "deployment", found->deployment) |
         json_set_string(resource, "key", found->key) | json_set_string(resource, "type", found->type) |
         json_set_string(resource, "state", state_name(found->state)) | json_set_string(resource, "token", found->token);
-    if (found->node)
-        discovery->failed |= json_set_string(resource, "node", found->node);
+    discovery->failed |= json_set_optional_string(resource, "node", found->node);
 }
 
 void discovery_compare_bootstrap(struct discovery *discovery, const char *present, const char *wanted,

@@ -29,6 +29,5 @@ size_t kinds_index(const struct kind *const *table, const struct kind *kind)
 
 int kind_copy(json_object *request, const char *name, const struct object *object, const char *input)
 {
-    json_object *value = json_get(object->inputs, input);
-    return value ? json_set(request, name, json_ref(value)) : 0;
+    return json_set_optional_ref(request, name, json_get(object->inputs, input));
 }

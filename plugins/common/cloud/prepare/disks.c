@@ -158,8 +158,7 @@ static void complete_volume(struct preparation *preparation, struct demand *dema
     int64_t size = json_get_int(json_get(demand->node, "machine"), "storage_size", preparation->terms->disks->root_gb);
     AUTO_JSON json_object *whole = json_object_new_object();
     preparation->failed |= json_set_int(whole, "size", json_get_int(first, "size", size));
-    if (json_get(first, "type"))
-        preparation->failed |= json_set(whole, "type", json_ref(json_get(first, "type")));
+    preparation->failed |= json_set_optional_ref(whole, "type", json_get(first, "type"));
     if (first && (!json_get(asked, "type") || json_equal(json_get(asked, "type"), json_get(first, "type"))))
         preparation->failed |= json_take_members(whole, first, speeds);
     preparation->failed |= json_set_all(whole, asked) | json_set_all(asked, whole);

@@ -143,9 +143,8 @@ static void append_rule(struct buffer *text, json_object *rule)
 static void note_openings(struct preparation *preparation)
 {
     json_object *firewall = json_get_object(json_get_object(preparation->spec, "network"), "firewall");
-    json_object *rules = json_get_array(firewall, "rules");
     struct buffer text = plugin_buffer(preparation->call);
-    json_each(rules, rule) {
+    json_each(json_get_array(firewall, "rules"), rule) {
         json_object *sources = json_get_array(rule, "source_ranges");
         if (json_has_string(sources, EVERYBODY) || json_has_string(sources, "::/0"))
             append_rule(&text, rule);

@@ -117,9 +117,8 @@ bool preparation_has_public_nodes(const struct preparation *preparation)
 static const char *asked_region(struct preparation *preparation)
 {
     json_object *placement = json_get_object(json_get_object(preparation->spec, "network"), "placement");
-    json_object *nodes = json_get_array(preparation->spec, "nodes");
     const char *region = json_get_string(placement, "region");
-    json_each_while(nodes, node, !region) {
+    json_each_while(json_get_array(preparation->spec, "nodes"), node, !region) {
         json_object *machine = json_get_object(node, "machine");
         const char *zone = json_get_string(machine, "zone");
         region = json_get_string(machine, "region");

@@ -177,10 +177,9 @@ const char *address_take_free(struct preparation *preparation, const char *cidr,
 
 int32_t ranges_check_room(struct preparation *preparation)
 {
-    json_object *subnets = json_get_array(preparation->choices, "subnets");
     json_object *nodes = json_get_object(preparation->choices, "nodes");
     uint32_t kept = preparation->terms->hosts_kept_first + preparation->terms->hosts_kept_last;
-    json_each(subnets, subnet) {
+    json_each(json_get_array(preparation->choices, "subnets"), subnet) {
         const char *key = json_get_string(subnet, "key"), *zone = json_get_string(subnet, "zone");
         struct block block;
         uint32_t count = 0;

@@ -28,8 +28,7 @@ json_object *subnets_find(json_object *subnets, const char *key)
 
 static bool is_in(const struct demand *demand, const struct range *range)
 {
-    const char *subnet = json_get_string(demand->node, "subnet");
-    return subnet && !strcmp(subnet, range->name);
+    return json_says(demand->node, "subnet", range->name);
 }
 
 /* The number of nodes that belong into this subnet and are not placed yet. */

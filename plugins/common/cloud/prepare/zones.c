@@ -105,9 +105,8 @@ static const char *zone_of_companions(const struct preparation *preparation, con
     const char *subnet = json_get_string(demand->earlier, "subnet");
     bool moves = !preparation->terms->is_regional && demand->displaced && demand->has_address;
     for (size_t i = 0; moves && i < preparation->count; i++) {
-        const char *others = json_get_string(preparation->demands[i].earlier, "subnet");
         const char *zone = preparation->demands[i].chosen_zone;
-        if (zone && others && !strcmp(others, subnet))
+        if (zone && json_says(preparation->demands[i].earlier, "subnet", subnet))
             return zone;
     }
     return NULL;

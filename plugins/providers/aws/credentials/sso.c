@@ -135,8 +135,7 @@ static int32_t keep_refreshed(const struct sso *sso, json_object *answer)
     int failed = json_set_string(sso->session, "accessToken", json_get_string(answer, "accessToken"));
     failed |= json_set_string(sso->session, "expiresAt",
                               rfc3339_format(sso->call, now + json_get_int(answer, "expiresIn", 0) * 1000));
-    if (refresh)
-        failed |= json_set_string(sso->session, "refreshToken", refresh);
+    failed |= json_set_optional_string(sso->session, "refreshToken", refresh);
     int number = failed ? ENOMEM : write_session(sso);
     if (number) /* the token serves; the next command has to log in again, perhaps */
         plugin_log(sso->call, MEMORIES_LOG_WARNING, "the refreshed SSO session can't be kept: %s: %s", sso->file,

@@ -84,8 +84,7 @@ static void find_group(struct reading *reading, json_object *resources)
 {
     json_each(resources, resource) {
         json_object *outputs = json_get_object(resource, "outputs");
-        const char *type = json_get_string(resource, "type");
-        if (!type || strcmp(type, "aws.log_group") != 0)
+        if (!json_says(resource, "type", "aws.log_group"))
             continue;
         reading->log_group = json_get_string(outputs, "log_group");
         reading->region = aws_region_of(outputs);

@@ -143,9 +143,8 @@ static void add_from_network(struct rules *rules, json_object *asked, json_objec
 /* A load balancer checks its members from its own subnets. */
 static void add_checks(struct rules *rules, json_object *spec, json_object *choices)
 {
-    json_object *subnets = json_get_array(json_get_object(choices, "load_balancer"), "subnets");
     int port = (int)json_get_int(json_get_object(spec, "load_balancer"), "check_port", 0);
-    json_each_while(subnets, subnet, port)
+    json_each_while(json_get_array(json_get_object(choices, "load_balancer"), "subnets"), subnet, port)
         add_rule(rules, "tcp", port, port, json_get_string(subnet, "cidr"));
 }
 

@@ -78,7 +78,7 @@ static void add_volumes(struct lowering *lowering, json_object *inputs, const st
     json_object *others = json_get_array(node->image, "volumes");
     if (volumes && disk)
         json_object_object_del(volumes, "data");
-    lowering->resources.failed |= others ? json_set(volumes, "others", json_ref(others)) : 0;
+    lowering->resources.failed |= json_set_optional_ref(volumes, "others", others);
     lowering->resources.failed |= json_set_new(inputs, "volumes", volumes);
     if (disk)
         resources_set_reference(&lowering->resources, inputs, "data_volume", disk, "id");
@@ -143,8 +143,7 @@ static void lower_node(struct lowering *lowering, const struct placed_node *node
     lowering_set_swap(lowering, inputs, node);
     add_agent(lowering, inputs, watching);
     add_profile(lowering, inputs, watching);
-    if (json_get(choice, "modified"))
-        lowering->resources.failed |= json_set(inputs, "modified", json_ref(json_get(choice, "modified")));
+    lowering->resources.failed |= json_set_optional_ref(inputs, "modified", json_get(choice, "modified"));
     /* A gateway can't be taken off a network that has public addresses. */
     if (has_internet_gateway(lowering))
         resources_depend(&lowering->resources, "gateway/attachment");

@@ -127,9 +127,8 @@ json_object *instance_find(const struct snapshot *snapshot, const struct object 
 
 static bool lists_member(json_object *instance, const char *member)
 {
-    json_object *tags = json_get_array(instance, "tagSet");
     size_t length = strlen(member);
-    json_each(tags, tag) {
+    json_each(json_get_array(instance, "tagSet"), tag) {
         const char *key = json_get_string(tag, "key"), *at = json_get_string(tag, "value");
         if (!key || !at || strncmp(key, TAG_MEMBERS, strlen(TAG_MEMBERS)) != 0)
             continue;

@@ -20,8 +20,7 @@ static int add_volume(json_object *mappings, const char *device, json_object *vo
     int failed = json_set_string(mapping, "DeviceName", device) | json_set_bool(ebs, "Encrypted", true) |
                  json_set_bool(ebs, "DeleteOnTermination", true) |
                  json_set_string(ebs, "VolumeType", json_get_string(volume, "type"));
-    if (json_get_string(volume, "snapshot"))
-        failed |= json_set_string(ebs, "SnapshotId", json_get_string(volume, "snapshot"));
+    failed |= json_set_optional_string(ebs, "SnapshotId", json_get_string(volume, "snapshot"));
     for (size_t i = 0; i < ARRAY_COUNT(numbers); i++)
         if (json_get(volume, numbers[i][1]))
             failed |= json_set_int(ebs, numbers[i][0], json_get_int(volume, numbers[i][1], 0));
@@ -134,8 +133,7 @@ int32_t launch_compose(struct objects *objects, struct launch *launch)
                  add_interface(parameters, launch) | add_metadata_options(parameters, inputs);
     if (profile)
         failed |= instance_add_profile(parameters, profile);
-    if (key_name)
-        failed |= json_set_string(parameters, "KeyName", key_name);
+    failed |= json_set_optional_string(parameters, "KeyName", key_name);
     if (credits && is_burstable(json_get_string(inputs, "instance_type")))
         failed |= json_set_string(json_set_new_object(parameters, "CreditSpecification"), "CpuCredits", credits);
     if (json_get_bool(inputs, "detailed_monitoring", false))

@@ -132,11 +132,9 @@ bool machine_is_offered(const struct preparation *preparation, const char *type,
 static const char *zones_of(struct preparation *preparation, const char *type)
 {
     struct buffer text = plugin_buffer(preparation->call);
-    json_each(questions_items(questions_of(preparation), ASK_OFFERS), offer) {
-        const char *name = json_get_string(offer, "instanceType");
-        if (name && !strcmp(name, type))
+    json_each(questions_items(questions_of(preparation), ASK_OFFERS), offer)
+        if (json_says(offer, "instanceType", type))
             buffer_printf(&text, "%s%s", text.length ? ", " : "", json_get_string(offer, "location"));
-    }
     return buffer_text(&text);
 }
 

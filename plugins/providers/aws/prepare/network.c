@@ -51,12 +51,10 @@ static int32_t add_nat_range(struct preparation *preparation, struct ranges *ran
 static void judge_publicness(struct preparation *preparation, struct ranges *ranges)
 {
     for (size_t i = 0; i < ranges->count; i++)
-        for (size_t k = 0; k < preparation->count; k++) {
-            const char *subnet = json_get_string(preparation->demands[k].node, "subnet");
-            if (subnet && !strcmp(subnet, ranges->items[i].name) &&
+        for (size_t k = 0; k < preparation->count; k++)
+            if (json_says(preparation->demands[k].node, "subnet", ranges->items[i].name) &&
                 !json_get_bool(preparation->demands[k].node, "public_ip", false))
                 ranges->items[i].is_public = false;
-        }
 }
 
 static int32_t choose_ranges(struct preparation *preparation, struct ranges *ranges)
@@ -116,11 +114,9 @@ static const char *free_key(struct preparation *preparation, const char *name, c
 /* Where a subnet has to move with its nodes; NULL: it stays. */
 static const char *new_zone_of(const struct preparation *preparation, const char *key)
 {
-    array_each(preparation->demands, preparation->count, demand) {
-        const char *subnet = json_get_string(demand->earlier, "subnet");
-        if (demand->displaced && demand->has_address && subnet && !strcmp(subnet, key))
+    array_each(preparation->demands, preparation->count, demand)
+        if (demand->displaced && demand->has_address && json_says(demand->earlier, "subnet", key))
             return demand->chosen_zone;
-    }
     return NULL;
 }
 
@@ -193,8 +189,7 @@ static void choose_subnet_bits(struct preparation *preparation, struct range *ra
     AUTO_JSON json_object *nodes = json_object_new_object(); /* how many in each subnet */
     size_t most = 0;
     for (size_t i = 0; i < preparation->count; i++) {
-        const char *subnet = json_get_string(preparation->demands[i].node, "subnet");
-        if (!subnet || strcmp(subnet, range->name) != 0)
+        if (!json_says(preparation->demands[i].node, "subnet", range->name))
             continue;
         const char *key = subnet_key(preparation, range->name, preparation->demands[i].chosen_zone,
                                      !preparation->demands[i].has_address);
@@ -289,8 +284,7 @@ static int32_t cut_range(struct preparation *preparation, const struct ranges *r
         choose_subnet_bits(preparation, range);
     bool used = false;
     for (size_t i = 0; !code && i < preparation->count; i++) {
-        const char *subnet = json_get_string(preparation->demands[i].node, "subnet");
-        if (!subnet || strcmp(subnet, range->name) != 0)
+        if (!json_says(preparation->demands[i].node, "subnet", range->name))
             continue;
         used = true;
         code = add_subnet(preparation, ranges, range, preparation->demands[i].chosen_zone,
@@ -312,10 +306,8 @@ static void choose_nat_address(struct preparation *preparation)
     char text[BLOCK_TEXT_BYTES];
     struct block block;
     bool beside_nodes = false;
-    for (size_t i = 0; subnet && i < preparation->count; i++) {
-        const char *name = json_get_string(preparation->demands[i].node, "subnet");
-        beside_nodes |= name && !strcmp(name, json_get_string(subnet, "name"));
-    }
+    for (size_t i = 0; subnet && i < preparation->count; i++)
+        beside_nodes |= json_says(preparation->demands[i].node, "subnet", json_get_string(subnet, "name"));
     bool is_new = !find_kind(earlier, true) || !find_kind(earlier, false);
     if (!address && is_new && beside_nodes && !is_pool(subnet) && find_kind(subnets, false) &&
         json_get_bool(spec_network(preparation), "nat", false) &&
@@ -323,8 +315,7 @@ static void choose_nat_address(struct preparation *preparation)
         block_address_format(block.address + block_size(block) - 2, text);
         address = text;
     }
-    if (address)
-        preparation->failed |= json_set_string(network, "nat_address", address);
+    preparation->failed |= json_set_optional_string(network, "nat_address", address);
 }
 
 /* Existing subnets are used as they are. */

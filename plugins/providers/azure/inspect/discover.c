@@ -239,8 +239,7 @@ static void add_place(struct discovery *discovery, const struct view *view, cons
     if (!interface && json_count(subnets) == 1)
         subnet = json_get_string(json_at(subnets, 0), "name");
     const char *zone = json_string_at(json_get_array(placed, "zones"), 0);
-    if (subnet_key(discovery, subnet))
-        discovery->failed |= json_set_string(node, "subnet", subnet_key(discovery, subnet));
+    discovery->failed |= json_set_optional_string(node, "subnet", subnet_key(discovery, subnet));
     discovery->failed |=
         add_addresses(discovery, view, name, interface, node) | json_set_string(node, "zone", zone ? zone : "");
 }
@@ -309,8 +308,7 @@ static int32_t find_marked(struct discovery *discovery)
         code = add_found(discovery, found, &view);
     if (!code && discovery->deployment) {
         AUTO_JSON json_object *home = json_count(found) ? home_of(discovery, json_at(found, 0)) : NULL;
-        if (home)
-            discovery->failed |= json_set(discovery->choices, "home", json_ref(home));
+        discovery->failed |= json_set_optional_ref(discovery->choices, "home", home);
         add_subnets(discovery, &view);
         add_nodes(discovery, &view);
         add_balancer(discovery, &view);

@@ -181,10 +181,8 @@ int balancer_send_back(json_object *entries, json_object *entry)
     static const char *const writable[] = { "ipAddress", "virtualNetwork", "subnet", "adminState" };
     json_object *own = add_part(entries, json_get_string(entry, "name"));
     int failed = !own;
-    for (size_t i = 0; !failed && i < ARRAY_COUNT(writable); i++) {
-        json_object *value = json_get(properties_of(entry), writable[i]);
-        failed = value ? json_set(own, writable[i], json_ref(value)) : 0;
-    }
+    for (size_t i = 0; !failed && i < ARRAY_COUNT(writable); i++)
+        failed = json_set_optional_ref(own, writable[i], json_get(properties_of(entry), writable[i]));
     return failed;
 }
 

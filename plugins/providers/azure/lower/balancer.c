@@ -23,8 +23,7 @@ static void set_private_frontend(struct lowering *lowering, json_object *inputs)
     json_object *choice = json_get_object(lowering->choices, "load_balancer");
     set_subnet(lowering, inputs, subnets_find(lowering->subnets, json_get_string(choice, "subnet")));
     resources_set_text(&lowering->resources, inputs, "private_address", json_get_string(choice, "address"));
-    if (json_get(choice, "zones"))
-        lowering->resources.failed |= json_set(inputs, "zones", json_ref(json_get(choice, "zones")));
+    lowering->resources.failed |= json_set_optional_ref(inputs, "zones", json_get(choice, "zones"));
 }
 
 /* A member has the ports, so that it is looked after when they have changed: there are reports of pools that such a

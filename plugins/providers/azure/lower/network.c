@@ -50,9 +50,8 @@ const char *azure_protocol(json_object *rule)
 /* IPv6 sources are left out, because the network has no IPv6 addresses and Azure takes no rule with both. */
 static int add_sources(const struct lowering *lowering, json_object *rule, json_object *sources)
 {
-    json_object *asked = json_get_array(rule, "source_ranges");
     int failed = !sources;
-    json_each_string(asked, source) {
+    json_each_string(json_get_array(rule, "source_ranges"), source) {
         if (!strcmp(source, "network"))
             failed |= lowering_add_network_ranges(lowering, sources);
         else if (!strchr(source, ':'))

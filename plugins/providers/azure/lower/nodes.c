@@ -91,8 +91,7 @@ static const char *lower_data_disk(struct lowering *lowering, const struct place
         resources_set_text(resources, data, "disk_type", type);
     static const char *const members[] = { "size", "iops", "throughput" };
     for (size_t i = 0; i < (converts ? 1 : ARRAY_COUNT(members)); i++)
-        if (json_get(disk, members[i]))
-            resources->failed |= json_set(data, members[i], json_ref(json_get(disk, members[i])));
+        resources->failed |= json_set_optional_ref(data, members[i], json_get(disk, members[i]));
     if (lasts)
         resources_set_text(resources, data, "node", node->name);
     set_zones(lowering, data, node->choice);

@@ -70,8 +70,7 @@ static bool has_failed_to_forget(json_object *seen)
 
 bool machine_holds_secrets(json_object *seen)
 {
-    const char *mark = json_get_string(json_get_object(seen, "tags"), USER_DATA_MARK);
-    return text_equals(mark, USER_DATA_HELD) || has_failed_to_forget(seen);
+    return json_says(json_get_object(seen, "tags"), USER_DATA_MARK, USER_DATA_HELD) || has_failed_to_forget(seen);
 }
 
 /* "Failed" tells only how the last change has ended: after a start that was refused, a machine is off as before. */

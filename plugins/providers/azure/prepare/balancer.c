@@ -61,8 +61,7 @@ static void choose_zones(struct preparation *preparation, json_object *choice)
     static const char *const zones[] = { "1", "2", "3" };
     json_object *earlier = balancers_earlier(preparation);
     if (json_object_equal(json_get(earlier, "address"), json_get(choice, "address"))) {
-        if (json_get(earlier, "zones"))
-            preparation->failed |= json_set(choice, "zones", json_ref(json_get(earlier, "zones")));
+        preparation->failed |= json_set_optional_ref(choice, "zones", json_get(earlier, "zones"));
         return;
     }
     const char *zone = json_get_string(balancers_member(preparation, 0), "zone");

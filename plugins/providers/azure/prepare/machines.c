@@ -102,8 +102,7 @@ static bool makes_any(const struct preparation *preparation)
 /* Whether the subscription has a feature. It is not used when the credentials may not ask. */
 static int32_t take_feature(struct preparation *preparation, const struct question *question, bool *has)
 {
-    const char *state = json_get_string(json_get_object(question->answer, "properties"), "state");
-    *has = text_equals(state, "Registered");
+    *has = json_says(json_get_object(question->answer, "properties"), "state", "Registered");
     if (!question->error.code || question->error.code == MEMORIES_DENIED || question->reason == REASON_NOT_FOUND)
         return MEMORIES_OK;
     return plugin_host->fail(preparation->call, &question->error);

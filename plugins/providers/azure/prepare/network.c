@@ -12,9 +12,8 @@
  * subnet. */
 static int take_neighbours(json_object *subnet, json_object *taken)
 {
-    json_object *list = json_get_array(json_get_object(subnet, "properties"), "ipConfigurations");
     int failed = !taken;
-    json_each_while(list, element, !failed) {
+    json_each_while(json_get_array(json_get_object(subnet, "properties"), "ipConfigurations"), element, !failed) {
         const char *address = json_get_string(json_get_object(element, "properties"), "privateIPAddress");
         failed = address ? json_set_bool(taken, address, true) : 0;
     }

@@ -176,10 +176,9 @@ static int32_t write_request(const struct credential_search *search, const char 
 int32_t subject_from_aws(const struct credential_search *search, json_object *document, const char **subject)
 {
     json_object *source = json_get_object(document, "credential_source");
-    const char *environment = json_get_string(source, "environment_id");
     const char *url = json_get_string(source, "regional_cred_verification_url");
     struct aws_caller caller;
-    if (!environment || strcmp(environment, "aws1") != 0 || !url)
+    if (!json_says(source, "environment_id", "aws1") || !url)
         return plugin_fail(search->call, MEMORIES_UNSUPPORTED, search->where,
                            "make it again with: gcloud iam workload-identity-pools create-cred-config … --aws",
                            "%s does not describe an AWS environment that memories knows (aws1)", search->where);

@@ -49,9 +49,8 @@ static int32_t from_file(const struct credential_search *search, json_object *so
 static int32_t headers_of(const struct credential_search *search, json_object *source,
                           const char *headers[HEADERS_MAX + 1])
 {
-    json_object *given = json_get_object(source, "headers");
     size_t count = 0;
-    json_each_member(given, name, value) {
+    json_each_member(json_get_object(source, "headers"), name, value) {
         const char *text = json_object_get_string(value);
         if (count == HEADERS_MAX || strpbrk(name, ":\r\n") || !text || strpbrk(text, "\r\n"))
             return plugin_fail(search->call, MEMORIES_DENIED, search->where, NULL,

@@ -173,9 +173,8 @@ static int32_t compose_question(struct objects *objects, struct object *first, s
 
 static void take_health(struct objects *objects, struct object *member, const struct rest_reply *reply)
 {
-    json_object *states = json_get_array(reply->document, "healthStatus");
     member->error = reply->error; /* why its health is not known */
-    json_each_while(states, state, !member->answered) {
+    json_each_while(json_get_array(reply->document, "healthStatus"), state, !member->answered) {
         bool is_healthy = text_equals(json_get_string(state, "healthState"), "HEALTHY");
         if (text_equals(link_name(json_get_string(state, "instance")), instance_of(member)))
             answer_ready(objects, member, is_healthy ? "healthy" : "unhealthy", NULL);

@@ -90,9 +90,8 @@ struct openings {
 static json_object *sources_of(const struct lowering *lowering, json_object *rule, bool ipv6)
 {
     AUTO_JSON json_object *sources = json_object_new_array();
-    json_object *asked = json_get_array(rule, "source_ranges");
     int failed = !sources;
-    json_each_string(asked, source) {
+    json_each_string(json_get_array(rule, "source_ranges"), source) {
         if (!strcmp(source, "network"))
             failed |= ipv6 ? 0 : lowering_add_network_ranges(lowering, sources);
         else if (!strchr(source, ':') == !ipv6)

@@ -54,8 +54,7 @@ static void set_machine(struct lowering *lowering, json_object *inputs, const st
     if (disks && has_data_disk(node))
         json_object_object_del(disks, "data");
     resources->failed |= json_set_new(inputs, "disks", disks);
-    if (accelerators)
-        resources->failed |= json_set(inputs, "accelerators", json_ref(accelerators));
+    resources->failed |= json_set_optional_ref(inputs, "accelerators", accelerators);
     if (accelerators || json_get_bool(choice, "has_gpu", false))
         resources->failed |= json_set_bool(inputs, "has_gpu", true);
     lowering_set_swap(lowering, inputs, node);

@@ -190,11 +190,10 @@ static const char *find_taker(const struct preparation *preparation, struct bloc
 static void ask_for_free_block(struct preparation *preparation)
 {
     json_object *network = json_get_object(preparation->spec, "network");
-    json_object *subnets = json_get_array(network, "subnets");
     bool asked = preparation->earlier || json_get_string(network, "cidr");
     struct block whole, block;
     char text[BLOCK_TEXT_BYTES];
-    json_each(subnets, subnet)
+    json_each(json_get_array(network, "subnets"), subnet)
         asked |= json_get_string(subnet, "cidr") != NULL;
     block_parse("10.0.0.0/9", &whole);
     for (uint32_t i = 0; !asked && block_part(whole, 16, i, &block); i++) {
@@ -275,8 +274,8 @@ static void set_zone(struct preparation *preparation, const struct demand *deman
     }
     if (earlier && !demand->displaced) {
         json_object *excluded = json_get_array(demand->earlier, "excluded_zones");
-        preparation->failed |= json_set(choice, "zones", json_ref(earlier)) |
-                               (excluded ? json_set(choice, "excluded_zones", json_ref(excluded)) : 0);
+        preparation->failed |=
+            json_set(choice, "zones", json_ref(earlier)) | json_set_optional_ref(choice, "excluded_zones", excluded);
         return;
     }
     json_object *list = json_set_new_array(choice, "zones"), *excluded = json_set_new_array(choice, "excluded_zones");
@@ -306,8 +305,7 @@ static int32_t add_node(struct preparation *preparation, json_object *nodes, con
         return code;
     set_zone(preparation, demand, choice);
     const char *address_key = network_address_key(preparation, demand);
-    if (address_key)
-        preparation->failed |= json_set_string(choice, "access_resource", address_key);
+    preparation->failed |= json_set_optional_string(choice, "access_resource", address_key);
     preparation->failed |= machine_set_gpus(preparation, demand->chosen_type, gpu, choice);
     const char *former = json_get_string(demand->earlier, "machine_type");
     if (former && strcmp(former, demand->chosen_type) != 0)

@@ -89,8 +89,7 @@ static void add_machine(struct preparation *preparation, const struct needs *nee
 static void add_resize(struct preparation *preparation, const struct needs *needs, const struct demand *demand)
 {
     const char *from = json_get_string(demand->earlier, "machine_type"), *to = demand->chosen_type;
-    const char *former = json_get_string(demand->earlier, "former_type");
-    if (!from || !strcmp(from, to) || (former && !strcmp(former, to)))
+    if (!from || !strcmp(from, to) || json_says(demand->earlier, "former_type", to))
         return;
     add_machine(preparation, needs, to, 1);
     add_machine(preparation, needs, from, -1);

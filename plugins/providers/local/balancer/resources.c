@@ -56,8 +56,7 @@ static int32_t answer_each(const struct batch *batch, step_function *step)
         uint32_t state = balancer_state(batch->local, &record);
         json_object *outputs = record ? balancer_outputs(record) : NULL;
         const char *hang = !step && state == MEMORIES_STATE_READY ? balancer_hang(batch->local) : NULL;
-        if (hang)
-            json_set_string(outputs, "hangs", hang);
+        json_set_optional_string(outputs, "hangs", hang);
         plugin_operation_result(batch->call, i, state, outputs, STOPPING_POLL_MS);
     }
     return MEMORIES_OK;

@@ -223,11 +223,9 @@ static int give_data(const struct accounts *accounts, const FTSENT *entry)
 static const struct service_definition *find_owner(const struct node_definition *definition, const char *path)
 {
     const char *name = NULL;
-    json_each_while(definition->files, file, !name) {
-        const char *its_path = json_get_string(file, "path");
-        if (its_path && !strcmp(its_path, path))
+    json_each_while(definition->files, file, !name)
+        if (json_says(file, "path", path))
             name = json_get_string(file, "service");
-    }
     return ARRAY_FIND(definition->services, definition->service_count, name, name);
 }
 

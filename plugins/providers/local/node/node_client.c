@@ -193,8 +193,7 @@ static int send_command(int fd, const char *command, const char *service)
     AUTO_JSON json_object *request = json_object_new_object();
     AUTO_FREE char *line = NULL;
     int failed = json_set_string(request, "command", command);
-    if (service)
-        failed |= json_set_string(request, "service", service);
+    failed |= json_set_optional_string(request, "service", service);
     int length = failed ? -1 : asprintf(&line, "%s\n", json_object_to_json_string_ext(request, NODE_JSON_FLAGS));
     return length > 0 && send(fd, line, (size_t)length, MSG_NOSIGNAL) == length ? 0 : -1;
 }
@@ -266,11 +265,9 @@ static int64_t count_restarts(const char *directory, const char *service)
     AUTO_FREE char *text = node_status(directory, ANSWER_TIMEOUT_MS, NULL);
     AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
     json_object *services = json_get_array(status, "services");
-    for (size_t i = 0; i < json_count(services); i++) {
-        const char *name = json_get_string(json_at(services, i), "name");
-        if (name && !strcmp(name, service))
+    for (size_t i = 0; i < json_count(services); i++)
+        if (json_says(json_at(services, i), "name", service))
             return json_get_int(json_at(services, i), "restarts", -1);
-    }
     return -1;
 }
 

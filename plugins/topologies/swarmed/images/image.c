@@ -42,8 +42,7 @@ bool image_is_archive(json_object *service)
 
 bool image_archive_is_kept(json_object *service)
 {
-    const char *named = json_get_string(service, "image_archive");
-    return named && !strncmp(named, BUNDLE_PREFIX, strlen(BUNDLE_PREFIX));
+    return text_begins_with(json_get_string(service, "image_archive"), BUNDLE_PREFIX);
 }
 
 /* The path of a service's own archive; NULL if it has none. A copy that is lost gets a path that no file has. */
@@ -52,8 +51,7 @@ static const char *own_archive(json_object *request, json_object *service)
     const char *named = json_get_string(service, "image_archive");
     if (!image_archive_is_kept(service))
         return named;
-    const char *path = json_get_string(json_get_object(request, "bundle_files"), named);
-    return path ? path : "";
+    return json_get_string_or(json_get_object(request, "bundle_files"), named, "");
 }
 
 /* *path: NULL for an image that the nodes pull. */
@@ -212,8 +210,7 @@ static int32_t read_archive(struct swarm *swarm, json_object *service, const cha
 
 static bool may_run(json_object *service, const struct swarm_node *node)
 {
-    const char *role = json_get_string(json_get_object(service, "placement"), "role");
-    return !image_is_built(service) || text_equals(role, node->role);
+    return !image_is_built(service) || json_says(json_get_object(service, "placement"), "role", node->role);
 }
 
 /* The nodes that need the service's image, and have none of this id or name. */

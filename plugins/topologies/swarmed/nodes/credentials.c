@@ -39,8 +39,7 @@ static int32_t begin_rotation(struct swarm *swarm, json_object *cluster, const c
 
 static const char *trust_root(json_object *holder)
 {
-    const char *root = json_get_string(json_get_object(holder, "TLSInfo"), "TrustRoot");
-    return root ? root : "";
+    return json_get_string_or(json_get_object(holder, "TLSInfo"), "TrustRoot", "");
 }
 
 /* The managers call the rotation finished when all nodes have new certificates. The nodes forget the old authority

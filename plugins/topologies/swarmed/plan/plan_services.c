@@ -52,8 +52,7 @@ static bool has_node(const struct services *services, const char *name)
 /* check_name() refuses a service without a name before anything here is said about it. */
 static const char *name_of(json_object *asked)
 {
-    const char *name = json_get_string(asked, "name");
-    return name ? name : "";
+    return json_get_string_or(asked, "name", "");
 }
 
 static int32_t check_constraints(struct services *services, json_object *asked, size_t index)
@@ -220,8 +219,7 @@ static int32_t add_asked(struct services *services, json_object *asked, size_t i
 
 static int32_t check_mode(struct services *services, json_object *asked, size_t index)
 {
-    const char *mode = json_get_string(asked, "mode");
-    if (!mode || strcmp(mode, "global") || !json_get(asked, "replicas"))
+    if (!json_says(asked, "mode", "global") || !json_get(asked, "replicas"))
         return MEMORIES_OK;
     return plugin_fail(services->spec->call, MEMORIES_INVALID, where(services, index, "replicas"),
                        "leave replicas out, or set mode to replicated",

@@ -123,8 +123,7 @@ static int add_task(struct swarm *swarm, json_object *spec, json_object *service
     json_object *container = json_set_new_object(task, "ContainerSpec");
     int failed = json_set_string(container, "Image", image);
     for (size_t i = 0; i < ARRAY_COUNT(members); i++)
-        if (json_get(service, members[i][0]))
-            failed |= json_set(container, members[i][1], json_ref(json_get(service, members[i][0])));
+        failed |= json_set_optional_ref(container, members[i][1], json_get(service, members[i][0]));
     if (json_get(service, "stop_timeout_s"))
         failed |= json_set_int(container, "StopGracePeriod", json_get_int(service, "stop_timeout_s", 0) * 1000000000);
     failed |= add_environment(swarm, container, service);

@@ -79,9 +79,8 @@ bool placement_is_constraint(const char *text)
 /* A label that a node lacks counts as empty. */
 static const char *label_of(json_object *holder, const struct constraint *constraint, const char *prefix)
 {
-    json_object *labels = json_get_object(holder, "Labels");
     size_t length = constraint->key_length - strlen(prefix);
-    json_each_member(labels, name, value) {
+    json_each_member(json_get_object(holder, "Labels"), name, value) {
         if (strlen(name) == length && !strncmp(name, constraint->key + strlen(prefix), length))
             return json_object_get_string(value);
     }

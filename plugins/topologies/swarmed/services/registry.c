@@ -58,8 +58,7 @@ int32_t registry_plan(struct spec *spec)
             return plugin_no_memory(spec->call);
         json_object *login =
             image_is_archive(service) || image_has_programs(service) ? NULL : find_login(logins, server);
-        if (login)
-            spec->failed |= json_set(service, "registry", json_ref(login));
+        spec->failed |= json_set_optional_ref(service, "registry", login);
     }
     return MEMORIES_OK;
 }

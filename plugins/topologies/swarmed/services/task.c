@@ -9,8 +9,7 @@
 
 const char *task_state(json_object *task)
 {
-    const char *state = json_get_string(json_get_object(task, "Status"), "State");
-    return state ? state : "";
+    return json_get_string_or(json_get_object(task, "Status"), "State", "");
 }
 
 bool task_is_wanted(json_object *task)

@@ -193,8 +193,7 @@ static const char *name_of(const struct tally *tally)
 
 const char *service_update_state(json_object *listed)
 {
-    const char *state = json_get_string(json_get_object(listed, "UpdateStatus"), "State");
-    return state ? state : "";
+    return json_get_string_or(json_get_object(listed, "UpdateStatus"), "State", "");
 }
 
 static int64_t unchanged_for_ms(struct swarm *swarm, const struct tally *tally)

@@ -269,10 +269,9 @@ static int32_t save_all(struct swarm *swarm, size_t *volumes, struct notes *note
 /* The archives of images that the backup has only the paths of. It can't be deployed without them. */
 static json_object *list_archives(const struct swarm *swarm)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *archives = json_object_new_array(), *seen = json_object_new_object();
     int failed = !archives;
-    json_each_while(services, service, !failed) {
+    json_each_while(json_get_array(swarm->spec, "services"), service, !failed) {
         const char *path = json_get_string(service, "image_archive");
         if (!path || image_archive_is_kept(service) || json_get(seen, path))
             continue;

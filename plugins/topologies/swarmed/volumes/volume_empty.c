@@ -112,8 +112,7 @@ static int keep(json_object *volumes, const char *name, json_object *volume)
     json_object *body = json_set_new_object(volumes, name);
     int failed = json_set_string(body, "Name", name);
     for (size_t i = 0; i < ARRAY_COUNT(members); i++)
-        if (json_get(volume, members[i][0]))
-            failed |= json_set(body, members[i][1], json_ref(json_get(volume, members[i][0])));
+        failed |= json_set_optional_ref(body, members[i][1], json_get(volume, members[i][0]));
     return failed;
 }
 

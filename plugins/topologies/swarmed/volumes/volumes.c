@@ -237,10 +237,9 @@ int32_t volumes_release(struct swarm *swarm)
 
 int32_t volumes_await_removed(struct swarm *swarm)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *places = json_object_new_object();
     int failed = !places;
-    json_each_while(services, service, !failed)
+    json_each_while(json_get_array(swarm->spec, "services"), service, !failed)
         failed = add_places(places, service, NULL);
     return failed ? plugin_no_memory(swarm->call) : await_containers(swarm, places, true);
 }
