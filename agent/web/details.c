@@ -105,8 +105,7 @@ static int ask(void *argument, struct buffer *answer, struct problem *problem)
     AUTO_FREE char *why = error ? text_of_error(error) : NULL, *valid = utf8_repair(why);
     if (!valid)
         return problem_no_memory(problem);
-    buffer_add(answer, "{\"error\":");
-    buffer_add_string(answer, valid);
+    buffer_add_member(answer, "{\"error\":", valid);
     buffer_add(answer, "}");
     return 0;
 }

@@ -165,3 +165,9 @@ void buffer_add_encoded(struct buffer *buffer, const char *bytes, size_t count, 
             buffer_add_bytes(buffer, (char[]){ '%', digits[byte >> 4], digits[byte & 15] }, 3);
     }
 }
+
+void buffer_add_member(struct buffer *buffer, const char *opening, const char *text)
+{
+    buffer_add(buffer, opening);
+    buffer_add_string(buffer, text);
+}

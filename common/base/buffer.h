@@ -24,5 +24,7 @@ char *buffer_extend(struct buffer *buffer, size_t count);
 void buffer_vprintf(struct buffer *buffer, const char *format, va_list arguments) PRINTF_LIKE(2, 0);
 /* UTF-8 as a JSON string with its quotes; NULL as null. */
 void buffer_add_string(struct buffer *buffer, const char *text);
+/* The same behind `opening`, which is JSON up to the member's colon. */
+void buffer_add_member(struct buffer *buffer, const char *opening, const char *text);
 
 #endif

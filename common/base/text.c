@@ -44,6 +44,11 @@ const char *text_or_null(const char *text)
     return text && *text ? text : NULL;
 }
 
+bool text_is_same(const char *one, const char *other)
+{
+    return one == other || text_equals(one, other);
+}
+
 bool text_is_among(const char *text, const char *const *texts, size_t count)
 {
     for (size_t i = 0; i < count; i++)

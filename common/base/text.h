@@ -16,6 +16,8 @@ char *text_vformat(const char *format, va_list arguments) PRINTF_LIKE(1, 0);
 
 /* NULL in place of an empty text. */
 const char *text_or_null(const char *text);
+/* As text_equals, but two that are NULL are the same too. */
+bool text_is_same(const char *one, const char *other);
 /* Whether it is one of so many, or one of a list that ends with NULL and may be NULL. */
 bool text_is_among(const char *text, const char *const *texts, size_t count);
 bool text_is_listed(const char *text, const char *const *list);

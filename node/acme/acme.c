@@ -258,8 +258,7 @@ static void begin_item(const struct text_list *names, bool is_own, struct validi
     write_time("next_try", status.next_try, text);
     buffer_printf(text, ",\"failures\":%u,\"cause\":", status.failures);
     buffer_add_string(text, cause_name(diagnosis->cause));
-    buffer_add(text, ",\"problem\":");
-    buffer_add_string(text, diagnosis->cause ? diagnosis->text : NULL);
+    buffer_add_member(text, ",\"problem\":", diagnosis->cause ? diagnosis->text : NULL);
 }
 
 /* The item has the validity that ends first, none if a name has none, and the first problem. */

@@ -232,8 +232,7 @@ static int put_account(const struct lego *lego, const struct acme_settings *sett
     AUTO_FREE char *directory = text_format("%s/accounts/%s/%s%s", place->scratch.path, host, settings->email,
                                             lego->major_version == 4 ? "/keys" : "");
     AUTO_BUFFER struct buffer account = { 0 };
-    buffer_add(&account, "{\"email\":");
-    buffer_add_string(&account, settings->email);
+    buffer_add_member(&account, "{\"email\":", settings->email);
     buffer_add(&account, "}");
     if (!name || !directory || account.failed)
         return ENOMEM;

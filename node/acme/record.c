@@ -97,8 +97,7 @@ bool order_state_merge(struct order_state *orders, struct order_state *other, in
 
 void order_state_write(const struct order_state *orders, struct buffer *text)
 {
-    buffer_add(text, "\"chain\":");
-    buffer_add_string(text, orders->chain);
+    buffer_add_member(text, "\"chain\":", orders->chain);
     buffer_printf(text, ",\"obtained_at\":%" PRId64 ",\"attempts\":[", orders->lifetime.obtained_at);
     for (size_t i = 0; i < orders->attempts.count; i++) {
         const struct attempt *attempt = &orders->attempts.items[i];
@@ -107,8 +106,7 @@ void order_state_write(const struct order_state *orders, struct buffer *text)
     }
     buffer_printf(text, "],\"verdicts\":\"%s\",\"cause\":", orders->verdicts);
     buffer_add_string(text, cause_name(orders->failure.cause));
-    buffer_add(text, ",\"problem\":");
-    buffer_add_string(text, orders->failure.text);
+    buffer_add_member(text, ",\"problem\":", orders->failure.text);
 }
 
 static bool read_attempt(struct json_span object, struct attempts *attempts)
@@ -217,10 +215,8 @@ void record_write(const struct record *record, struct buffer *text)
 {
     buffer_printf(text, "{\"format\":%d,", RECORD_FORMAT);
     record_write_names(&record->names, text);
-    buffer_add(text, ",\"directory\":");
-    buffer_add_string(text, record->directory);
-    buffer_add(text, ",\"key\":");
-    buffer_add_string(text, record->key);
+    buffer_add_member(text, ",\"directory\":", record->directory);
+    buffer_add_member(text, ",\"key\":", record->key);
     buffer_printf(text, ",\"circumstances\":%" PRIu32 ",\"changed_at\":%" PRId64 ",", record->circumstances,
                   record->changed_at);
     order_state_write(&record->orders, text);

@@ -26,8 +26,7 @@ static void write_reason(const struct buffer *body, struct buffer *result)
 
 static void write_failure(const char *failure, struct buffer *result)
 {
-    buffer_add(result, "\"failure\":");
-    buffer_add_string(result, failure);
+    buffer_add_member(result, "\"failure\":", failure);
     buffer_add(result, ",");
 }
 

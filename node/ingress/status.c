@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "common/base/clock.h"
+#include "common/base/text.h"
 #include "node/acme/peer_report.h"
 #include "node/ingress/health.h"
 
@@ -24,11 +25,6 @@ void status_publish(struct status *status, const struct report *report)
     pthread_mutex_unlock(&status->lock);
 }
 
-static bool is_same_text(const char *one, const char *other)
-{
-    return one && other ? !strcmp(one, other) : one == other;
-}
-
 /* One item for all names that have the same pair. */
 static void write_own_certificates(const struct sites *sites, struct buffer *text)
 {
@@ -41,7 +37,7 @@ static void write_own_certificates(const struct sites *sites, struct buffer *tex
             continue;
         for (size_t k = i; k < sites->name_count; k++) {
             const struct site_name *name = &sites->names[k];
-            if (name->is_own && is_same_text(name->pair, first->pair) && is_same_text(name->fault, first->fault)) {
+            if (name->is_own && text_is_same(name->pair, first->pair) && text_is_same(name->fault, first->fault)) {
                 items[names.count++] = name->name;
                 is_told[k] = true;
             }

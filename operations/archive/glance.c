@@ -52,6 +52,5 @@ void glance_take(struct glance *glance, int fd, const char *passphrase, json_obj
 
 void glance_close(struct glance *glance)
 {
-    json_object_put(glance->header);
-    glance->header = NULL;
+    json_replace(&glance->header, NULL);
 }

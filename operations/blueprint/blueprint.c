@@ -154,8 +154,7 @@ static int settle_secrets(const struct schema *schema, const memories_config *co
     if (given_secrets_warn(blueprint, config->secrets))
         return error_no_memory(error);
     json_object *settled = secret_values_settle(texts, config->secrets, blueprint->secrets, error);
-    json_object_put(blueprint->secrets);
-    blueprint->secrets = settled;
+    json_replace(&blueprint->secrets, settled);
     return settled ? 0 : MEMORIES_INVALID;
 }
 
@@ -392,8 +391,7 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
     if (!failed)
         failed = document_check(schema_resources, answer, provider, "resources", error);
     if (!failed) {
-        json_object_put(blueprint->resources);
-        blueprint->resources = json_ref(json_get_array(answer, "resources"));
+        json_replace(&blueprint->resources, json_ref(json_get_array(answer, "resources")));
     }
     if (!failed && kept_add_resources(blueprint->spec, blueprint->resources))
         failed = error_no_memory(error);
@@ -518,8 +516,7 @@ int blueprint_with_care(const struct plugin *topology, const struct plugin *prov
         failed = blueprint_recorded(record, blueprint, error);
     if (failed)
         return failed;
-    json_object_put(blueprint->config);
-    blueprint->config = json_ref(config->config);
+    json_replace(&blueprint->config, json_ref(config->config));
     blueprint->notes = json_object_new_array();
     if (!blueprint->notes)
         return error_no_memory(error);

@@ -242,8 +242,7 @@ static int design_with_members(struct redesign *redesign, memories_error **error
 /* All nodes lose their data, so they begin like those of a first deployment. */
 static int design_abandoned(struct redesign *redesign, memories_error **error)
 {
-    json_object_put(redesign->membership);
-    redesign->membership = json_object_new_object();
+    json_replace(&redesign->membership, json_object_new_object());
     if (!redesign->membership)
         return error_no_memory(error);
     redesign->is_abandoned = true;

@@ -165,8 +165,7 @@ static int replace(struct blueprint *blueprint, const struct reading *reading)
         if (!text_begins_with(name, USES_SECRET) && json_set(reading->secrets, name, json_ref(value)))
             return MEMORIES_NO_MEMORY;
     }
-    json_object_put(blueprint->secrets);
-    blueprint->secrets = json_ref(reading->secrets);
+    json_replace(&blueprint->secrets, json_ref(reading->secrets));
     json_object_object_del(blueprint->request, "used");
     return json_first_entry(reading->used) && json_set(blueprint->request, "used", json_ref(reading->used));
 }

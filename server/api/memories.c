@@ -21,8 +21,7 @@ static void add_note_members(struct buffer *answer, const struct note *note, enu
 
 static void add_receipt_members(struct buffer *answer, const char *id, int64_t revision)
 {
-    buffer_add(answer, "\"id\":");
-    buffer_add_string(answer, id);
+    buffer_add_member(answer, "\"id\":", id);
     buffer_printf(answer, ",\"revision\":%" PRId64, revision);
 }
 

@@ -16,8 +16,7 @@ static int list_spaces(struct request *request)
 
     buffer_add(answer, "{\"spaces\":[");
     for (size_t i = 0; i < listing.count; i++) {
-        buffer_add(answer, i ? ",{\"name\":" : "{\"name\":");
-        buffer_add_string(answer, listing.spaces[i].name);
+        buffer_add_member(answer, i ? ",{\"name\":" : "{\"name\":", listing.spaces[i].name);
         buffer_printf(answer, ",\"count\":%" PRId64 "}", listing.spaces[i].notes);
     }
     buffer_printf(answer, "],\"revision\":%" PRId64 ",\"links\":[", listing.revision);

@@ -112,8 +112,7 @@ int model_find(struct relay *relay, struct model *model, struct problem *problem
 static void write_request(struct buffer *body, const struct model *model, const struct embedding_call *call)
 {
     AUTO_ARENA struct arena arena = { 0 };
-    buffer_add(body, "{\"vectors\":");
-    buffer_add_string(body, model->mark);
+    buffer_add_member(body, "{\"vectors\":", model->mark);
     buffer_add(body, ",\"input\":[");
     for (size_t i = 0; i < call->count; i++) {
         const char *text = call->notes[i].text;

@@ -70,10 +70,8 @@ static void write_content(struct buffer *buffer, const struct change *change, en
 
 static void write_members(struct buffer *buffer, const struct change *change, enum wire_lists lists)
 {
-    buffer_add(buffer, "\"space\":");
-    buffer_add_string(buffer, change->note.space);
-    buffer_add(buffer, ",\"id\":");
-    buffer_add_string(buffer, change->note.id);
+    buffer_add_member(buffer, "\"space\":", change->note.space);
+    buffer_add_member(buffer, ",\"id\":", change->note.id);
     buffer_add(buffer, ",");
     write_content(buffer, change, lists);
 }

@@ -17,8 +17,7 @@ static int forget_one(struct request *request, const char *id, struct buffer *re
                            "there is no memory \"%s\": it is forgotten already, or recall finds its right id", id);
     if (status)
         return status;
-    buffer_add(result, "{\"id\":");
-    buffer_add_string(result, id);
+    buffer_add_member(result, "{\"id\":", id);
     buffer_printf(result, ",\"revision\":%" PRId64 ",\"deleted\":true}", revision);
     return 0;
 }

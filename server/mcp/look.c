@@ -165,8 +165,7 @@ static void add_hint(struct buffer *result, const struct survey *survey)
     result->failed |= hint.failed || survey->unasked.failed;
     if (!hint.length)
         return;
-    buffer_add(result, ",\"hint\":");
-    buffer_add_string(result, hint.data + 1);
+    buffer_add_member(result, ",\"hint\":", hint.data + 1);
 }
 
 int look_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)

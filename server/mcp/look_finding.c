@@ -229,10 +229,8 @@ void finding_draw(struct finding *finding, const struct look *look, struct buffe
         return;
     buffer_printf(&finding->members, ",\"picture\":{\"bbox\":[%s],\"measure\":", parameters.box);
     buffer_add_string(&finding->members, finding->picture_measure);
-    if (finding->clearest_item) {
-        buffer_add(&finding->members, ",\"item\":");
-        buffer_add_string(&finding->members, finding->clearest_item);
-    }
+    if (finding->clearest_item)
+        buffer_add_member(&finding->members, ",\"item\":", finding->clearest_item);
     buffer_add(&finding->members, "}");
 }
 
@@ -259,8 +257,7 @@ static void add_caption(struct buffer *result, const char *name, const char *tex
 
 void finding_write(struct buffer *result, const struct finding *finding, const struct look *look)
 {
-    buffer_add(result, "{\"source\":");
-    buffer_add_string(result, finding->source->name);
+    buffer_add_member(result, "{\"source\":", finding->source->name);
     add_caption(result, "title", finding->source->title, look);
     add_caption(result, "description", finding->source->description, look);
     add_text(result, "measure", finding->measure);

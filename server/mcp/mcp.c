@@ -138,8 +138,7 @@ __attribute__((format(printf, 4, 5))) static bool refuse(struct call *call, int 
 
 static void add_introduction(struct buffer *answer)
 {
-    buffer_add(answer, "\"capabilities\":{\"tools\":{}},\"instructions\":");
-    buffer_add_string(answer, tool_instructions);
+    buffer_add_member(answer, "\"capabilities\":{\"tools\":{}},\"instructions\":", tool_instructions);
 }
 
 static void initialize(struct call *call)
@@ -225,8 +224,7 @@ static void answer_with_tool(struct call *call, const struct tool *tool, struct 
     }
     struct buffer *answer = begin_result(call);
     answer->failed |= text.failed;
-    buffer_add(answer, "\"content\":[{\"type\":\"text\",\"text\":");
-    buffer_add_string(answer, text.data);
+    buffer_add_member(answer, "\"content\":[{\"type\":\"text\",\"text\":", text.data);
     buffer_add(answer, "}");
     if (png.length)
         add_picture(answer, &png);

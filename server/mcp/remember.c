@@ -64,8 +64,7 @@ int remember_call(struct request *request, struct json_span arguments, struct bu
     if (id ? change(request, id, arguments, members[REMOVE].value, &receipt) : add(request, arguments, &receipt))
         return problem->status;
 
-    buffer_add(result, "{\"id\":");
-    buffer_add_string(result, receipt.id);
+    buffer_add_member(result, "{\"id\":", receipt.id);
     buffer_printf(result, ",\"revision\":%" PRId64 ",\"replaced\":%s%s}", receipt.revision,
                   receipt.existed ? "true" : "false", receipt.is_unchanged ? ",\"already_known\":true" : "");
     return 0;

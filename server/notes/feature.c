@@ -181,8 +181,7 @@ int feature_read(struct json_reader *reader, struct arena *arena, struct note *n
 /* Up to the first property. */
 static void write_head(struct buffer *buffer, const struct note *note)
 {
-    buffer_add(buffer, "\"type\":\"Feature\",\"id\":");
-    buffer_add_string(buffer, note->id);
+    buffer_add_member(buffer, "\"type\":\"Feature\",\"id\":", note->id);
     buffer_add(buffer, ",\"geometry\":");
     buffer_add(buffer, note->place ? note->place : "null");
     buffer_add(buffer, ",\"properties\":{");
@@ -236,8 +235,7 @@ void feature_write_flat_members(struct buffer *buffer, const struct note *note, 
 {
     write_head(buffer, note);
     note_write_members(buffer, &(struct note){ .id = note->id, .text = note->text }, VECTOR_LEFT_OUT);
-    buffer_add(buffer, ",\"time\":");
-    buffer_add_string(buffer, note->time);
+    buffer_add_member(buffer, ",\"time\":", note->time);
     buffer_printf(buffer, ",\"revision\":%" PRId64, note->revision);
     write_time_field(buffer, CREATED, note->created_us);
     write_time_field(buffer, UPDATED, note->updated_us);

@@ -219,29 +219,23 @@ void note_write_times(struct buffer *buffer, const struct note *note)
 
 static void write_model(struct buffer *buffer, const struct note *note)
 {
-    if (note->model && *note->model) {
-        buffer_add(buffer, ",\"model\":");
-        buffer_add_string(buffer, note->model);
-    }
+    if (note->model && *note->model)
+        buffer_add_member(buffer, ",\"model\":", note->model);
 }
 
 void note_write_members(struct buffer *buffer, const struct note *note, enum note_vector vector)
 {
     if (note->id) {
-        buffer_add(buffer, "\"id\":");
-        buffer_add_string(buffer, note->id);
+        buffer_add_member(buffer, "\"id\":", note->id);
         buffer_add(buffer, ",");
     }
-    buffer_add(buffer, "\"text\":");
-    buffer_add_string(buffer, note->text);
+    buffer_add_member(buffer, "\"text\":", note->text);
     if (note->place) {
         buffer_add(buffer, ",\"place\":");
         buffer_add(buffer, note->place);
     }
-    if (note->time) {
-        buffer_add(buffer, ",\"time\":");
-        buffer_add_string(buffer, note->time);
-    }
+    if (note->time)
+        buffer_add_member(buffer, ",\"time\":", note->time);
     write_tags(buffer, note);
     note_write_times(buffer, note);
     if (!note->vector || vector == VECTOR_LEFT_OUT)

@@ -19,9 +19,7 @@ void error_write(struct buffer *buffer, const struct problem *problem)
 {
     buffer_printf(buffer, "{\"error\":{\"type\":\"%s\",\"code\":", type_of(problem->status));
     buffer_add_string(buffer, problem->code);
-    buffer_add(buffer, ",\"message\":");
-    buffer_add_string(buffer, problem->message);
-    buffer_add(buffer, ",\"param\":");
-    buffer_add_string(buffer, *problem->where ? problem->where : NULL);
+    buffer_add_member(buffer, ",\"message\":", problem->message);
+    buffer_add_member(buffer, ",\"param\":", *problem->where ? problem->where : NULL);
     buffer_add(buffer, "}}");
 }

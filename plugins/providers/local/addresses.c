@@ -56,8 +56,7 @@ static int32_t bad_cidr(struct chooser *chooser, const char *what, const char *t
 {
     problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "%s: \"%s\" is not an IPv4 CIDR block", what, text);
     problem_where(&chooser->preparation->problem, "config.network");
-    problem_hint(&chooser->preparation->problem, "such as 10.0.0.0/16; no bits may be set behind the prefix");
-    return chooser->preparation->problem.code;
+    return problem_hint(&chooser->preparation->problem, "such as 10.0.0.0/16; no bits may be set behind the prefix");
 }
 
 static bool overlaps_chosen(json_object *subnets, struct block block)
@@ -98,8 +97,7 @@ static int32_t add_subnet(struct chooser *chooser, json_object *subnets, const c
         block_format(chooser->network, network);
         problem_set(&chooser->preparation->problem, MEMORIES_INVALID,
                     "subnet %s: %s is not within %s, or overlaps another subnet", name, text, network);
-        problem_where(&chooser->preparation->problem, "config.network");
-        return chooser->preparation->problem.code;
+        return problem_where(&chooser->preparation->problem, "config.network");
     }
     json_object *subnet = json_add_new_object(subnets);
     return json_set_string(subnet, "name", name) | json_set_string(subnet, "cidr", text)
@@ -170,9 +168,8 @@ static int32_t choose_network(struct chooser *chooser)
     if (chooser->network.prefix > NETWORK_PREFIX_MAX) {
         problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the network %s is too small", cidr);
         problem_where(&chooser->preparation->problem, "config.network.cidr");
-        problem_hint(&chooser->preparation->problem, "it needs 16 addresses at least, as /%d has",
-                     NETWORK_PREFIX_MAX);
-        return chooser->preparation->problem.code;
+        return problem_hint(&chooser->preparation->problem, "it needs 16 addresses at least, as /%d has",
+                            NETWORK_PREFIX_MAX);
     }
     json_object *network = json_set_new_object(chooser->preparation->choices, "network");
     json_object *subnets = json_set_new_array(network, "subnets");
@@ -252,8 +249,7 @@ static int32_t give_private_address(struct chooser *chooser, struct subnet_curso
     block_format(cursor->block, address);
     problem_set(&chooser->preparation->problem, MEMORIES_INVALID, "the subnet %s (%s) has no free address for another node",
                 cursor->name, address);
-    problem_where(&chooser->preparation->problem, "node %s", json_get_string(node, "name"));
-    return chooser->preparation->problem.code;
+    return problem_where(&chooser->preparation->problem, "node %s", json_get_string(node, "name"));
 }
 
 static int32_t choose_private_addresses(struct chooser *chooser)
@@ -430,8 +426,7 @@ static int32_t give_address(struct chooser *chooser, json_object *node)
             continue;
         if (state != PORT_FREE) {
             port_problem(&chooser->preparation->problem, state, port);
-            problem_where(&chooser->preparation->problem, "node %s", name);
-            return chooser->preparation->problem.code;
+            return problem_where(&chooser->preparation->problem, "node %s", name);
         }
         char text[BLOCK_TEXT_BYTES];
         block_address_format(address, text);

@@ -104,8 +104,7 @@ static int32_t write_file(const struct bootstrap_files *files, json_object *file
     const char *place = place_of(files, file), *secret = json_get_string(file, "secret");
     if (!place) {
         problem_set(problem, MEMORIES_INVALID, "the file %s is outside the node's directories", named ? named : "");
-        problem_hint(problem, "a file of a bootstrap begins with %%c/, %%d/ or %%l/");
-        return problem->code;
+        return problem_hint(problem, "a file of a bootstrap begins with %%c/, %%d/ or %%l/");
     }
     size_t bytes;
     const char *content = content_of(files, file, &bytes);

@@ -71,8 +71,7 @@ int32_t block_claim(const char *claims, struct block block, const char *deployme
     char text[BLOCK_TEXT_BYTES];
     block_format(block, text);
     problem_set(problem, MEMORIES_CONFLICT, "another deployment holds the addresses %s", text);
-    problem_hint(problem, "deploy again: other addresses are chosen then");
-    return problem->code;
+    return problem_hint(problem, "deploy again: other addresses are chosen then");
 }
 
 int32_t block_release(const char *claims, struct block block, const char *deployment, struct problem *problem)

@@ -252,8 +252,8 @@ int32_t fabric_probe(bool isolated, struct problem *problem)
     if (local_run(&run, "make a network namespace with a bridge, a veth pair and nft rules", problem) == 0)
         return 0;
     problem->code = MEMORIES_UNSUPPORTED;
-    problem_hint(problem, "the kernel (or the container that this runs in) doesn't allow it: use isolation: process");
-    return problem->code;
+    return problem_hint(problem,
+                        "the kernel (or the container that this runs in) doesn't allow it: use isolation: process");
 }
 
 /* ---- the fabric itself ---- */

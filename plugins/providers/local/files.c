@@ -138,8 +138,7 @@ int32_t local_directory_remove(const char *path, struct problem *problem)
         return problem_set_errno(problem, number, "can't %s %s in %s", fault.step == FS_OPENING ? "open" : "remove",
                                  fault.name, path);
     problem_set(problem, MEMORIES_CONFLICT, "%s in %s is a mount point", fault.name, path);
-    problem_hint(problem, "unmount it and try again");
-    return problem->code;
+    return problem_hint(problem, "unmount it and try again");
 }
 
 static int add_name(struct local_names *names, size_t *capacity, const char *name)

@@ -105,8 +105,7 @@ static int32_t refuse(struct preparation *preparation, const char *hint, const c
 {
     problem_set(&preparation->problem, MEMORIES_INVALID, "can't join \"%s\": %s", name, reason);
     problem_where(&preparation->problem, "%s", json_has_string(used_of(preparation), name) ? "config.uses" : WHERE);
-    problem_hint(&preparation->problem, "%s", hint);
-    return preparation->problem.code;
+    return problem_hint(&preparation->problem, "%s", hint);
 }
 
 static bool any_overlaps(json_object *blocks, struct block network)

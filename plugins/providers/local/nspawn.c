@@ -71,14 +71,12 @@ int32_t nspawn_check(struct problem *problem)
         return problem_no_memory(problem);
     if (rootless()) {
         problem_set(problem, MEMORIES_UNSUPPORTED, "machines need root");
-        problem_hint(problem, "run as root, or leave isolation out");
-        return problem->code;
+        return problem_hint(problem, "run as root, or leave isolation out");
     }
     AUTO_FREE char *program = local_program_find("systemd-nspawn", search_path);
     if (!program) {
         problem_set(problem, MEMORIES_UNSUPPORTED, "machines need the program systemd-nspawn");
-        problem_hint(problem, "install it: apt-get install systemd-container");
-        return problem->code;
+        return problem_hint(problem, "install it: apt-get install systemd-container");
     }
     return fabric_probe(true, problem);
 }

@@ -99,8 +99,7 @@ int32_t port_problem(struct problem *problem, enum port_state state, uint16_t po
 {
     if (state == PORT_DENIED) {
         problem_set(problem, MEMORIES_DENIED, "port %u can be listened on by root only", port);
-        problem_hint(problem, "use a port above 1023, or run as root");
-        return problem->code;
+        return problem_hint(problem, "use a port above 1023, or run as root");
     }
     problem_set(problem, MEMORIES_CONFLICT, "port %u is taken on every address of this machine", port);
     struct listener listener;
@@ -109,6 +108,6 @@ int32_t port_problem(struct problem *problem, enum port_state state, uint16_t po
         describe_holder(&listener, holder, sizeof holder);
         problem_cause(problem, "%s listens on it", holder);
     }
-    problem_hint(problem, "stop that program or let it listen on 127.0.0.1 only; or, as root, use isolation: namespace");
-    return problem->code;
+    return problem_hint(problem,
+                        "stop that program or let it listen on 127.0.0.1 only; or, as root, use isolation: namespace");
 }

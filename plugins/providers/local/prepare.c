@@ -95,8 +95,7 @@ static int32_t refuse_process(struct preparation *preparation)
                 "processes of their own",
                 topology ? topology : "this topology");
     problem_where(&preparation->problem, "config.isolation");
-    problem_hint(&preparation->problem, "leave isolation out");
-    return preparation->problem.code;
+    return problem_hint(&preparation->problem, "leave isolation out");
 }
 
 /* The earlier choice, or else the configuration's; NULL: there is neither. */
@@ -119,8 +118,7 @@ static int32_t choose_machine_root(struct preparation *preparation)
 static int32_t choose_machine(struct preparation *preparation)
 {
     if (nspawn_check(&preparation->problem) || choose_machine_root(preparation)) {
-        problem_where(&preparation->problem, "config.isolation");
-        return preparation->problem.code;
+        return problem_where(&preparation->problem, "config.isolation");
     }
     preparation->has_namespaces = true;
     int failed = json_set_bool(preparation->choices, "accounts", true) |
@@ -295,8 +293,7 @@ static int32_t refuse_path(struct problem *problem, const char *path)
         problem_set(problem, MEMORIES_DENIED, "can't execute %s: nobody has the right to", path);
         problem_hint(problem, "allow it: chmod +x %s", path);
     }
-    problem_where(problem, "this machine");
-    return problem->code;
+    return problem_where(problem, "this machine");
 }
 
 static int32_t check_supervisor(struct preparation *preparation)
@@ -369,8 +366,7 @@ static int32_t check_files(struct preparation *preparation, json_object *node)
         problem_set(&preparation->problem, MEMORIES_INVALID, "the file %s is outside the node's directories",
                     path ? path : "without a path");
         problem_where(&preparation->problem, "node %s", json_get_string(node, "name"));
-        problem_hint(&preparation->problem, "a local node's files begin with %%c/, %%d/ or %%l/");
-        return preparation->problem.code;
+        return problem_hint(&preparation->problem, "a local node's files begin with %%c/, %%d/ or %%l/");
     }
     return 0;
 }
@@ -381,9 +377,8 @@ static int32_t check_nodes(struct preparation *preparation, bool is_machine)
         const char *name = json_get_string(node, "name");
         if (!name || !local_node_name_allowed(name)) {
             problem_set(&preparation->problem, MEMORIES_INVALID, "\"%s\" can't be a node's name", name ? name : "");
-            problem_hint(&preparation->problem, "use up to %d letters, digits, dots, dashes and underscores",
-                         LOCAL_NODE_NAME_MAX);
-            return preparation->problem.code;
+            return problem_hint(&preparation->problem, "use up to %d letters, digits, dots, dashes and underscores",
+                                LOCAL_NODE_NAME_MAX);
         }
         if (!is_machine && check_files(preparation, node))
             return preparation->problem.code;

@@ -56,8 +56,7 @@ int32_t problem_set_errno(struct problem *problem, int number, const char *forma
         return code_of_errno(number);
     *problem = (struct problem){ .code = code_of_errno(number) };
     VARIADIC_CALL(format, format_text, problem->message);
-    problem_cause(problem, "%s", strerrordesc_np(number) ? strerrordesc_np(number) : "unknown error");
-    return problem->code;
+    return problem_cause(problem, "%s", strerrordesc_np(number) ? strerrordesc_np(number) : "unknown error");
 }
 
 int32_t problem_no_memory(struct problem *problem)
@@ -65,13 +64,14 @@ int32_t problem_no_memory(struct problem *problem)
     return problem_set(problem, MEMORIES_NO_MEMORY, "out of memory");
 }
 
-#define DEFINE_PART(part)                                                 \
-    void problem_##part(struct problem *problem, const char *format, ...) \
-    {                                                                     \
-        if (!problem)                                                     \
-            return;                                                       \
-        VARIADIC_CALL(format, format_text, problem->part);                \
-        trim(problem->part);                                              \
+#define DEFINE_PART(part)                                                    \
+    int32_t problem_##part(struct problem *problem, const char *format, ...) \
+    {                                                                        \
+        if (!problem)                                                        \
+            return MEMORIES_FAILED;                                          \
+        VARIADIC_CALL(format, format_text, problem->part);                   \
+        trim(problem->part);                                                 \
+        return problem->code;                                                \
     }
 DEFINE_PART(where)
 DEFINE_PART(cause)

@@ -30,9 +30,10 @@ int32_t problem_set_errno(struct problem *problem, int number, const char *forma
     __attribute__((format(printf, 3, 4)));
 int32_t problem_no_memory(struct problem *problem);
 
-void problem_where(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
-void problem_cause(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
-void problem_hint(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
+/* Each adds a part, and returns the problem's code. */
+int32_t problem_where(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
+int32_t problem_cause(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
+int32_t problem_hint(struct problem *problem, const char *format, ...) PROBLEM_PRINTF;
 
 /* For the provider's programs: writes it to standard error. */
 void problem_print(const struct problem *problem);

@@ -374,8 +374,7 @@ static int32_t match_nodes(struct swarm *swarm)
 
 static int32_t index_nodes(struct swarm *swarm)
 {
-    json_object_put(swarm->positions);
-    swarm->positions = json_object_new_object();
+    json_replace(&swarm->positions, json_object_new_object());
     int failed = swarm->positions ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; i < swarm->count; i++)
         if (swarm->nodes[i].listed)

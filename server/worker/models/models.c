@@ -39,14 +39,12 @@ static void add_vectors_mark(struct buffer *answer, const struct model_settings 
     AUTO_BUFFER struct buffer mark = { 0 };
     write_mark(&mark, model);
     answer->failed |= mark.failed;
-    buffer_add(answer, ",\"vectors\":");
-    buffer_add_string(answer, mark.data);
+    buffer_add_member(answer, ",\"vectors\":", mark.data);
 }
 
 static void add_model(struct buffer *answer, const struct model_settings *model)
 {
-    buffer_add(answer, "{\"id\":");
-    buffer_add_string(answer, model->name);
+    buffer_add_member(answer, "{\"id\":", model->name);
     buffer_printf(answer, ",\"object\":\"model\",\"created\":0,\"owned_by\":\"memories\",\"use\":\"%s\"",
                   use_names[model->use]);
     if (model->use == MODEL_EMBEDDINGS)
@@ -109,8 +107,7 @@ static int choose_model(struct request *request, const struct json_member *membe
 /* The name comes last: some endpoints take "Model" for "model" too, and keep the last one. */
 static void end_body(struct buffer *body, const struct model_settings *model)
 {
-    buffer_add(body, "\"model\":");
-    buffer_add_string(body, model->upstream);
+    buffer_add_member(body, "\"model\":", model->upstream);
     json_members_end(body);
 }
 

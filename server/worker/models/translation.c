@@ -20,10 +20,8 @@ static const char *key_to_hide(const struct translation *translation)
 static void add_object(const struct translation *translation, struct buffer *object, const struct json_member *model,
                        struct buffer *answer)
 {
-    if (model->value.length) {
-        buffer_add(object, "\"model\":");
-        buffer_add_string(object, translation->model->name);
-    }
+    if (model->value.length)
+        buffer_add_member(object, "\"model\":", translation->model->name);
     json_members_end(object);
     answer->failed |= object->failed;
     if (!object->failed)

@@ -47,8 +47,7 @@ static void add_mask(struct buffer *answer, const struct recipe *recipe, const s
         buffer_add(answer, ",\"mask\":null");
         return;
     }
-    buffer_add(answer, ",\"mask\":{\"asset\":");
-    buffer_add_string(answer, recipe->bands[recipe->mask_band]);
+    buffer_add_member(answer, ",\"mask\":{\"asset\":", recipe->bands[recipe->mask_band]);
     buffer_add(answer, ",\"url\":");
     link_add_shown(answer, mask->url);
     buffer_add(answer, mask->clear_classes ? ",\"classes\":[" : ",\"bits\":[");
@@ -95,10 +94,8 @@ static void add_other_items(struct buffer *answer, const struct sample *sample)
 static void add_evidence(struct buffer *answer, const struct sample *sample)
 {
     const struct window *window = &sample->statistics.window;
-    buffer_add(answer, ",\"evidence\":{\"item\":");
-    buffer_add_string(answer, sample->scene->id);
-    buffer_add(answer, ",\"collection\":");
-    buffer_add_string(answer, sample->source->recipe.collection);
+    buffer_add_member(answer, ",\"evidence\":{\"item\":", sample->scene->id);
+    buffer_add_member(answer, ",\"collection\":", sample->source->recipe.collection);
     add_other_items(answer, sample);
     if (!sample->problem.status) {
         add_bands(answer, sample);
@@ -155,8 +152,7 @@ static void add_warnings(struct buffer *answer, const struct sample *sample)
 
 void evidence_add_value(struct buffer *answer, const struct sample *sample)
 {
-    buffer_add(answer, "{\"datetime\":");
-    buffer_add_string(answer, sample->scene->datetime);
+    buffer_add_member(answer, "{\"datetime\":", sample->scene->datetime);
     add_statistics(answer, sample->problem.status ? &(struct statistics){ 0 } : &sample->statistics);
     add_evidence(answer, sample);
     if (sample->problem.status)

@@ -15,14 +15,12 @@ static void add_instant(struct buffer *answer, const char *name, int64_t instant
 
 static void add_properties(struct buffer *answer, const struct item *scene)
 {
-    buffer_add(answer, "\"properties\":{\"datetime\":");
-    buffer_add_string(answer, scene->datetime);
+    buffer_add_member(answer, "\"properties\":{\"datetime\":", scene->datetime);
     if (scene->period.begins_us != scene->period.ends_us) {
         add_instant(answer, "start_datetime", scene->period.begins_us);
         add_instant(answer, "end_datetime", scene->period.ends_us);
     }
-    buffer_add(answer, ",\"platform\":");
-    buffer_add_string(answer, scene->platform);
+    buffer_add_member(answer, ",\"platform\":", scene->platform);
     buffer_add(answer, ",\"eo:cloud_cover\":");
     numbers_add(answer, &scene->cloud_cover, 1);
     buffer_add(answer, "}");
@@ -47,10 +45,8 @@ static void add_assets(struct buffer *answer, const struct recipe *recipe, const
 
 static void add_feature(struct buffer *answer, const struct recipe *recipe, const struct item *scene)
 {
-    buffer_add(answer, "{\"type\":\"Feature\",\"id\":");
-    buffer_add_string(answer, scene->id);
-    buffer_add(answer, ",\"collection\":");
-    buffer_add_string(answer, recipe->collection);
+    buffer_add_member(answer, "{\"type\":\"Feature\",\"id\":", scene->id);
+    buffer_add_member(answer, ",\"collection\":", recipe->collection);
     if (scene->has_box)
         box_add_member(answer, &scene->box);
     buffer_printf(answer, ",\"geometry\":%s,", scene->footprint ? scene->footprint : "null");

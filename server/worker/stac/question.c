@@ -59,8 +59,7 @@ void question_add_links(struct request *request, const struct bookmark *next)
         return;
     }
     snprintf(after, sizeof after, "%s%s%s", time, next->id ? "," : "", next->id ? next->id : "");
-    buffer_add(answer, ",\"after\":");
-    buffer_add_string(answer, after);
+    buffer_add_member(answer, ",\"after\":", after);
     buffer_printf(answer, ",\"links\":[{\"rel\":\"next\",\"type\":\"%s\",\"href\":", request->content_type);
     api_add_link(answer, request, "after", after);
     buffer_add(answer, "}]");

@@ -47,8 +47,7 @@ static int open_source(const struct source_settings *settings, const struct sour
 
 static void describe_measure(const struct recipe *recipe, const struct measure *measure, struct buffer *members)
 {
-    buffer_add(members, "{\"name\":");
-    buffer_add_string(members, measure->name);
+    buffer_add_member(members, "{\"name\":", measure->name);
     buffer_printf(members, ",\"formula\":\"%s\",\"bands\":[", formula_name(measure->formula));
     for (size_t i = 0; i < measure->band_count; i++) {
         buffer_add(members, i ? "," : "");
@@ -61,8 +60,7 @@ static int describe(void *context, struct buffer *members, struct problem *probl
 {
     struct stac_source *source = context;
     const struct recipe *recipe = &source->recipe;
-    buffer_add(members, ",\"collection\":");
-    buffer_add_string(members, recipe->collection);
+    buffer_add_member(members, ",\"collection\":", recipe->collection);
     buffer_add(members, ",\"measures\":[");
     for (size_t i = 0; i < recipe->measure_count; i++) {
         buffer_add(members, i ? "," : "");

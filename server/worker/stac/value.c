@@ -220,10 +220,8 @@ static int answer_series(struct request *request, const struct stac_source *sour
         return fail_with(request, failure);
 
     struct buffer *answer = &request->answer;
-    buffer_add(answer, "{\"source\":");
-    buffer_add_string(answer, source->settings->name);
-    buffer_add(answer, ",\"measure\":");
-    buffer_add_string(answer, order->measure->name);
+    buffer_add_member(answer, "{\"source\":", source->settings->name);
+    buffer_add_member(answer, ",\"measure\":", order->measure->name);
     if (order->outline_from) {
         buffer_printf(answer, ",\"%s\":", order->outline_from);
         buffer_add_string(answer, request_parameter(request, order->outline_from));

@@ -95,8 +95,7 @@ static void forget_old(struct reading *reading, int64_t now_ms)
         now_ms - reading->turned_ms > reading->source->late_ms + SEEN_FOR_MS ? json_object_new_object() : NULL;
     if (!empty)
         return;
-    json_object_put(reading->seen_before);
-    reading->seen_before = reading->seen;
+    json_replace(&reading->seen_before, reading->seen);
     reading->seen = empty;
     reading->turned_ms = now_ms;
 }
@@ -199,8 +198,7 @@ static int32_t send_all(struct reading *reading)
         else if (json_count(events) < EVENTS_LEAST)
             width_ms *= 2;
         if (!is_last && at_ms < now_ms - source->late_ms) { /* later ones may be told again */
-            json_object_put(reading->seen);
-            reading->seen = json_object_new_object();
+            json_replace(&reading->seen, json_object_new_object());
         }
     }
     return reading->seen ? MEMORIES_OK : plugin_no_memory(reading->call);

@@ -21,11 +21,6 @@
 #define SUBNETS_KEY "load_balancer_subnet_ids"
 #define SUBNETS_WHERE "config." SUBNETS_KEY
 
-static bool is_internal(const struct preparation *preparation)
-{
-    return json_get_bool(balancers_asked(preparation), "internal", false);
-}
-
 /* ---- In the deployment's own VPC ---- */
 
 static bool is_free(json_object *subnets, struct block block)
@@ -53,7 +48,7 @@ static void add_own(struct preparation *preparation, json_object *chosen, const 
 {
     char text[BLOCK_TEXT_BYTES];
     const char *key = plugin_format(preparation->call, BALANCER_SUBNET_PREFIX "%s", zone);
-    bool is_public = !is_internal(preparation) || preparation_has_public_nodes(preparation);
+    bool is_public = !balancers_is_internal(preparation) || preparation_has_public_nodes(preparation);
     json_object *subnet = json_add_new_object(chosen);
     block_format(block, text);
     preparation->failed |= !key || json_set_string(subnet, "key", key) ||
@@ -120,7 +115,7 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
         return plugin_fail(preparation->call, MEMORIES_INVALID, SUBNETS_WHERE, "name one subnet for each zone",
                            "two of the subnets are in %s", zone);
     bool was_internal = json_get_bool(balancers_earlier(preparation), "internal", false);
-    if (before && strcmp(before, id) != 0 && was_internal == is_internal(preparation))
+    if (before && strcmp(before, id) != 0 && was_internal == balancers_is_internal(preparation))
         return plugin_fail(
             preparation->call, MEMORIES_INVALID, SUBNETS_WHERE,
             "keep that subnet; or turn network.load_balancer off and on again, which changes its address",
@@ -152,7 +147,7 @@ static int32_t choose_among_nodes(struct preparation *preparation, json_object *
 {
     json_object *ids = json_get_array(preparation->cloud->config, "subnet_ids");
     json_object *subnets = json_get_array(preparation->choices, "subnets");
-    if (!is_internal(preparation) && !preparation_has_public_nodes(preparation))
+    if (!balancers_is_internal(preparation) && !preparation_has_public_nodes(preparation))
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.network.load_balancer",
                            "name subnets with a route to an internet gateway in " SUBNETS_KEY ", or say internal: true",
                            "a public load balancer needs public subnets, and subnet_ids are for private nodes");
@@ -211,7 +206,7 @@ int32_t balancer_choose(struct preparation *preparation)
     if (!choice)
         return MEMORIES_OK;
     json_object *chosen = json_set_new_array(choice, "subnets");
-    if (!chosen || json_set_bool(choice, "internal", is_internal(preparation)))
+    if (!chosen || json_set_bool(choice, "internal", balancers_is_internal(preparation)))
         return plugin_no_memory(preparation->call);
     int32_t code = json_get_array(config, SUBNETS_KEY)    ? choose_named(preparation, chosen)
                    : json_get_array(config, "subnet_ids") ? choose_among_nodes(preparation, chosen)
@@ -222,7 +217,7 @@ int32_t balancer_choose(struct preparation *preparation)
     if (json_get_array(config, "security_group_ids"))
         check_groups(preparation);
     json_object *was_internal = json_get(balancers_earlier(preparation), "internal");
-    if (was_internal && json_object_get_boolean(was_internal) != is_internal(preparation)) {
+    if (was_internal && json_object_get_boolean(was_internal) != balancers_is_internal(preparation)) {
         preparation_note(preparation, "config.network.load_balancer.internal",
                          "the load balancer is replaced: its address changes, and for some minutes there is none");
         preparation_stress_note(preparation);

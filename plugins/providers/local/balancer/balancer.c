@@ -109,8 +109,7 @@ int32_t balancer_check_program(struct problem *problem)
         return 0;
     problem_set(problem, MEMORIES_UNSUPPORTED, "not installed on this machine: " BALANCER_PROGRAM);
     problem_cause(problem, "looked for in %s", search_path);
-    problem_hint(problem, "install what is missing: apt-get install haproxy");
-    return problem->code;
+    return problem_hint(problem, "install what is missing: apt-get install haproxy");
 }
 
 /* ---- Ports ---- */
@@ -119,14 +118,13 @@ static int32_t refuse_port(const char *address, uint16_t port, enum port_state s
 {
     if (state == PORT_TAKEN) {
         problem_set(problem, MEMORIES_CONFLICT, "port %u is taken on %s, the balancer's address", port, address);
-        problem_hint(problem, "stop the program that listens there: ss -ltnp src %s:%u", address, port);
-        return problem->code;
+        return problem_hint(problem, "stop the program that listens there: ss -ltnp src %s:%u", address, port);
     }
     port_problem(problem, state, port);
-    problem_hint(problem, "%s; or give the balancer another port, as in ports: [{port: %u, to: %u}]",
-                 state == PORT_DENIED ? "run as root" : "let that program listen on one address only (a workload: %a)",
-                 port == EXAMPLE_PORT ? EXAMPLE_PORT + 1u : EXAMPLE_PORT, port);
-    return problem->code;
+    return problem_hint(problem, "%s; or give the balancer another port, as in ports: [{port: %u, to: %u}]",
+                        state == PORT_DENIED ? "run as root"
+                                             : "let that program listen on one address only (a workload: %a)",
+                        port == EXAMPLE_PORT ? EXAMPLE_PORT + 1u : EXAMPLE_PORT, port);
 }
 
 /* own: the ports on which the balancer may listen now. */

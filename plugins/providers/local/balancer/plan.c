@@ -85,8 +85,7 @@ int32_t balancer_choose(struct preparation *preparation)
     if (balancer_check_program(problem) ||
         (is_on_loopback(preparation) &&
          balancer_check_ports(preparation->local, address, json_get(wanted, "ports"), problem))) {
-        problem_where(problem, WHERE);
-        return problem->code;
+        return problem_where(problem, WHERE);
     }
     json_object *choice = json_set_new_object(preparation->choices, "load_balancer");
     int failed = json_set_string(choice, "address", address) | json_set_int(choice, "drain_s", BALANCER_DRAIN_S);

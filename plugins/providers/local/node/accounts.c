@@ -59,8 +59,7 @@ static unsigned choose_id(const struct accounts *accounts, const char *name)
 static int32_t refuse_without_id(const char *name, struct problem *error)
 {
     problem_set(error, MEMORIES_FAILED, "no id from %u to %u is free for %s", FIRST_ID, FIRST_ID + ID_COUNT - 1, name);
-    problem_hint(error, "create it on this machine");
-    return error->code;
+    return problem_hint(error, "create it on this machine");
 }
 
 /* Adds either the accounts that are apart, or the other ones. */
@@ -111,8 +110,7 @@ static int32_t part_mounts(struct problem *error)
     if (!unshare(CLONE_NEWNS) && !mount("none", "/", "none", MS_REC | MS_SLAVE, NULL))
         return MEMORIES_OK;
     problem_set_errno(error, errno, "can't give the node the mounts that a service with a user needs");
-    problem_hint(error, "run as root on a machine that allows a mount namespace, or set user: root");
-    return error->code;
+    return problem_hint(error, "run as root on a machine that allows a mount namespace, or set user: root");
 }
 
 /* The directories get the modes that they have on a cloud, unless an account has chosen another one. */

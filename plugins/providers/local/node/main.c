@@ -158,9 +158,8 @@ static int32_t await_supervisor(pid_t pid, int answer, struct problem *error)
     int status = 0;
     waitpid(pid, &status, 0);
     problem_set(error, MEMORIES_FAILED, "the node's supervisor ended before it was up");
-    problem_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
-                  WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
-    return error->code;
+    return problem_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
+                         WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
 }
 
 /* Returns 0 when the node is up, 1 when the supervisor has reported why not, else a code with the reason in `error`. In
@@ -200,8 +199,7 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct pro
     if (*running || (!text && error->code == MEMORIES_NOT_FOUND))
         return MEMORIES_OK;
     if (!text && error->code == MEMORIES_TIMEOUT) {
-        problem_hint(error, "stop the node first, which ends a supervisor that hangs");
-        return error->code;
+        return problem_hint(error, "stop the node first, which ends a supervisor that hangs");
     }
     struct node_record record;
     struct process process;

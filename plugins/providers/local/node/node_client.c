@@ -282,8 +282,7 @@ int32_t node_restart_service(const char *directory, const char *service, struct 
     if (refusal) {
         problem_set(error, MEMORIES_CONFLICT, "the supervisor of %s can't restart the service %s", directory, service);
         problem_cause(error, "%s", refusal);
-        problem_hint(error, "if an earlier version has started the node, restart the whole node once");
-        return error->code;
+        return problem_hint(error, "if an earlier version has started the node, restart the whole node once");
     }
     int64_t deadline_ms = clock_monotonic_ms() + json_get_int(answer, "stop_timeout_ms", 0) + KILL_TIMEOUT_MS;
     while (before >= 0 && count_restarts(directory, service) <= before) {

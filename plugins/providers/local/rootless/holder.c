@@ -52,8 +52,7 @@ int32_t holder_enter(const char *directory, struct problem *error)
     if (!hold_holder(directory, &holder)) {
         problem_set(error, MEMORIES_NOT_FOUND, "the deployment's network is gone: no process holds its namespaces");
         problem_cause(error, "%s/" NODE_LOCK_FILE " is free", directory);
-        problem_hint(error, "memories start makes the network again");
-        return error->code;
+        return problem_hint(error, "memories start makes the network again");
     }
     int failed = setns(holder.pidfd, CLONE_NEWUSER | CLONE_NEWNS | CLONE_NEWNET);
     int number = errno;

@@ -82,11 +82,6 @@ int64_t service_restarts(json_object *task_spec)
     return json_get_int(task_spec, "ForceUpdate", 0);
 }
 
-static bool is_same(const char *one, const char *two)
-{
-    return one && two ? !strcmp(one, two) : one == two;
-}
-
 /* Docker replaces the tasks when their number of restarts is another one. So each spec has the number of the one before
  * it, and the label tells which restart has been counted. */
 static int count_restarts(struct swarm *swarm, json_object *listed, json_object *spec)
@@ -94,7 +89,7 @@ static int count_restarts(struct swarm *swarm, json_object *listed, json_object 
     json_object *former = service_listed_spec(listed);
     const char *counted = label_in(former, LABEL_RESTART);
     const char *asked = service_restart_at(swarm, json_get_string(spec, "Name"));
-    bool is_due = asked && !is_same(asked, counted);
+    bool is_due = asked && !text_is_same(asked, counted);
     int64_t restarts = service_restarts(json_get_object(former, "TaskTemplate")) + is_due;
     int failed = restarts ? json_set_int(json_get_object(spec, "TaskTemplate"), "ForceUpdate", restarts) : 0;
     if (asked || counted)
@@ -108,8 +103,8 @@ static bool is_as_wanted(json_object *listed, json_object *wanted)
 {
     return definition_is_same(service_listed_spec(listed), wanted) &&
            !label_in(service_listed_spec(listed), LABEL_RECREATED) &&
-           is_same(label_in(service_listed_spec(listed), LABEL_RESTART), label_in(wanted, LABEL_RESTART)) &&
-           is_same(label_in(service_listed_spec(listed), LABEL_LOGIN), label_in(wanted, LABEL_LOGIN)) &&
+           text_is_same(label_in(service_listed_spec(listed), LABEL_RESTART), label_in(wanted, LABEL_RESTART)) &&
+           text_is_same(label_in(service_listed_spec(listed), LABEL_LOGIN), label_in(wanted, LABEL_LOGIN)) &&
            (pace_is_on(listed) || service_replicas(service_listed_spec(listed)) == service_replicas(wanted));
 }
 
@@ -403,8 +398,7 @@ static bool comes_later(struct swarm *swarm, const struct change *change, bool i
 
 static int32_t put_off(struct swarm *swarm, struct change *changes, size_t *count, bool is_gateways_turn)
 {
-    json_object_put(swarm->put_off);
-    swarm->put_off = json_object_new_object();
+    json_replace(&swarm->put_off, json_object_new_object());
     for (size_t i = *count; i-- > 0;) {
         if (!comes_later(swarm, &changes[i], is_gateways_turn))
             continue;

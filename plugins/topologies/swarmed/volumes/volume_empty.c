@@ -133,8 +133,7 @@ static int32_t finish_earlier(struct swarm *swarm, struct kept *kept, size_t cou
             json_object_put(volumes);
             return plugin_no_memory(swarm->call);
         }
-        json_object_put(kept[i].volumes);
-        kept[i].volumes = volumes;
+        json_replace(&kept[i].volumes, volumes);
     }
     return code ? code : create_again(swarm, kept, count);
 }
@@ -193,8 +192,7 @@ int32_t volumes_empty(struct swarm *swarm, const struct volume_access *list, siz
     }
     int32_t code = finish_earlier(swarm, kept, count);
     for (size_t i = 0; i < count; i++) {
-        json_object_put(kept[i].volumes);
-        kept[i].volumes = json_object_new_object();
+        json_replace(&kept[i].volumes, json_object_new_object());
     }
     if (!code)
         code = renew(swarm, kept, count, places, volumes);
