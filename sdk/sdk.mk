@@ -6,7 +6,7 @@ sdk_memories_plugin_SOURCES = \
 	cli/terminal/screen.c cli/terminal/screen.h \
 	cli/terminal/table.c cli/terminal/table.h \
 	sdk/check/ask.c \
-	sdk/check/case_process.c sdk/check/case_process.h \
+	sdk/check/case_process.c \
 	sdk/check/cases.c \
 	sdk/check/cases/choices.c \
 	sdk/check/cases/common.c \
@@ -22,25 +22,25 @@ sdk_memories_plugin_SOURCES = \
 	sdk/check/cases/topology.c \
 	sdk/check/cases/world.c \
 	sdk/check/check.h \
-	sdk/check/leftovers.c sdk/check/leftovers.h \
-	sdk/check/model.c sdk/check/model.h \
-	sdk/check/outcome.c sdk/check/outcome.h \
+	sdk/check/leftovers.c \
+	sdk/check/model.c \
+	sdk/check/outcome.c \
 	sdk/check/rehearsal.c sdk/check/rehearsal.h \
 	sdk/check/rehearsal_batch.c \
 	sdk/check/rehearsal_discover.c \
 	sdk/check/rehearsal_levels.c \
-	sdk/check/repeats.c sdk/check/repeats.h \
+	sdk/check/repeats.c \
 	sdk/check/rules.h \
 	sdk/check/run.c \
-	sdk/check/sample.c sdk/check/sample.h \
+	sdk/check/sample.c \
 	sdk/check/scene.c sdk/check/scene.h \
 	sdk/check/slots.c \
-	sdk/check/subject.c sdk/check/subject.h \
+	sdk/check/subject.c sdk/check/run.h \
 	sdk/check/watch/guard.c sdk/check/watch/guard.h \
 	sdk/check/watch/libc.c \
-	sdk/check/watch/needles.c sdk/check/watch/needles.h \
+	sdk/check/watch/needles.c \
 	sdk/check/watch/probe.c sdk/check/watch/probe.h \
-	sdk/check/watch/purity.c sdk/check/watch/purity.h \
+	sdk/check/watch/purity.c \
 	sdk/check/watch/watch.c sdk/check/watch/watch.h \
 	sdk/tool/check.c \
 	sdk/tool/child.c sdk/tool/child.h \

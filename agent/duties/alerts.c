@@ -2,10 +2,9 @@
  * alerts.c - the duty that tells of `monitoring.alerts` where the provider does not
  *
  * Each alert of the configuration is one incident, on however many nodes it is raised. Its state has, under the
- * incident's key, the condition (condition.h) with the "node" on which it was seen last.
+ * incident's key, the condition (duties.h) with the "node" on which it was seen last.
  */
 
-#include "agent/duties/condition.h"
 #include "agent/duties/duties.h"
 #include "common/base/json.h"
 

@@ -1,5 +1,5 @@
-/* condition.c - tells a trouble that lasts from one that passes by itself, see condition.h */
-#include "agent/duties/condition.h"
+/* condition.c - tells a trouble that lasts from one that passes by itself, see duties.h */
+#include "agent/duties/duties.h"
 
 #include "common/base/json.h"
 

@@ -6,9 +6,8 @@
  *
  * State: "last_ms", when the last defragmentation has ended.
  */
-#include "agent/duties/defragment.h"
-
 #include "agent/duties/duties.h"
+
 #include "agent/visit/act.h"
 
 /* In per cent of the quota, or of the limit. From NEAR on the status warns. */

@@ -8,9 +8,8 @@
  */
 #include <string.h>
 
-#include "agent/duties/condition.h"
 #include "agent/duties/duties.h"
-#include "agent/healing/words.h"
+#include "agent/healing/rules.h"
 #include "agent/visit/act.h"
 #include "common/base/array.h"
 #include "common/base/json.h"

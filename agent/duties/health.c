@@ -1,7 +1,6 @@
 /* health.c - the duty that tells of a deployment that has not been well, or could not be asked, for some time */
 #include <string.h>
 
-#include "agent/duties/condition.h"
 #include "agent/duties/duties.h"
 
 /* Long enough for healing, with its default, to have come first. */

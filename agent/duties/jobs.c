@@ -3,7 +3,6 @@
  *
  * State: the condition that a node which works tells nothing of its jobs.
  */
-#include "agent/duties/condition.h"
 #include "agent/duties/duties.h"
 
 #define PREFIX "jobs/"

@@ -3,7 +3,6 @@
  *
  * State: "waiting", with a condition for each name that has no certificate yet.
  */
-#include "agent/duties/condition.h"
 #include "agent/duties/duties.h"
 
 #define PREFIX "sites/"

@@ -1,4 +1,4 @@
 agent_sources += \
 	%D%/findings.c %D%/findings.h \
 	%D%/rules.c %D%/rules.h \
-	%D%/words.c %D%/words.h
+	%D%/words.c

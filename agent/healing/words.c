@@ -1,5 +1,5 @@
-/* words.c - how the decisions of healing are put to people, see words.h */
-#include "agent/healing/words.h"
+/* words.c - how the decisions of healing are put to people, see rules.h */
+#include "agent/healing/rules.h"
 
 #include "agent/base/clock.h"
 #include "common/base/array.h"

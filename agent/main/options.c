@@ -9,8 +9,8 @@
 #include <memories/version.h>
 
 #include "agent/base/text.h"
-#include "agent/notices/mime.h"
-#include "agent/systemd/paths.h"
+#include "agent/notices/notice.h"
+#include "agent/systemd/install.h"
 #include "agent/web/web.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

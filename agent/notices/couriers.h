@@ -9,8 +9,10 @@
 
 #include <json-c/json.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
+#include "agent/base/settings.h"
 #include "agent/courier/order.h"
 
 #define COURIERS_MAX 8
@@ -32,5 +34,33 @@ int courier_start(struct courier *courier, size_t place, int receipts, const cha
 int courier_start_heartbeat(struct courier *courier, const char *url);
 /* Waits for its end. reason: of a failure. */
 enum outcome courier_finish(struct courier *courier, char reason[static REASON_BYTES_MAX]);
+
+/* ---- heartbeat.c: sends a request to a monitoring service each minute, which raises the alarm when these stay
+ * away ---- */
+
+/* Begins with the URL, and zeros. */
+struct heartbeat {
+    const char *url; /* a secret; NULL: none is sent */
+    struct courier courier;
+    int64_t due_ms;    /* monotonic */
+    unsigned failures; /* in a row */
+};
+
+/* Sends one if it is due, unless the agent is not well; waits for nothing. Returns in how many milliseconds the next
+ * is. */
+int64_t heartbeat_advance(struct heartbeat *heartbeat, bool is_well);
+void heartbeat_clear(struct heartbeat *heartbeat);
+
+/* ---- post.c: the thread that delivers the notices of incidents ----
+ *
+ * On each route they go one by one, in their order; a route that fails is tried again with growing pauses, and holds up
+ * no other. */
+
+/* Opens the incidents too. false: the log says why it can't. */
+bool post_start(const struct settings *settings);
+/* Whether the thread itself hangs. A recipient that does is no such case. */
+bool post_is_stuck(void);
+/* Goes on for a moment with what is due. The rest is left to the next agent. */
+void post_stop(void);
 
 #endif

@@ -1,5 +1,5 @@
-/* heartbeat.c - sends a request to a monitoring service each minute, see heartbeat.h */
-#include "agent/notices/heartbeat.h"
+/* heartbeat.c - sends a request to a monitoring service each minute, see couriers.h */
+#include "agent/notices/couriers.h"
 
 #include <poll.h>
 #include <string.h>

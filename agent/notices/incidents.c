@@ -15,9 +15,7 @@
 
 #include "agent/base/clock.h"
 #include "agent/base/log.h"
-#include "agent/notices/ledger.h"
 #include "agent/notices/notice.h"
-#include "agent/notices/outbox.h"
 #include "agent/notices/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"

@@ -4,13 +4,14 @@
  * An incident has a key that is unique within its deployment: the name of a duty, or that name with a slash and more.
  * The functions may be called at each visit and from any thread: they cost next to nothing unless something changes,
  * and never wait for a webhook or for sendmail. A change is in the log and on disk when they return; the remark in the
- * deployment's events and the notices follow (post.h).
+ * deployment's events and the notices follow (couriers.h).
  */
 #ifndef AGENT_NOTICES_INCIDENTS_H
 #define AGENT_NOTICES_INCIDENTS_H
 
 #include <json-c/json.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "agent/base/settings.h"
 #include "agent/base/text.h"
@@ -57,5 +58,20 @@ void incidents_settle(const char *id, const char *route, bool is_delivered);
 void incidents_report_route(const char *route, json_object *notice, const char *text);
 /* Writes what could not be written before. Returns whether all is on disk. */
 bool incidents_save(void);
+
+/* ---- ledger.c: a text that survives kills and power failures, and can be changed on a full disk ----
+ *
+ * It lies in two files, PATH.0 and PATH.1, whose room is reserved ahead, and which are overwritten in turn. Each begins
+ * with a line that has a number, the text's length and its hash. The whole one with the higher number counts. */
+
+struct ledger {
+    char *path;
+    uint64_t number; /* of the text that counts; 0: there is none */
+};
+
+/* The text, which the caller frees. NULL with errno: ENOENT if none was ever written, EBADMSG if none is whole. */
+char *ledger_read(struct ledger *ledger);
+/* Returns 0 when it is on disk, or an errno; then the former text still counts. */
+int ledger_write(struct ledger *ledger, const char *text);
 
 #endif

@@ -1,5 +1,5 @@
-/* ledger.c - a text that survives kills and power failures, and can be changed on a full disk, see ledger.h */
-#include "agent/notices/ledger.h"
+/* ledger.c - a text that survives kills and power failures, and can be changed on a full disk, see incidents.h */
+#include "agent/notices/incidents.h"
 
 #include <errno.h>
 #include <fcntl.h>

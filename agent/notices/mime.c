@@ -1,5 +1,5 @@
-/* mime.c - writes the parts of a mail (RFC 5322, 2045 and 2047), see mime.h */
-#include "agent/notices/mime.h"
+/* mime.c - writes the parts of a mail (RFC 5322, 2045 and 2047), see notice.h */
+#include "agent/notices/notice.h"
 
 #include <string.h>
 

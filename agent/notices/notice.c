@@ -6,7 +6,6 @@
 
 #include "agent/base/clock.h"
 #include "agent/base/text.h"
-#include "agent/notices/mime.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 

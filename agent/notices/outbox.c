@@ -1,10 +1,9 @@
-/* outbox.c - the notices that wait, see outbox.h */
-#include "agent/notices/outbox.h"
+/* outbox.c - the notices that wait, see notice.h */
+#include "agent/notices/notice.h"
 
 #include <string.h>
 
 #include "agent/base/log.h"
-#include "agent/notices/notice.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 

@@ -1,5 +1,5 @@
-/* post.c - the thread that delivers the notices of incidents, see post.h */
-#include "agent/notices/post.h"
+/* post.c - the thread that delivers the notices of incidents, see couriers.h */
+#include "agent/notices/couriers.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -10,10 +10,8 @@
 
 #include "agent/base/clock.h"
 #include "agent/base/log.h"
-#include "agent/notices/couriers.h"
 #include "agent/notices/incidents.h"
-#include "agent/notices/mime.h"
-#include "agent/notices/remarks.h"
+#include "agent/notices/notice.h"
 #include "agent/notices/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"

@@ -1,12 +1,11 @@
-/* remarks.c - delivers notices to the events of their deployments, see remarks.h */
-#include "agent/notices/remarks.h"
+/* remarks.c - delivers notices to the events of their deployments, see notice.h */
+#include "agent/notices/notice.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "agent/base/document.h"
 #include "agent/base/text.h"
-#include "agent/notices/notice.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 

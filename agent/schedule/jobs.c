@@ -8,7 +8,6 @@
 #include <sys/eventfd.h>
 
 #include "agent/schedule/board.h"
-#include "agent/schedule/pool.h"
 #include "common/base/clock.h"
 
 /* A visit that has taken this long is waiting for something, and the next may begin. */

@@ -1,5 +1,5 @@
-/* pool.c - the contexts that visits take turns with, see pool.h */
-#include "agent/schedule/pool.h"
+/* pool.c - the contexts that visits take turns with, see jobs.h */
+#include "agent/schedule/jobs.h"
 
 #include "common/base/cleanup.h"
 

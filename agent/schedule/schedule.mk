@@ -5,6 +5,5 @@ agent_sources += %D%/jobs.h
 agent_sources += %D%/lanes.c
 agent_sources += %D%/lanes.h
 agent_sources += %D%/pool.c
-agent_sources += %D%/pool.h
 agent_sources += %D%/schedule.c
 agent_sources += %D%/schedule.h

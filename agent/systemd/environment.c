@@ -1,11 +1,11 @@
-/* environment.c - which variables of this process the agent's unit gets, see environment.h */
-#include "agent/systemd/environment.h"
+/* environment.c - which variables of this process the agent's unit gets, see unit.h */
+#include "agent/systemd/unit.h"
 
 #include <fnmatch.h>
 #include <string.h>
 
 #include "agent/base/text.h"
-#include "agent/systemd/paths.h"
+#include "agent/systemd/install.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/path.h"

@@ -7,9 +7,7 @@
 #include <sys/stat.h>
 
 #include "agent/base/files.h"
-#include "agent/systemd/complain.h"
-#include "agent/systemd/environment.h"
-#include "agent/systemd/manager.h"
+#include "agent/systemd/unit.h"
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -1,5 +1,5 @@
-/* manager.c - talks to the service manager of a unit, see manager.h */
-#include "agent/systemd/manager.h"
+/* manager.c - talks to the service manager of a unit, see unit.h */
+#include "agent/systemd/unit.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -7,7 +7,6 @@
 #include <sys/wait.h>
 #include <time.h>
 
-#include "agent/systemd/complain.h"
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
 #include "common/base/spawn.h"

@@ -1,5 +1,5 @@
-/* paths.c - paths that mean the same to a service as to this process, see paths.h */
-#include "agent/systemd/paths.h"
+/* paths.c - paths that mean the same to a service as to this process, see install.h */
+#include "agent/systemd/install.h"
 
 #include <libgen.h>
 #include <string.h>

@@ -1,12 +1,8 @@
-agent_sources += %D%/complain.h
 agent_sources += %D%/environment.c
-agent_sources += %D%/environment.h
 agent_sources += %D%/install.c
 agent_sources += %D%/install.h
 agent_sources += %D%/manager.c
-agent_sources += %D%/manager.h
 agent_sources += %D%/paths.c
-agent_sources += %D%/paths.h
 agent_sources += %D%/readiness.c
 agent_sources += %D%/readiness.h
 agent_sources += %D%/unit.c

@@ -6,8 +6,7 @@
 #include <pwd.h>
 #include <string.h>
 
-#include "agent/systemd/complain.h"
-#include "agent/systemd/paths.h"
+#include "agent/systemd/install.h"
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"

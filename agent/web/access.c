@@ -1,5 +1,5 @@
-/* access.c - who may see what, and how a person finds the page, see access.h */
-#include "agent/web/access.h"
+/* access.c - who may see what, and how a person finds the page, see web.h */
+#include "agent/web/web.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
-/* answers.c - keeps providers' answers for a while, see answers.h */
-#include "agent/web/answers.h"
+/* answers.c - keeps providers' answers for a while, see routes.h */
+#include "agent/web/routes.h"
 
 #include <pthread.h>
 #include <string.h>

@@ -1,5 +1,5 @@
-/* contexts.c - lends contexts to the threads of requests, see contexts.h */
-#include "agent/web/contexts.h"
+/* contexts.c - lends contexts to the threads of requests, see routes.h */
+#include "agent/web/routes.h"
 
 #include <malloc.h>
 #include <poll.h>

@@ -9,9 +9,6 @@
 
 #include "agent/base/clock.h"
 #include "agent/base/text.h"
-#include "agent/web/answers.h"
-#include "agent/web/contexts.h"
-#include "agent/web/overview.h"
 #include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

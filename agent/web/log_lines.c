@@ -1,5 +1,5 @@
-/* log_lines.c - writes logs to a socket as the page reads them, see log_lines.h */
-#include "agent/web/log_lines.h"
+/* log_lines.c - writes logs to a socket as the page reads them, see routes.h */
+#include "agent/web/routes.h"
 
 #include <stdio.h>
 #include <string.h>

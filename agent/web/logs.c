@@ -11,9 +11,6 @@
 #include <sys/socket.h>
 
 #include "agent/base/text.h"
-#include "agent/web/contexts.h"
-#include "agent/web/log_lines.h"
-#include "agent/web/overview.h"
 #include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

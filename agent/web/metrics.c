@@ -1,14 +1,11 @@
-/* metrics.c - /metrics, see metrics.h. docs/agent-page.md has their list. */
-#include "agent/web/metrics.h"
+/* metrics.c - /metrics, see routes.h. docs/agent-page.md has their list. */
+#include "agent/web/routes.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "agent/base/clock.h"
 #include "agent/notices/incidents.h"
-#include "agent/web/contexts.h"
-#include "agent/web/overview.h"
-#include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/utf8.h"

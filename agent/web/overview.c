@@ -1,11 +1,10 @@
-/* overview.c - the board's entries as they are shown, and the routes that need nothing else, see overview.h */
-#include "agent/web/overview.h"
+/* overview.c - the board's entries as they are shown, and the routes that need nothing else, see routes.h */
+#include "agent/web/routes.h"
 
 #include <limits.h>
 
 #include "agent/schedule/board.h"
-#include "agent/web/access.h"
-#include "agent/web/routes.h"
+#include "agent/web/web.h"
 #include "common/base/json.h"
 
 static int count_members(json_object *entry, json_object *members)

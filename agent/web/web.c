@@ -10,9 +10,6 @@
 #include <sys/socket.h>
 
 #include "agent/base/log.h"
-#include "agent/web/access.h"
-#include "agent/web/answers.h"
-#include "agent/web/contexts.h"
 #include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/service/http/service.h"

@@ -1,17 +1,11 @@
 agent_sources += %D%/access.c
-agent_sources += %D%/access.h
 agent_sources += %D%/answers.c
-agent_sources += %D%/answers.h
 agent_sources += %D%/contexts.c
-agent_sources += %D%/contexts.h
 agent_sources += %D%/details.c
 agent_sources += %D%/log_lines.c
-agent_sources += %D%/log_lines.h
 agent_sources += %D%/logs.c
 agent_sources += %D%/metrics.c
-agent_sources += %D%/metrics.h
 agent_sources += %D%/overview.c
-agent_sources += %D%/overview.h
 agent_sources += %D%/page.c
 agent_sources += %D%/routes.h
 agent_sources += %D%/web.c

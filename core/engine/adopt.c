@@ -10,7 +10,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/engine/reference.h"
+#include "core/engine/graph.h"
 
 /* The order in which the resources are looked for is that of a plan which would create them all. So when a resource
  * takes an output of another one, that one was found before. */

@@ -5,8 +5,8 @@ core_sources += \
 	%D%/executor.c %D%/executor.h \
 	%D%/graph.c %D%/graph.h \
 	%D%/job.c \
-	%D%/losses.c %D%/losses.h \
+	%D%/losses.c \
 	%D%/plan.c %D%/plan.h \
-	%D%/reference.c %D%/reference.h \
+	%D%/reference.c \
 	%D%/refresh.c \
 	%D%/unplanned.c

@@ -20,7 +20,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/engine/reference.h"
+#include "core/engine/graph.h"
 
 #define FEW_READS 8
 #define JOBS_MAX 8

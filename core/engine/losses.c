@@ -1,5 +1,5 @@
-/* losses.c - answers that are lost on purpose, see losses.h */
-#include "core/engine/losses.h"
+/* losses.c - answers that are lost on purpose, see engine.h */
+#include "core/engine/engine.h"
 
 #include <pthread.h>
 #include <stdlib.h>

@@ -10,7 +10,6 @@
 #include "core/base/json.h"
 #include "core/engine/effect.h"
 #include "core/engine/graph.h"
-#include "core/engine/reference.h"
 
 const char *operation_name(enum operation_kind kind)
 {

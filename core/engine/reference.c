@@ -1,5 +1,5 @@
 /* reference.c - finds references to outputs, and replaces them by the outputs */
-#include "core/engine/reference.h"
+#include "core/engine/graph.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -9,7 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/executor.h"
-#include "core/engine/reference.h"
+#include "core/engine/graph.h"
 
 bool resource_in_doubt(json_object *resource, enum operation_kind kind)
 {

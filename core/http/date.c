@@ -1,5 +1,5 @@
-/* date.c - the time in the answers of services, see date.h */
-#include "core/http/date.h"
+/* date.c - the time in the answers of services, see http.h */
+#include "core/http/http.h"
 
 #include <stdbool.h>
 #include <string.h>

@@ -18,8 +18,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/http/observer.h"
-#include "core/http/sockets.h"
 #include "core/http/transfer.h"
 
 /* The largest number of open connections: with it, 1,000 nodes can be asked in a few rounds. */

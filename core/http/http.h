@@ -9,10 +9,30 @@
 
 #include <json-c/json.h>
 #include <stdatomic.h>
+#include <stdint.h>
 
 #include <memories/memories.h>
 
-#include "core/http/router.h"
+/* ---- Leads requests to some addresses through a proxy ---- */
+
+enum http_manner {
+    HTTP_PLAIN,
+    HTTP_EAGER, /* its first bytes change nothing, so the proxy may take them before it has a connection: TLS, a GET */
+    HTTP_PROBE, /* a URL with tcp://. The proxy grants the connection once the program has reacted to its end */
+};
+
+/* The client calls these in the thread of its caller. */
+struct http_router {
+    /* Sets *proxy to a new URL for libcurl, unless the address is reached directly. */
+    int (*choose)(struct http_router *router, const char *address, enum http_manner manner, char **proxy,
+                  memories_error **error);
+    /* Waits until the way is set up, which does not count against the time limits of requests. */
+    void (*await)(struct http_router *router, const char *address, const atomic_int *cancel);
+    /* Why there was no connection, as a new string; NULL if the router knows of nothing. */
+    char *(*explain)(struct http_router *router, const char *address, int port);
+};
+
+/* ---- http.c ---- */
 
 /* The time limit of a request that names none. */
 #define HTTP_TIMEOUT_MS 30000
@@ -47,5 +67,28 @@ int http_send(struct http_client *client, struct http_router *router,
 int http_connect(struct http_client *client, struct http_router *router, json_object *endpoints, uint32_t timeout_ms,
                  const atomic_int *cancel, struct http_responses *responses, memories_error **error);
 void http_responses_free(struct http_responses *responses);
+
+/* ---- Lets a trial see what providers do with an HTTP client ---- */
+
+/* The loader calls these, from any thread. */
+struct http_observer {
+    /* A request has been answered or has failed. began_ms: of clock_monotonic_ms. */
+    void (*on_exchange)(struct http_observer *observer, const struct memories_call *call,
+                        const struct memories_http_request *request, const struct memories_http_response *response,
+                        int64_t began_ms);
+    /* A slot has returned this code. */
+    void (*on_return)(struct http_observer *observer, const struct memories_call *call, int32_t code);
+};
+
+/* Not while a slot runs. observer: borrowed; NULL: none. */
+void http_set_observer(struct http_client *client, struct http_observer *observer);
+/* NULL if it has none, and for NULL. */
+struct http_observer *http_observer(const struct http_client *client);
+
+/* ---- date.c: the time in the answers of services ---- */
+
+/* The Date of an answer (RFC 9110, 6.6.1) in ms since 1970. 0 if the answer has none, comes from a cache, or comes from
+ * a server that has not proved its identity by TLS. Only this machine is believed without TLS. */
+int64_t http_date_ms(const struct memories_http_request *request, const struct memories_http_response *response);
 
 #endif

@@ -1,5 +1,5 @@
-/* route.c - the way of one request, see route.h */
-#include "core/http/route.h"
+/* route.c - the way of one request, see transfer.h */
+#include "core/http/transfer.h"
 
 #include <errno.h>
 #include <stdio.h>

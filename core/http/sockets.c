@@ -1,5 +1,5 @@
-/* sockets.c - keeps programs that the host program starts from inheriting libcurl's sockets, see sockets.h */
-#include "core/http/sockets.h"
+/* sockets.c - keeps programs that the host program starts from inheriting libcurl's sockets, see transfer.h */
+#include "core/http/transfer.h"
 
 #include <fcntl.h>
 #include <linux/sockios.h>

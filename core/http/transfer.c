@@ -10,7 +10,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/http/sockets.h"
 
 #define CONNECT_TIMEOUT_MS 10000
 #define RESPONSE_MAX_BYTES (16u << 20)

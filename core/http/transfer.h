@@ -2,10 +2,33 @@
 #ifndef CORE_HTTP_TRANSFER_H
 #define CORE_HTTP_TRANSFER_H
 
+#include <stdbool.h>
+
 #include "common/base/buffer.h"
 #include "core/http/curl.h"
 #include "core/http/http.h"
-#include "core/http/route.h"
+
+/* ---- route.c: the way of one request: directly, or as a router tells ---- */
+
+struct route {
+    enum http_manner manner;
+    bool is_plain_get;
+    char address[64]; /* where the request connects to; empty if that can't be an IP address */
+    int port;
+    char *proxy; /* to be freed; NULL: directly */
+};
+
+/* router: may be NULL. Needs libcurl to be loaded. */
+int route_choose(struct route *route, const struct memories_http_request *request, struct http_router *router,
+                 memories_error **error);
+/* The text for CURLOPT_CONNECT_TO, "::HOST:PORT", from a request's connect_to. The caller frees it. */
+char *route_connect_rule(const char *connect_to);
+/* Answers a probe that has no proxy, and blocks meanwhile. */
+void route_probe(const struct route *route, uint32_t timeout_ms, struct memories_http_response *response);
+/* Corrects the response of a request that has gone through the proxy: libcurl knows only of that one. */
+void route_explain(const struct route *route, struct http_router *router, struct memories_http_response *response);
+
+/* ---- transfer.c ---- */
 
 struct transfer {
     CURL *easy;
@@ -38,5 +61,16 @@ int transfer_set_up(struct transfer *transfer, const struct memories_http_reques
 void transfer_fill_response(struct transfer *transfer, CURLcode result, bool cancelled);
 /* Frees all but the response, also after a set-up that has failed. */
 void transfer_clear(struct transfer *transfer);
+
+/* ---- sockets.c: keeps programs that the host program starts from inheriting libcurl's sockets ----
+ *
+ * The libcurl of Debian 12 creates its sockets without FD_CLOEXEC. A program that is started meanwhile would keep
+ * connections to nodes open, and with them the deployment's sessions. */
+
+/* Makes a transfer open its sockets with FD_CLOEXEC. */
+void sockets_guard_transfer(CURL *easy);
+
+/* Sets FD_CLOEXEC for the two sockets by which the handle wakes itself. To be called before the handle is used. */
+void sockets_guard_multi(CURLM *multi);
 
 #endif

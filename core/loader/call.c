@@ -12,7 +12,7 @@
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/http/observer.h"
+#include "core/http/http.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "core/loader/name.h"

@@ -1,5 +1,5 @@
-/* channel.c - messages between the core and the process of an isolated plugin, see channel.h */
-#include "core/loader/channel.h"
+/* channel.c - messages between the core and the process of an isolated plugin, see isolate_wire.h */
+#include "core/loader/isolate_wire.h"
 
 #include <errno.h>
 #include <stdbool.h>

@@ -8,7 +8,6 @@
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/loader/refuse.h"
 #include "core/loader/slot.h"
 
 /* The sizes of the structs in ABI 1.0. All later fields are optional. */

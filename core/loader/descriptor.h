@@ -2,6 +2,9 @@
 #ifndef CORE_LOADER_DESCRIPTOR_H
 #define CORE_LOADER_DESCRIPTOR_H
 
+#include <memories/memories.h>
+
+#include "core/base/error.h"
 #include "core/loader/loader.h"
 #include "core/loader/name.h"
 
@@ -17,5 +20,17 @@ enum load_failure descriptor_check_name(const char *path, uint32_t kind, const c
 enum load_failure descriptor_take(const struct memories_plugin_descriptor *descriptor,
                                   const struct plugin_file_name *file, struct plugin *plugin, memories_error **error);
 void descriptor_clear(struct plugin *plugin);
+
+/* ---- object.c: checks that a file is a complete shared object for this machine ---- */
+
+/* Reads only the ELF headers. 0, or an error that says what is wrong with the file. */
+int object_check(const char *path, memories_error **error);
+
+/* ---- refuse.c: the reasons for not loading a plugin, as errors that name the file, what is wrong, and what to
+ * do ---- */
+
+/* Sets *error to the message, the file and the hint. Returns `failure`. */
+enum load_failure refuse(enum load_failure failure, const char *path, const char *hint, memories_error **error,
+                         const char *format, ...) PRINTF_LIKE(5, 6);
 
 #endif

@@ -13,13 +13,10 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/loader/call_object.h"
-#include "core/loader/channel.h"
 #include "core/loader/decorator.h"
-#include "core/loader/isolate_process.h"
-#include "core/loader/isolate_services.h"
+#include "core/loader/descriptor.h"
 #include "core/loader/isolate_wire.h"
 #include "core/loader/name.h"
-#include "core/loader/refuse.h"
 #include "core/loader/slot.h"
 
 struct remote {

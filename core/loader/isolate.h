@@ -9,6 +9,12 @@
 #ifndef CORE_LOADER_ISOLATE_H
 #define CORE_LOADER_ISOLATE_H
 
+#include <stdint.h>
+#include <sys/types.h>
+
+#include <memories/memories.h>
+
+#include "core/loader/isolate_wire.h"
 #include "core/loader/loader.h"
 
 /* Starts the process and fills *plugin (whose path is set) like descriptor_take does. The plugin's slots are not NULL,
@@ -50,5 +56,31 @@ enum isolate_service {
 
 /* The descriptor that follows this number is the first socket of the process. */
 #define ISOLATE_DESCRIPTOR 3
+
+/* ---- isolate_process.c: starts and ends the process of an isolated plugin (isolate.h). The caller has to
+ * lock. ---- */
+
+struct plugin_process {
+    pid_t pid;           /* 0: it is not running */
+    pid_t parent;        /* the process that has started it, which after fork() is not this one */
+    int control;         /* its first socket */
+    uint64_t generation; /* the number of processes so far */
+    char *ending;        /* how the process before this one has ended; owned */
+};
+
+/* path: of the plugin. */
+int plugin_process_start(struct plugin_process *process, const char *path, memories_error **error);
+/* After fork() the plugin's process belongs to the parent, so this process forgets it. */
+void plugin_process_forget_inherited(struct plugin_process *process);
+/* For one that has ended, or has closed its socket: notes how. */
+void plugin_process_bury(struct plugin_process *process);
+/* For one that is not needed any more. It ends when its socket is closed; if it hangs, it is killed. */
+void plugin_process_end(struct plugin_process *process);
+
+/* ---- isolate_services.c: the services of the host table, for a plugin in another process (isolate.h) ---- */
+
+/* Reads the arguments of a service from `question`, calls it, and writes its results to `answer`. */
+void isolate_serve(const struct memories_host *host, struct memories_call *call, enum isolate_service service,
+                   struct message *question, struct message *answer);
 
 #endif

@@ -1,5 +1,5 @@
-/* isolate_process.c - starts and ends the process of an isolated plugin, see isolate_process.h */
-#include "core/loader/isolate_process.h"
+/* isolate_process.c - starts and ends the process of an isolated plugin, see isolate.h */
+#include "core/loader/isolate.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -16,7 +16,6 @@
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/loader/isolate.h"
 
 /* How long a process may take to end when it is not needed any more. */
 #define END_MS 1000

@@ -1,5 +1,5 @@
-/* isolate_services.c - the services of the host table, for a plugin in another process, see isolate_services.h */
-#include "core/loader/isolate_services.h"
+/* isolate_services.c - the services of the host table, for a plugin in another process, see isolate.h */
+#include "core/loader/isolate.h"
 
 #include "core/loader/call_object.h"
 #include "core/loader/isolate_wire.h"

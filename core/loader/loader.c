@@ -22,9 +22,7 @@
 #include "core/loader/decorator.h"
 #include "core/loader/descriptor.h"
 #include "core/loader/isolate.h"
-#include "core/loader/object.h"
 #include "core/loader/open.h"
-#include "core/loader/refuse.h"
 #include "core/validator/schema.h"
 
 #define ENTRY_POINT "memories_plugin_query"

@@ -5,7 +5,7 @@
  * because the system's linker maps everything that the headers promise. And for a file made for another machine the
  * linker only says "no such file".
  */
-#include "core/loader/object.h"
+#include "core/loader/descriptor.h"
 
 #include <errno.h>
 #include <fcntl.h>

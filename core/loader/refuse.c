@@ -1,5 +1,5 @@
-/* refuse.c - the reasons for not loading a plugin, as errors, see refuse.h */
-#include "core/loader/refuse.h"
+/* refuse.c - the reasons for not loading a plugin, as errors, see descriptor.h */
+#include "core/loader/descriptor.h"
 
 #include "common/base/variadic.h"
 #include "core/base/cleanup.h"

@@ -16,9 +16,9 @@
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "core/loader/descriptor.h"
 #include "core/loader/name.h"
 #include "core/loader/open.h"
-#include "core/loader/refuse.h"
 #include "core/loader/search.h"
 
 #define PATH_HINT "the path is MEMORIES_PLUGIN_PATH, or the plugin path that the program gave"

@@ -1,5 +1,5 @@
-/* clean.c - removes secrets from what earlier versions have written, see clean.h */
-#include "core/store/clean.h"
+/* clean.c - removes secrets from what earlier versions have written, see database.h */
+#include "core/store/database.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* copy.c - copies a deployment from one store to another, see store.h */
 #include "core/base/cleanup.h"
 #include "core/store/database.h"
-#include "core/store/files.h"
+#include "core/store/replica.h"
 
 #define DOING "copy the deployment"
 #define RESOURCE "deployment, position, key, type, node, state, generation, token, outputs, depends_on, doubt"

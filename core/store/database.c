@@ -19,8 +19,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/user.h"
-#include "core/store/clean.h"
-#include "core/store/room.h"
 #include "core/store/seal.h"
 
 /* How long a write waits for another process's transaction. Such a transaction takes milliseconds. */
@@ -30,7 +28,7 @@
 #define FORMAT_SEALED 4
 #define FORMAT_NEWEST 5
 /* SQLite's log starts again from its beginning after this many pages, which is half of the room that is kept for it
- * (room.h); and sooner if it is known that it can't grow. */
+ * (database.h); and sooner if it is known that it can't grow. */
 #define LOG_PAGES 128
 #define LENT_LOG_PAGES 64
 

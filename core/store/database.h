@@ -10,7 +10,10 @@
 #include <json-c/json.h>
 #include <pthread.h>
 #include <sqlite3.h>
+#include <stdbool.h>
 #include <stdint.h>
+
+#include <memories/memories.h>
 
 #include "common/base/cleanup.h"
 #include "core/store/replica.h"
@@ -21,7 +24,7 @@ struct store {
     char *path;
     char *user;        /* see user_acting */
     char *actor;       /* user@host, for the audit trail */
-    bool room_lent;    /* see room.h */
+    bool room_lent;    /* see room.c */
     struct seal *seal; /* see seal.h */
     char *memo;        /* see memo.h */
     int64_t memo_version;
@@ -144,5 +147,50 @@ int lease_is_alive(const struct store *store, const char *owner, int64_t expires
 json_object *lease_holder(const char *owner, int64_t since_ms);
 /* {"is_before_boot", "program"} of a lease that has ended; NULL without memory. */
 json_object *lease_last_work(const char *owner);
+
+/* ---- room.c: keeps some disk space for the store, so that records can be written when the disk is full ----
+ *
+ * SQLite creates its -wal and -shm files when the store is opened, and removes them when it is closed. Two files of
+ * ours take the same space. When the disk is full, they get SQLite's names by hard links. So nothing has to be
+ * allocated, and no other program can take the space in between. */
+
+/* To be called before the database at `path` is opened, by one process at a time. Creates the two files, or gives them
+ * to SQLite if the disk is full. Returns whether SQLite has them. A failure shows later, when SQLite needs the space.
+ */
+bool room_prepare(const char *path);
+
+/* For a store that stays open for months. SQLite's files then exist all the time, and ours can't take their place: so
+ * the log gets as much space in advance. */
+void room_reserve(const char *path);
+
+/* To be called before a write, if SQLite does not have the files: removes them if the disk is full. */
+void room_release(const char *path);
+
+/* Removes the files, which may contain old pages of the store. They are created again when the store is next opened.
+ * False: SQLite has them. */
+bool room_forget(const char *path);
+
+/* ---- clean.c: removes secrets from what earlier versions have written: clean_detail(), clean_error(), plain_secrets()
+ * in SQL ----
+ *
+ * Earlier versions wrote whole configurations to the audit trail, which stays when a deployment is deleted. They did
+ * not mark which texts are secrets. So texts that are known to be harmless stay, and all others are removed.
+ *
+ * For earlier versions `secret:x` was a text like any other. Programs that got this text go on using it: it becomes the
+ * value of the secret x. */
+
+int clean_prepare(struct store *store, memories_error **error);
+
+/* ---- history.c: keeps the audit trail and the journal within their bounds (STORE_…_KEPT in store.h) ----
+ *
+ * Each function has a transaction of its own, and only if there is something to remove. If that fails, as it may on a
+ * full disk, the work that came before still counts, and the next call removes what this one has left. */
+
+/* After an entry was added. */
+void history_trim_audit(struct store *store, const char *deployment);
+/* After a lease was taken: then no work is under way that will come back to its lines. */
+void history_trim_journal(struct store *store, const char *deployment);
+/* After a deployment was deleted. */
+void history_trim_deleted(struct store *store);
 
 #endif

@@ -8,8 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/database.h"
-#include "core/store/files.h"
-#include "core/store/history.h"
+#include "core/store/replica.h"
 
 /* The members of a record are the columns of the table. An encrypted document is in the column sealed_NAME (seal.h). */
 enum content { TEXT_OR_NUMBER, DOCUMENT, SEALED };

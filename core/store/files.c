@@ -1,5 +1,5 @@
-/* files.c - named texts of a shared deployment, see files.h */
-#include "core/store/files.h"
+/* files.c - named texts of a shared deployment, see replica.h */
+#include "core/store/replica.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -1,5 +1,5 @@
-/* history.c - keeps the audit trail and the journal within their bounds, see history.h */
-#include "core/store/history.h"
+/* history.c - keeps the audit trail and the journal within their bounds, see database.h */
+#include "core/store/database.h"
 
 #include "common/base/cleanup.h"
 

@@ -6,7 +6,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/database.h"
-#include "core/store/history.h"
 
 #define WRITING "write the journal"
 

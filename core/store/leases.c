@@ -14,7 +14,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/database.h"
-#include "core/store/history.h"
 
 #define LEASE_MS 15000
 /* Far more than any lease lasts. */

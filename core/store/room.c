@@ -1,5 +1,5 @@
-/* room.c - keeps some disk space for the store, see room.h */
-#include "core/store/room.h"
+/* room.c - keeps some disk space for the store, see database.h */
+#include "core/store/database.h"
 
 #include <fcntl.h>
 #include <stddef.h>

@@ -1,11 +1,11 @@
 core_sources += \
-	%D%/clean.c %D%/clean.h \
+	%D%/clean.c \
 	%D%/configs.c \
 	%D%/copy.c \
 	%D%/database.c %D%/database.h \
 	%D%/deployments.c \
-	%D%/files.c %D%/files.h \
-	%D%/history.c %D%/history.h \
+	%D%/files.c \
+	%D%/history.c \
 	%D%/journal.c \
 	%D%/leases.c \
 	%D%/lineages.c \
@@ -13,6 +13,6 @@ core_sources += \
 	%D%/memo.c %D%/memo.h \
 	%D%/releases.c \
 	%D%/replica.c %D%/replica.h \
-	%D%/room.c %D%/room.h \
+	%D%/room.c \
 	%D%/seal.c %D%/seal.h \
 	%D%/store.h

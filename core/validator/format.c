@@ -1,5 +1,5 @@
 /* format.c - the values of JSON Schema's `format` keyword that memories knows */
-#include "core/validator/format.h"
+#include "core/validator/schema_node.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>

@@ -7,7 +7,27 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "core/validator/format.h"
+/* ---- format.c: the values of JSON Schema's `format` keyword that memories knows; docs/schema.md lists them ---- */
+
+/* What a text names on this machine, to be packed into a bundle. */
+enum named_files { NAMES_NOTHING, NAMES_FILE, NAMES_FILE_OR_DIRECTORY };
+
+struct format {
+    const char *name;
+    const char *noun;  /* "a CIDR block" */
+    const char *usage; /* an example, for hints */
+    bool (*fits)(const char *text);
+    /* Returns a hint for this text that is better than `usage`, or NULL. The caller frees it. May be NULL. */
+    char *(*advise)(const char *text);
+    enum named_files names;
+};
+
+/* NULL if memories does not know the format. */
+const struct format *format_find(const char *name);
+/* Names of all formats in one line, for errors. */
+const char *format_names(void);
+
+/* ---- schema_node.c ---- */
 
 /* Bits of `types`. A whole number is both an integer and a number. */
 #define TYPE_STRING 1u

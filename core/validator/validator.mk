@@ -1,6 +1,6 @@
 core_sources += \
 	%D%/address.c %D%/address.h \
-	%D%/format.c %D%/format.h \
+	%D%/format.c \
 	%D%/protocol.c %D%/protocol.h \
 	%D%/schema.h \
 	%D%/schema_alternatives.c \

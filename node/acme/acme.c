@@ -10,7 +10,7 @@
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
 #include "common/service/support/problem.h"
-#include "node/acme/peer_report.h"
+#include "node/acme/peers.h"
 #include "node/acme/renewer.h"
 
 #define LEGO_SLOTS 4

@@ -1,5 +1,5 @@
-/* attempts.c - a set of attempts that gateways can merge in any order, see attempts.h */
-#include "node/acme/attempts.h"
+/* attempts.c - a set of attempts that gateways can merge in any order, see schedule.h */
+#include "node/acme/schedule.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* certificate_store.c - loads, finds, saves and deletes records; see certificate_store.h */
-#include "node/acme/certificate_store.h"
+/* certificate_store.c - loads, finds, saves and deletes records; see record.h */
+#include "node/acme/record.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -7,7 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
-#include "node/acme/log.h"
+#include "node/acme/diagnosis.h"
 
 #define SUFFIX ".json"
 #define ATTEMPTS_COUNT_FOR_S (7 * 24 * 3600)

@@ -2,7 +2,9 @@
 #ifndef NODE_ACME_DIAGNOSIS_H
 #define NODE_ACME_DIAGNOSIS_H
 
+#include <errno.h>
 #include <stdbool.h>
+#include <stdio.h>
 
 #include "common/base/text.h"
 
@@ -19,5 +21,10 @@ const char *cause_name(enum cause cause);
 
 /* Returns false. The arguments may point into the former text. */
 bool diagnosis_set(struct diagnosis *diagnosis, enum cause cause, const char *format, ...) PRINTF_LIKE(3, 4);
+
+/* ---- A line of the gateway's log about a certificate ---- */
+
+#define acme_log(name, format, ...) \
+    fprintf(stderr, "%s: certificate %s: " format "\n", program_invocation_short_name, name, ##__VA_ARGS__)
 
 #endif

@@ -1,5 +1,5 @@
-/* dns.c - writes a question for DNS, and reads its answer; see dns.h */
-#include "node/acme/dns.h"
+/* dns.c - writes a question for DNS, and reads its answer; see lookup.h */
+#include "node/acme/lookup.h"
 
 #include <ctype.h>
 #include <resolv.h>

@@ -1,5 +1,5 @@
-/* lego.c - runs lego 4 or 5 in a directory that lasts for one order, see lego.h */
-#include "node/acme/lego.h"
+/* lego.c - runs lego 4 or 5 in a directory that lasts for one order, see renewer.h */
+#include "node/acme/renewer.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -10,7 +10,7 @@
 #include "common/base/child.h"
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
-#include "common/service/program/scratch.h"
+#include "common/service/program/daemon.h"
 #include "node/acme/record.h"
 
 #define OUTPUT_BYTES_MAX (1 << 20)

@@ -8,7 +8,6 @@
 #include "common/base/cleanup.h"
 #include "common/service/program/sockets.h"
 #include "common/service/program/text_file.h"
-#include "node/acme/await.h"
 
 #define TRIES 2
 #define ANSWER_TIMEOUT_MS 2000

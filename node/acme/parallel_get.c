@@ -7,7 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/service/program/sockets.h"
-#include "node/acme/await.h"
+#include "node/acme/lookup.h"
 
 #define PIECE_BYTES (16 << 10)
 

@@ -1,5 +1,5 @@
-/* peer_report.c - signs and checks reports, see peer_report.h */
-#include "node/acme/peer_report.h"
+/* peer_report.c - signs and checks reports, see peers.h */
+#include "node/acme/peers.h"
 
 #include <inttypes.h>
 #include <nettle/hmac.h>

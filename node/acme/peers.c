@@ -9,7 +9,6 @@
 #include "common/base/clock.h"
 #include "node/acme/lookup.h"
 #include "node/acme/parallel_get.h"
-#include "node/acme/peer_report.h"
 
 struct peer {
     char address[INET6_ADDRSTRLEN];

@@ -1,5 +1,5 @@
-/* preflight.c - compares DNS with the deployment's addresses, and tries a challenge; see preflight.h */
-#include "node/acme/preflight.h"
+/* preflight.c - compares DNS with the deployment's addresses, and tries a challenge; see renewer.h */
+#include "node/acme/renewer.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -6,8 +6,25 @@
 #include <semaphore.h>
 #include <stdatomic.h>
 
-#include "node/acme/certificate_store.h"
-#include "node/acme/preflight.h"
+#include "node/acme/diagnosis.h"
+#include "node/acme/record.h"
+#include "node/acme/schedule.h"
+#include "node/acme/settings.h"
+
+/* ---- preflight.c: whether a name leads to this deployment. That is advice: only the authority can find out ---- */
+
+struct preflight {
+    /* Doubtful: as behind a CDN, or a router without hairpin NAT. Wrong: another server answers the challenge. */
+    enum finding { FOUND_NO_RECORD, FOUND_WRONG, FOUND_DOUBTFUL, FOUND_RIGHT } finding;
+    struct diagnosis obstacle; /* why an order may fail */
+    int status;                /* of the worst address's answer, or 0 */
+    bool leads_here;           /* one of the addresses does */
+    bool is_unreached;         /* port 80 of one of the deployment's addresses has not answered */
+};
+
+struct preflight preflight_run(const struct acme_settings *settings, const char *name, const atomic_int *cancel);
+
+/* ---- renewer.c ---- */
 
 /* Settings that last until the last thread is done with them. */
 struct snapshot {
@@ -59,5 +76,26 @@ struct renewer {
 
 /* The thread's function. It ends when `wanted` is NULL, and `cancel` makes that quick. */
 void *renewer_run(void *renewer);
+
+/* ---- lego.c: one order, by the ACME client lego (go-acme.github.io/lego). No other file knows its options or its
+ * output. ---- */
+
+struct lego {
+    const char *program;
+    int major_version;
+};
+
+/* False if lego is not installed, or of an unknown version. */
+bool lego_find(struct lego *lego, const atomic_int *cancel, struct diagnosis *diagnosis);
+
+/* With OUTCOME_ISSUED the caller gets the chain, and frees it; any other outcome sets the diagnosis, and for
+ * each name whether the authority's refusal is about it. */
+enum outcome lego_order(const struct lego *lego, const struct acme_settings *settings,
+                        const struct wanted_certificate *wanted, const atomic_int *cancel, char **chain,
+                        bool *are_refused, struct diagnosis *diagnosis);
+
+/* How far an order without a chain has come, and why it has failed, by all that lego has written. */
+enum outcome lego_judge_failure(const char *output, struct diagnosis *diagnosis);
+bool lego_blames(const char *output, const char *name);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "common/service/support/endpoint.h"
 
 #define ACME_CERTIFICATES_MAX 100

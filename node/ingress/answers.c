@@ -1,5 +1,5 @@
-/* answers.c - the table of the gateway's own answers, see answers.h */
-#include "node/ingress/answers.h"
+/* answers.c - the table of the gateway's own answers, see configuration.h */
+#include "node/ingress/configuration.h"
 
 #include <stdio.h>
 #include <string.h>

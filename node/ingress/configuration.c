@@ -3,26 +3,20 @@
  *
  *     http:  "port-N" ───────────────────────────────────> "entry-N" ──> "http-N" ─┐
  *     auto:  "port-N" ─┬─> "sorted-N" ──> "requests-N" ──> "entry-N" ──> "http-N" ─┼─> targets, else fallbacks,
- *                      └───────────────────────────────────────────────> "tcp-N" ──┤   else the queue (placeholder.h)
+ *                      └───────────────────────────────────────────────> "tcp-N" ──┤   else the queue (generation.h)
  *     tcp:   "port-N" ─────────────────────────────────────────────────> "tcp-N" ──┤
  *     sites: "port-N" ── name, path (site_rules.h) ──────> "entry-N" ──> "http-N" ─┘
  *
- * An entry (entry.h) sends reads to the targets itself.
+ * An entry (configuration.h) sends reads to the targets itself.
  */
 #include "node/ingress/configuration.h"
 
 #include <sys/socket.h>
 
 #include "common/product/gateway.h"
-#include "common/service/gateway/forwarding.h"
 #include "common/service/gateway/haproxy.h"
-#include "node/ingress/answers.h"
-#include "node/ingress/entry.h"
+#include "node/ingress/generation.h"
 #include "node/ingress/pairs.h"
-#include "node/ingress/placeholder.h"
-#include "node/ingress/request_log.h"
-#include "node/ingress/runtime.h"
-#include "node/ingress/site_policy.h"
 #include "node/ingress/site_rules.h"
 #include "node/ingress/stats.h"
 

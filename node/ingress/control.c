@@ -12,7 +12,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "common/service/support/local_socket.h"
+#include "common/service/support/endpoint.h"
 #include "common/service/support/problem.h"
 #include "node/ingress/log.h"
 

@@ -1,14 +1,13 @@
-/* entry.c - the rules of a route's first backend, see entry.h */
-#include "node/ingress/entry.h"
+/* entry.c - the rules of a route's first backend, see configuration.h */
+#include "node/ingress/configuration.h"
 
 #include <stdio.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/gateway/haproxy.h"
-#include "node/ingress/answers.h"
-#include "node/ingress/runtime.h"
-#include "node/ingress/site_policy.h"
+#include "node/ingress/site_rules.h"
+#include "node/ingress/stats.h"
 
 #define COUNT_VARIABLE "proc.kept_%u" /* of the servers in ENTRY_SERVERS_FILE */
 #define TURN_VARIABLE "proc.turn_%u"

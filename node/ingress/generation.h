@@ -8,12 +8,45 @@
 #ifndef NODE_INGRESS_GENERATION_H
 #define NODE_INGRESS_GENERATION_H
 
+#include "common/base/buffer.h"
 #include "common/service/gateway/haproxy.h"
-#include "common/service/program/scratch.h"
+#include "common/service/program/daemon.h"
 #include "node/ingress/configuration.h"
 #include "node/ingress/pairs.h"
-#include "node/ingress/placeholder.h"
+#include "node/ingress/servers.h"
 #include "node/ingress/stats.h"
+
+/* ---- placeholder.c: makes HAProxy hold requests while no server works ----
+ *
+ * HAProxy refuses a request at once if a backend has no server, but queues it if all servers are busy. So each backend
+ * has a last fallback, the placeholder, which takes one request at a time and is busy for ever: this process sends it a
+ * request without an end, and is also the server that never answers it. The first real server that passes its check
+ * takes the queue, and `timeout queue` limits the wait. */
+
+/* At first all zero. */
+struct placeholders {
+    struct placeholder {
+        int client, server; /* both ends of the request */
+    } items[INGRESS_ROUTES_MAX * MODE_ENTRY];
+    size_t count;
+    int64_t fed_ms;
+};
+
+/* For HAProxy's file: a section that is there once, the lines in each backend, and the section behind that. */
+void placeholder_write_common(struct buffer *text);
+void placeholder_write_rules(struct buffer *text);
+void placeholder_write_frontend(struct buffer *text, enum mode mode, unsigned id);
+
+/* Sends the endless requests to the HAProxy that has just started in this directory with these settings. */
+int placeholders_occupy(struct placeholders *placeholders, const char *directory, const struct settings *settings,
+                        struct problem *problem);
+
+/* Keeps the requests from timing out, if it is called every few seconds. Fails if one has ended. */
+int placeholders_feed(struct placeholders *placeholders, struct problem *problem);
+
+void placeholders_clear(struct placeholders *placeholders);
+
+/* ---- generation.c ---- */
 
 struct generation {
     struct haproxy haproxy;
@@ -61,5 +94,32 @@ const struct ingress_route *generation_find_route(struct generation *generation,
 
 /* Kills the process. Takes NULL. */
 void generation_end(struct generation *generation);
+
+/* ---- reconcile.c: gives a backend of a running HAProxy the servers that it should have ----
+ *
+ * Each call compares the wanted servers with HAProxy's statistics and remembers nothing, so what has failed is done at
+ * the next call. No server is ever deleted, which is not safe in HAProxy 2.6 while requests refer to it: an unused one
+ * gets a new address. */
+
+/* A server that is not `wanted` finishes its requests. A new one gets none before it has passed its check. While the
+ * targets `are_held`, only fallbacks are wanted. `has_changed` becomes true if the statistics are out of date now. */
+int reconcile_servers(const char *directory, const struct backend *backend, const struct servers *wanted, bool are_held,
+                      bool *has_changed, struct problem *problem);
+
+/* The same for a route's entry. It gets the wanted targets that work in the route's `checked` backend. */
+int reconcile_entry(const char *directory, const struct backend *entry, const struct backend *checked,
+                    const struct servers *wanted, bool are_held, bool *has_changed, struct problem *problem);
+
+/* Whether reconcile_servers has a slot for each wanted server. If not, it leaves some out. */
+bool backend_has_slots(const struct backend *backend, const struct servers *wanted);
+
+/* For a backend whose check is not the route's any more, since HAProxy can't be given another one: its servers work
+ * just while those of `model` do. */
+int reconcile_health(const char *directory, const struct backend *backend, const struct backend *model,
+                     bool *has_changed, struct problem *problem);
+
+/* Does nothing unless the server is taken out, and has only streams left: HAProxy can't close these alone. */
+int backend_close_streams(const char *directory, const struct backend *backend, const struct slot *slot,
+                          struct problem *problem);
 
 #endif

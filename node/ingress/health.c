@@ -1,12 +1,12 @@
-/* health.c - the workload's health check, see health.h */
-#include "node/ingress/health.h"
+/* health.c - the workload's health check, see status.h */
+#include "node/ingress/status.h"
 
 #include <errno.h>
 #include <string.h>
 
 #include "common/base/tcp.h"
 #include "common/base/text.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "common/service/program/sockets.h"
 #include "node/acme/parallel_get.h"
 

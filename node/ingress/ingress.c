@@ -9,8 +9,8 @@
 #include "common/product/shipped_version.h"
 #include "node/ingress/control.h"
 #include "node/ingress/log.h"
+#include "node/ingress/proxy.h"
 #include "node/ingress/status.h"
-#include "node/ingress/watch.h"
 
 #define ROUND_EVERY_MS 200
 #define ROUND_WHILE_ASKED_MS 25 /* while a command waits for its answer */

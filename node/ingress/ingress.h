@@ -7,8 +7,41 @@
 #ifndef NODE_INGRESS_INGRESS_H
 #define NODE_INGRESS_INGRESS_H
 
+#include <stdbool.h>
+
 #include "common/service/support/problem.h"
-#include "node/ingress/options.h"
+
+/* ---- The node gateway's options, which memories-gateway and `memories-server --ingress` share ---- */
+
+#define INGRESS_DRAIN_MAX_S 600
+
+struct ingress_options {
+    const char *file;
+    const char *control;    /* the path of a socket, or NULL */
+    const char *proxy_from; /* an IP address, or NULL */
+    long drain_s;
+    bool drains_on_stop;
+};
+
+/* Rows of a table of struct option_rule. */
+/* clang-format off */
+#define INGRESS_OPTION_RULES(options)                                                     \
+    { "ingress", .text = &(options).file },                                               \
+    { "control", .text = &(options).control },                                            \
+    { "drain", .number = &(options).drain_s, .least = 0, .most = INGRESS_DRAIN_MAX_S },   \
+    { "drain-on-stop", .flag = &(options).drains_on_stop },                               \
+    { "proxy-from", .text = &(options).proxy_from }
+/* clang-format on */
+
+#define INGRESS_USAGE                                                                         \
+    "  --ingress FILE       pass connections on by the routes in FILE, and lose no request\n" \
+    "  --control SOCKET     take the commands hold, drain and serve there\n"                  \
+    "  --drain SECONDS      how long the balancer needs to follow /healthz (default: 30)\n"   \
+    "  --drain-on-stop      drain after SIGTERM\n"                                            \
+    "  --proxy-from ADDRESS\n"                                                                \
+    "                       connections from there begin with the PROXY protocol\n"
+
+/* ---- ingress.c ---- */
 
 /* Until SIGTERM or SIGINT. `port` is that of the health check. */
 int ingress_run(const struct ingress_options *options, const char *address, long port, struct problem *problem);

@@ -1,5 +1,5 @@
-/* names.c - asks DNS for the targets' names again and again, see names.h */
-#include "node/ingress/names.h"
+/* names.c - asks DNS for the targets' names again and again, see servers.h */
+#include "node/ingress/servers.h"
 
 #include <ifaddrs.h>
 #include <stdio.h>

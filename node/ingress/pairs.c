@@ -10,10 +10,10 @@
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/gateway/haproxy.h"
-#include "common/service/program/scratch.h"
+#include "common/service/program/daemon.h"
 #include "common/service/support/problem.h"
-#include "node/ingress/runtime.h"
 #include "node/ingress/site_rules.h"
+#include "node/ingress/stats.h"
 
 #define DEFAULT_PAIR_FILE "default.pem"
 #define NAME_PAIR_FILE "name-%zu.pem"

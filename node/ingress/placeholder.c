@@ -1,5 +1,5 @@
-/* placeholder.c - keeps a server of each backend busy, see placeholder.h */
-#include "node/ingress/placeholder.h"
+/* placeholder.c - keeps a server of each backend busy, see generation.h */
+#include "node/ingress/generation.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -10,9 +10,9 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/service/support/local_socket.h"
+#include "common/service/support/endpoint.h"
 #include "common/service/support/problem.h"
-#include "node/ingress/runtime.h"
+#include "node/ingress/stats.h"
 
 #define SERVER_SOCKET "placeholder.sock"
 #define STARTING_SOCKET "starting.sock"

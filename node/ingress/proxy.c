@@ -9,10 +9,9 @@
 #include "common/base/fnv.h"
 #include "common/service/program/sockets.h"
 #include "common/service/support/problem.h"
+#include "node/ingress/configuration.h"
+#include "node/ingress/generation.h"
 #include "node/ingress/log.h"
-#include "node/ingress/reconcile.h"
-#include "node/ingress/request_log.h"
-#include "node/ingress/routes.h"
 #include "node/ingress/site_rules.h"
 
 int proxy_init(struct proxy *proxy, const char *address, const char *proxy_from, struct problem *problem)

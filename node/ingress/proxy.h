@@ -6,8 +6,10 @@
 #ifndef NODE_INGRESS_PROXY_H
 #define NODE_INGRESS_PROXY_H
 
-#include "common/service/gateway/messages.h"
-#include "node/ingress/traffic.h"
+#include "common/service/gateway/haproxy.h"
+#include "node/acme/acme.h"
+#include "node/ingress/phase.h"
+#include "node/ingress/settings.h"
 
 #define GENERATIONS_MAX 16
 
@@ -41,5 +43,33 @@ int proxy_reconcile(struct proxy *proxy, bool are_targets_held, bool is_closing,
 
 /* From now on, new clients are refused. */
 void proxy_close(struct proxy *proxy);
+
+/* ---- routes.c: finds the route that has taken the place of one of other settings ----
+ *
+ * An older HAProxy goes on sorting its clients' requests by the routes that it was started with. Meanwhile sites may
+ * have changed their order, gained and lost names, or been split and joined. */
+
+/* The route of `settings` that takes the requests of `other`, or NULL. */
+const struct ingress_route *route_find_counterpart(const struct settings *settings, const struct ingress_route *other);
+
+bool routes_check_alike(const struct ingress_route *one, const struct ingress_route *other);
+
+/* Copies as much as these two functions need. False if memory runs out. */
+bool route_remember(const struct ingress_route *route, struct arena *arena, struct ingress_route *copy);
+
+/* The route of a site's name, which may be a wildcard, with the longest path that `path` is or lies below; or NULL. */
+const struct ingress_route *route_find_by_name(const struct settings *settings, const char *name, const char *path);
+
+/* ---- watch.c: notices when the file of routes or a certificate changes, and has the proxy take it ---- */
+
+/* At first all zero, but for the path. */
+struct watch {
+    const char *path;
+    struct problem refusal; /* of what is in the files now; its message is empty if they are in force */
+    uint64_t refused_digest;
+    int64_t retry_ms, retry_pause_ms; /* what the proxy has refused may work later, as when a port was in use */
+};
+
+void watch_reload(struct watch *watch, struct proxy *proxy, struct acme *acme);
 
 #endif

@@ -1,5 +1,5 @@
-/* reconcile.c - takes servers in and out by HAProxy's commands, see reconcile.h */
-#include "node/ingress/reconcile.h"
+/* reconcile.c - takes servers in and out by HAProxy's commands, see generation.h */
+#include "node/ingress/generation.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -7,8 +7,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "node/ingress/configuration.h"
-#include "node/ingress/entry.h"
-#include "node/ingress/runtime.h"
+#include "node/ingress/stats.h"
 
 struct reconciliation {
     const char *directory;

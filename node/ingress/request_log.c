@@ -1,5 +1,5 @@
-/* request_log.c - turns HAProxy's records of requests into lines, see request_log.h */
-#include "node/ingress/request_log.h"
+/* request_log.c - turns HAProxy's records of requests into lines, see configuration.h */
+#include "node/ingress/configuration.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -11,7 +11,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
 #include "common/product/gateway.h"
-#include "node/ingress/answers.h"
 
 #define RECORD_BYTES_MAX 2048 /* a pipe takes that in one piece */
 #define PIPE_BYTES (1 << 20)

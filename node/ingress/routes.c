@@ -1,5 +1,5 @@
-/* routes.c - compares the routes of different settings, see routes.h */
-#include "node/ingress/routes.h"
+/* routes.c - compares the routes of different settings, see proxy.h */
+#include "node/ingress/proxy.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,5 @@
-/* runtime.c - talks to a running HAProxy, see runtime.h */
-#include "node/ingress/runtime.h"
+/* runtime.c - talks to a running HAProxy, see stats.h */
+#include "node/ingress/stats.h"
 
 #include <errno.h>
 #include <string.h>

@@ -7,13 +7,52 @@
 #ifndef NODE_INGRESS_SERVERS_H
 #define NODE_INGRESS_SERVERS_H
 
-#include "node/ingress/names.h"
+#include <netinet/in.h>
+
+#include "node/ingress/settings.h"
+
+/* ---- names.c: follows the addresses for which the targets' names stand ----
+ *
+ * A name has no addresses once DNS has been silent about it for a moment. When a service loses its last task, Docker
+ * does not say so, but passes the question on to servers that may fail, or never answer. And an address that is kept
+ * may soon be that of another service. */
+
+struct name {
+    char host[sizeof(struct endpoint){ 0 }.host];
+    struct in_addr *addresses;
+    size_t count;
+    bool is_outside;                /* of Docker's networks */
+    uint16_t asked_id, answered_id; /* of the latest questions; they count up */
+    int64_t asked_ms;
+    int64_t silent_since_ms; /* the first question since the last answer; 0 if there is none */
+};
+
+/* At first all zero, but for `fd`, which is -1. */
+struct names {
+    int fd; /* on which answers come, or -1 */
+    struct endpoint server;
+    struct name *items;
+    size_t count;
+};
+
+/* From now on these settings' names are followed. Names that were known keep their addresses. */
+int names_set(struct names *names, const struct settings *settings, struct problem *problem);
+void names_clear(struct names *names);
+
+/* Takes the answers that have come, and sends the questions that are due. Returns whether any addresses have changed.
+ */
+bool names_refresh(struct names *names);
+
+/* NULL if the host is not followed. */
+const struct name *names_find(const struct names *names, const char *host);
+
+/* ---- servers.c ---- */
 
 #define ADDRESS_BYTES (INET6_ADDRSTRLEN + sizeof "[]:65535")
 #define BACKEND_NAME "%s-%u" /* with the names of mode_name, and the route's id */
 #define SERVER_NAME "%s-%zu" /* with the names of role_name */
 
-/* The first two check their servers, and have a queue. For the third, see entry.h. */
+/* The first two check their servers, and have a queue. For the third, see configuration.h. */
 enum mode { MODE_HTTP, MODE_TCP, MODE_ENTRY, MODE_COUNT };
 
 const char *mode_name(enum mode mode);
@@ -21,7 +60,7 @@ bool route_has_mode(const struct ingress_route *route, enum mode mode);
 
 /* Flags. A candidate serves while it is the primary, and has no other flag. */
 enum role { ROLE_FALLBACK = 1, ROLE_PROXY_PROTOCOL = 2, ROLE_TLS = 4, ROLE_CANDIDATE = 8, ROLE_COUNT };
-#define ROLE_RELAY ROLE_COUNT /* of the server that is no target (entry.h) */
+#define ROLE_RELAY ROLE_COUNT /* of the server that is no target (configuration.h) */
 
 const char *role_name(enum role role);
 

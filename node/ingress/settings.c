@@ -10,9 +10,9 @@
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "common/service/program/text_file.h"
-#include "node/ingress/routes.h"
+#include "node/ingress/proxy.h"
 
 #define DEFAULT_HOLD_S 90
 #define HOLD_MAX_S 3600

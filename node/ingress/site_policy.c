@@ -1,11 +1,11 @@
-/* site_policy.c - the rules for the keys of a site, see site_policy.h */
-#include "node/ingress/site_policy.h"
+/* site_policy.c - the rules for the keys of a site, see site_rules.h */
+#include "node/ingress/site_rules.h"
 
 #include <inttypes.h>
 
 #include "common/base/cleanup.h"
 #include "common/service/gateway/haproxy.h"
-#include "node/ingress/answers.h"
+#include "node/ingress/configuration.h"
 
 #define SCRIPT_FILE "sites.lua"
 #define VISITORS_MAX "100k"

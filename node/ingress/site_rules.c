@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "node/ingress/answers.h"
+#include "node/ingress/configuration.h"
 #include "node/ingress/servers.h"
 
 #define CHALLENGES "/.well-known/acme-challenge/"

@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/product/haproxy_cli.h"
 #include "common/service/support/problem.h"
-#include "node/ingress/runtime.h"
 
 static unsigned number_in(const char *cell)
 {

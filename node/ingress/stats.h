@@ -2,6 +2,8 @@
 #ifndef NODE_INGRESS_STATS_H
 #define NODE_INGRESS_STATS_H
 
+#include "common/base/buffer.h"
+#include "common/service/support/problem.h"
 #include "node/ingress/servers.h"
 
 #define FRONTEND_PREFIX "port-" /* of the routes' frontends, before the port */
@@ -58,5 +60,13 @@ bool backend_find_working(const struct backend *backend, const struct servers *w
 /* How commands name a server. Returns `path`. */
 #define SERVER_PATH_BYTES 64
 const char *slot_path(const struct backend *backend, const struct slot *slot, char path[SERVER_PATH_BYTES]);
+
+/* ---- runtime.c: commands to a running HAProxy (its "Management Guide", section 9) ---- */
+
+#define RUNTIME_SOCKET "runtime.sock"
+
+/* Sends a line of commands to the HAProxy of this directory, and waits until it has run them. `answer` may be NULL. */
+int runtime_run(const char *directory, struct buffer *answer, struct problem *problem, const char *format, ...)
+    PRINTF_LIKE(4, 5);
 
 #endif

@@ -5,8 +5,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
-#include "node/acme/peer_report.h"
-#include "node/ingress/health.h"
+#include "node/acme/peers.h"
 
 #define REQUEST_TIMEOUT_MS 10000
 

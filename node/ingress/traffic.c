@@ -1,12 +1,12 @@
-/* traffic.c - adds up the statistics of the generations, see traffic.h */
-#include "node/ingress/traffic.h"
+/* traffic.c - adds up the statistics of the generations, see phase.h */
+#include "node/ingress/phase.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "node/ingress/generation.h"
 #include "node/ingress/log.h"
-#include "node/ingress/reconcile.h"
 
 static unsigned count_working(const struct backend *backend)
 {

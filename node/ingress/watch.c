@@ -1,5 +1,5 @@
-/* watch.c - takes changes of the settings, or refuses them; see watch.h */
-#include "node/ingress/watch.h"
+/* watch.c - takes changes of the settings, or refuses them; see proxy.h */
+#include "node/ingress/proxy.h"
 
 #include <string.h>
 

@@ -21,15 +21,14 @@ struct blueprint {
                              existing nodes may get the latest `revision` of the topology */
     bool revokes;         /* the caller sets whether nodes leave now whose certificates can be revoked */
     bool is_first;        /* blueprint_lower sets whether it is that of a new deployment */
-    bool only_care;       /* it differs from the record only in what the agent does (operations/change/care_change.h) */
+    bool only_care;       /* it differs from the record only in what the agent does (operations/change/update.h) */
     json_object *config;  /* the configuration that it is made of */
     json_object *request; /* the request of the topology's `plan`: {"config", …} */
     json_object *spec;    /* the topology's answer, with the specifiers of addresses replaced */
     json_object *choices; /* what the provider's `prepare` has chosen */
     json_object *notes;   /* [{"where", "text"}]: warnings for the operator */
     json_object *resources; /* array of resources, the answer of the provider's `lower` */
-    json_object
-        *check; /* what the topology says of the update to this design (operations/change/update_check.h); or NULL */
+    json_object *check; /* what the topology says of the update to this design (operations/change/update.h); or NULL */
     json_object *machine; /* for `prepare`: who works on a shared deployment (operations/team/sharing.h); or NULL */
     /* Borrowed. The caller sets the names of the nodes that get new machines, and of those among them whose former
      * machines are given up; or NULL. */

@@ -1,5 +1,5 @@
-/* care_change.c - an update of nothing but the keys healing, backup and notify, see care_change.h */
-#include "operations/change/care_change.h"
+/* care_change.c - an update of nothing but the keys healing, backup and notify, see update.h */
+#include "operations/change/update.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -7,7 +7,7 @@
 #include "operations/change/last_good.h"
 #include "operations/change/releases.h"
 #include "operations/config/care_keys.h"
-#include "operations/preview/config_changes.h"
+#include "operations/preview/differences.h"
 #include "operations/preview/plan_details.h"
 
 static json_object *other_keys(const struct session *session, json_object *config)

@@ -1,9 +1,9 @@
 operations_sources += \
-	%D%/care_change.c %D%/care_change.h \
+	%D%/care_change.c \
 	%D%/change.c %D%/change.h \
-	%D%/dns.c %D%/dns.h \
+	%D%/dns.c \
 	%D%/last_good.c %D%/last_good.h \
-	%D%/member_list.c %D%/member_list.h \
+	%D%/member_list.c \
 	%D%/membership.c %D%/membership.h \
 	%D%/named_addresses.c %D%/named_addresses.h \
 	%D%/passwords.c %D%/passwords.h \
@@ -13,5 +13,5 @@ operations_sources += \
 	%D%/service_restart.c %D%/service_restart.h \
 	%D%/successors.c %D%/successors.h \
 	%D%/update.h \
-	%D%/update_check.c %D%/update_check.h \
+	%D%/update_check.c \
 	%D%/way_back.c %D%/way_back.h

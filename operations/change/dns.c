@@ -1,5 +1,5 @@
-/* dns.c - where names point, see dns.h */
-#include "operations/change/dns.h"
+/* dns.c - where names point, see named_addresses.h */
+#include "operations/change/named_addresses.h"
 
 #include <netdb.h>
 

@@ -7,7 +7,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/change/releases.h"
-#include "operations/preview/config_changes.h"
+#include "operations/preview/differences.h"
 
 static bool is_running(const struct session *session)
 {

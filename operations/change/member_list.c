@@ -1,5 +1,5 @@
-/* member_list.c - which nodes a cluster counts as its members, see member_list.h */
-#include "operations/change/member_list.h"
+/* member_list.c - which nodes a cluster counts as its members, see membership.h */
+#include "operations/change/membership.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -14,6 +14,7 @@
 #include <stdbool.h>
 
 #include "operations/change/update.h"
+#include "operations/session/session.h"
 
 /* The recorded choices, also those for nodes that are leaving and still exist: when one is wanted again, it stays as it
  * is. New reference; NULL with an error. */
@@ -27,5 +28,13 @@ json_object *membership_after(struct session *session, const struct update *upda
 
 /* Whether the same nodes have joined, each beside the same others. */
 bool membership_has_same_joined(json_object *membership, json_object *other);
+
+/* ---- member_list.c: which nodes a cluster counts as its members: after an unfinished change, not all that are on
+ * record ---- */
+
+/* Asks the topology if nodes join on the way to `spec`, and fails if none can now. Changes nothing. *listed: the names,
+ * as a new reference; NULL: no node joins, or the topology does not tell. */
+int member_list_ask(struct session *session, const struct update *update, json_object *spec, json_object **listed,
+                    memories_error **error);
 
 #endif

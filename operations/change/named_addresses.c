@@ -9,7 +9,6 @@
 #include "core/engine/graph.h"
 #include "operations/blueprint/kept.h"
 #include "operations/bootstrap/notes.h"
-#include "operations/change/dns.h"
 #include "operations/pki/sites.h"
 #include "operations/session/kept_advice.h"
 #include "operations/session/static_ips.h"

@@ -10,7 +10,6 @@
 #include "core/base/secret.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/used.h"
-#include "operations/preview/config_changes.h"
 #include "operations/preview/differences.h"
 
 /* An origin is read with each record, so it has to stay small. */

@@ -2,6 +2,7 @@
 #ifndef OPERATIONS_CHANGE_UPDATE_H
 #define OPERATIONS_CHANGE_UPDATE_H
 
+#include "operations/blueprint/blueprint.h"
 #include "operations/session/session.h"
 
 struct update {
@@ -23,5 +24,33 @@ struct update {
     const char *failure;           /* if this change rolls an update back: why that has failed; else NULL */
     json_object *detail;           /* for the audit trail; the caller owns it; NULL: the configuration */
 };
+
+/* ---- update_check.c: what a topology says of an update before it is recorded ----
+ *
+ * The resources tell what happens to nodes. What happens inside of a cluster only its topology knows: that a setting
+ * can't be changed, or that a service leaves its data behind. */
+
+/* Asks a topology that checks updates, and fails if it refuses this one. The answer becomes blueprint->check. What the
+ * recorded spec lacks in "pinned" is added to the session's copy of the record. */
+int update_check_ask(struct session *session, struct blueprint *blueprint, memories_error **error);
+
+/* Fails if the answer names data that are left behind. */
+int update_check_refuse_losses(json_object *check, memories_error **error);
+
+/* Tells the answer as events. */
+void update_check_say(struct session *session, json_object *check);
+
+/* ---- care_change.c: an update of nothing but the keys healing, backup and notify, and of their secrets ----
+ *
+ * It only changes the record. So it restarts nothing, even where another update would bring a newer image or setup,
+ * and it works while nodes are lost or can't be reached. */
+
+/* Designs the update if it is one of these, and then sets blueprint->only_care. The caller clears the blueprint. */
+int care_change_design(struct session *session, const struct update *update, struct blueprint *blueprint,
+                       memories_error **error);
+
+/* Puts that design on record, as a new release. */
+int care_change_record(struct session *session, const struct update *update, const struct blueprint *blueprint,
+                       memories_error **error);
 
 #endif

@@ -1,5 +1,5 @@
-/* update_check.c - what a topology says of an update before it is recorded, see update_check.h */
-#include "operations/change/update_check.h"
+/* update_check.c - what a topology says of an update before it is recorded, see update.h */
+#include "operations/change/update.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -1,5 +1,5 @@
-/* entrances.c - addresses, URLs and DNS records in a deployment's result, see entrances.h */
-#include "operations/converge/entrances.h"
+/* entrances.c - addresses, URLs and DNS records in a deployment's result, see run.h */
+#include "operations/converge/run.h"
 
 #include <string.h>
 

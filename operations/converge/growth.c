@@ -1,5 +1,5 @@
-/* growth.c - the file systems of disks that have grown, see growth.h */
-#include "operations/converge/growth.h"
+/* growth.c - the file systems of disks that have grown, see run.h */
+#include "operations/converge/run.h"
 
 #include <stdlib.h>
 #include <string.h>

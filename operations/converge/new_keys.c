@@ -1,5 +1,5 @@
-/* new_keys.c - new keys for nodes that replace others, see new_keys.h */
-#include "operations/converge/new_keys.h"
+/* new_keys.c - new keys for nodes that replace others, see run.h */
+#include "operations/converge/run.h"
 
 #include "common/base/array.h"
 #include "core/base/cleanup.h"

@@ -1,5 +1,5 @@
-/* peer_watch.c - finds a firewall between the nodes, see peer_watch.h */
-#include "operations/converge/peer_watch.h"
+/* peer_watch.c - finds a firewall between the nodes, see port_watch.h */
+#include "operations/converge/port_watch.h"
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
@@ -7,7 +7,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/listeners.h"
-#include "operations/node/reach.h"
 
 /* Most clusters have formed by then, and need no login. */
 #define PEERS_AFTER_MS 8000

@@ -9,7 +9,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/bootstrap.h"
-#include "operations/converge/peer_watch.h"
+#include "operations/converge/port_watch.h"
 #include "operations/converge/watch.h"
 #include "operations/logs/consoles.h"
 #include "operations/session/balancer.h"

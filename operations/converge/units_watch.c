@@ -1,5 +1,5 @@
-/* units_watch.c - looks at the programs of a node's own systemd while a change waits, see units_watch.h */
-#include "operations/converge/units_watch.h"
+/* units_watch.c - looks at the programs of a node's own systemd while a change waits, see watch.h */
+#include "operations/converge/watch.h"
 
 #include "common/base/clock.h"
 #include "common/base/text.h"

@@ -1,5 +1,5 @@
 operations_sources += \
 	%D%/data_disks.c %D%/data_disks.h \
-	%D%/marker.c %D%/marker.h \
+	%D%/marker.c \
 	%D%/data_check.c %D%/data_check.h \
-	%D%/words.c %D%/words.h
+	%D%/words.c

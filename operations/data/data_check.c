@@ -7,8 +7,6 @@
 #include "core/base/json.h"
 #include "operations/context/care_lock.h"
 #include "operations/data/data_disks.h"
-#include "operations/data/marker.h"
-#include "operations/data/words.h"
 #include "operations/record/lineage.h"
 #include "operations/session/lineages.h"
 #include "operations/session/verdict.h"

@@ -2,6 +2,8 @@
 #ifndef OPERATIONS_DATA_DATA_CHECK_H
 #define OPERATIONS_DATA_DATA_CHECK_H
 
+#include <json-c/json.h>
+
 #include "operations/session/session.h"
 
 enum data_check_flags {
@@ -23,5 +25,22 @@ int data_check(struct session *session, json_object *resources, json_object *sta
 bool data_check_is_emptied(const struct session *session, json_object *program);
 /* {node: true} of those in a status that have such a program. New reference. */
 json_object *data_check_emptied_nodes(const struct session *session, json_object *status);
+
+/* ---- marker.c: the lineage of data that are plain files, and of which their topology tells nothing ----
+ *
+ * It is a random text in a file among them, which is lost when they all are. Backups leave it out. */
+
+/* The name of such data as a set. */
+#define MARKER_SET "files"
+
+/* {MARKER_SET: {"copies": […]}}, as a topology would tell it; {} if the data are not files in one place. may_create: a
+ * directory that has files and no marker gets one. may_log_in: also if it is on another machine. New reference; NULL
+ * without memory. */
+json_object *marker_tell(struct session *session, json_object *resources, bool may_create, bool may_log_in);
+
+/* ---- words.c: tells a person of data that are lost or damaged, and of the way back ---- */
+
+/* set: as in a status (data_check.h). New string; NULL without memory. */
+char *words_of_trouble(const char *deployment, const char *name, json_object *set);
 
 #endif

@@ -1,10 +1,10 @@
 /*
- * marker.c - the lineage of data that are plain files, see marker.h
+ * marker.c - the lineage of data that are plain files, see data_check.h
  *
  * An empty directory gets no marker: programs such as initdb refuse one that has anything in it. The directory may be
  * a service's own, so no link is followed that it may have laid there.
  */
-#include "operations/data/marker.h"
+#include "operations/data/data_check.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
-/* words.c - tells a person of data that are lost or damaged, see words.h */
-#include "operations/data/words.h"
+/* words.c - tells a person of data that are lost or damaged, see data_check.h */
+#include "operations/data/data_check.h"
 
 #include <inttypes.h>
 #include <string.h>

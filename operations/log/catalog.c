@@ -1,5 +1,5 @@
 /* catalog.c - one version of the catalog, in memory and as an object */
-#include "operations/log/catalog.h"
+#include "operations/log/team_private.h"
 
 #include <errno.h>
 #include <openssl/crypto.h>

@@ -1,5 +1,5 @@
 /* files.c - files that the entries of a log refer to */
-#include "operations/log/files.h"
+#include "operations/log/log.h"
 
 #include <errno.h>
 #include <fcntl.h>

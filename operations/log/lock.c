@@ -1,5 +1,5 @@
-/* lock.c - tests whether the place still honours "create if absent", see lock.h */
-#include "operations/log/lock.h"
+/* lock.c - tests whether the place still honours "create if absent", see log.h */
+#include "operations/log/log.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -7,6 +7,7 @@
 #ifndef OPERATIONS_LOG_LOG_H
 #define OPERATIONS_LOG_LOG_H
 
+#include "operations/log/objects.h"
 #include "operations/log/team.h"
 
 #define LOG_HASH_BYTES 32
@@ -39,7 +40,7 @@ struct log_entry {
 struct log_read {
     struct log log;
     struct log_position from;
-    bool tests_lock; /* only for the first of several: the test of lock.h travels with the read */
+    bool tests_lock; /* only for the first of several: the test of lock.c travels with the read */
 
     /* The answer, to be freed by log_reads_clear. */
     memories_error *error; /* of this log alone. MEMORIES_NOT_FOUND: it has ended, and nothing of it is left. */
@@ -68,7 +69,7 @@ void log_reads_clear(struct log_read *reads, size_t count);
 /* Names a new log after a team_refresh, and sends no request. It can get files before it begins. name: may be NULL. */
 int log_new(struct team *team, const char *id, const char *name, struct log *log, memories_error **error);
 /* Writes entry 1, the whole state, and enters the log in the catalog: three round trips. Nobody sees it before that.
- * The first one has the test of lock.h, which may need a further one.
+ * The first one has the test of lock.c, which may need a further one.
  * MEMORIES_CONFLICT: a live log has the id or the name; team_find tells which.
  * MEMORIES_BUSY: a rekey or a sweep has come between log_new and this. */
 int log_begin(const struct log *log, struct log_position *position, struct log_payload whole,
@@ -102,5 +103,58 @@ int log_tidy(const struct log *log, struct place_limits limits, memories_error *
 /* Takes a log out of the catalog, and removes its objects. It leaves no tombstone, at which machines would
  * remove their copies of its keys. */
 int log_forget(const struct log *log, struct place_limits limits, memories_error **error);
+
+/* ---- lock.c: tests whether the place still honours "create if absent", on which all locking rests ----
+ *
+ * A bucket can lose that at any time: by versioning, by an upgrade, or by being copied to another service. So whoever
+ * is about to write without a lease tests it first. The test creates an object that is there already, which a sound
+ * place refuses. It is one request, because some services throttle simultaneous writes to one name. Only if the object
+ * was missing does the test need a second round trip. */
+
+/* Adds the test to the end of a batch. */
+void lock_add_test(struct object_batch *batch);
+/* For that batch, when it is answered. If not, lock_test has the last word. */
+bool lock_has_passed(const struct object_batch *batch);
+/* Sends a batch of reads with the test, and returns their result. A place that refuses the test, as for a key that may
+ * only read, is asked again without it. */
+int lock_test_beside(struct place *place, struct object_batch *reads, bool *has_passed, struct place_limits limits,
+                     memories_error **error);
+/* The test in a round trip of its own. MEMORIES_UNSUPPORTED: it has failed. */
+int lock_test(struct place *place, struct place_limits limits, memories_error **error);
+
+/* ---- files.c: files that the entries of a log refer to, encrypted, of up to 64 GiB, with flat memory ----
+ *
+ * A name is any text that always means the same content, such as a digest. The place sees only its HMAC. Up to 64 files
+ * travel in one round trip. Another thread may append to the log meanwhile.
+ *
+ * at: the number of an entry at which the caller has the lease; 0 before log_begin. It is a part of each object's name,
+ * so that a late sweep by a former holder can't remove what a later one has put.
+ * scratch: a directory of this machine for the encrypted copies on their way. */
+
+struct log_file {
+    const char *name;
+    const char *path;
+};
+
+/* Uploads them all. Pass those that the state does not refer to yet, before the entry that does. */
+int log_files_put(const struct log *log, int64_t at, const struct log_file *files, size_t count, const char *scratch,
+                  struct place_limits limits, memories_error **error);
+/* Needs no lease, and one round trip more. Each path gets its file whole and checked, with mode 0600, or not at all.
+ * It does not wait for the disk. */
+int log_files_get(const struct log *log, const struct log_file *files, size_t count, const char *scratch,
+                  struct place_limits limits, memories_error **error);
+/* Tells for each name whether the place has an object for it. */
+int log_files_find(const struct log *log, const char *const *names, size_t count, bool *is_there,
+                   struct place_limits limits, memories_error **error);
+/* Removes what was put before entry `at`, except for `kept`: all that the state at that entry refers to. It may be the
+ * entry that gave the lease back. */
+int log_files_sweep(const struct log *log, int64_t at, const char *const *kept, size_t count,
+                    struct place_limits limits, memories_error **error);
+/* Encrypts those of `kept` again that have a former key, and sweeps. */
+int log_files_rekey(const struct log *log, int64_t at, const char *const *kept, size_t count, const char *scratch,
+                    struct place_limits limits, memories_error **error);
+
+/* The oldest key that a file has; UINT32_MAX if there are no files. */
+int log_files_oldest_key(const struct log *log, uint32_t *key, struct place_limits limits, memories_error **error);
 
 #endif

@@ -1,9 +1,9 @@
 operations_sources += \
-	%D%/catalog.c %D%/catalog.h \
+	%D%/catalog.c \
 	%D%/envelope.c %D%/envelope.h \
-	%D%/files.c %D%/files.h \
+	%D%/files.c \
 	%D%/layout.c %D%/layout.h \
-	%D%/lock.c %D%/lock.h \
+	%D%/lock.c \
 	%D%/log.h \
 	%D%/objects.c %D%/objects.h \
 	%D%/read.c \

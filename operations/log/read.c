@@ -11,7 +11,7 @@
 #include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "operations/log/lock.h"
+#include "operations/log/log.h"
 #include "operations/log/record.h"
 #include "operations/log/team_private.h"
 

@@ -1,5 +1,5 @@
-/* early_offer.c - receiver_offer in a thread, see early_offer.h */
-#include "operations/node/early_offer.h"
+/* early_offer.c - receiver_offer in a thread, see receiver.h */
+#include "operations/node/receiver.h"
 
 #include <pthread.h>
 #include <stdlib.h>

@@ -15,4 +15,11 @@ json_object *listeners_ask(struct session *session, json_object *resources, cons
 /* The same from the output of listeners.sh, which is changed. Lines of another form are skipped. */
 json_object *listeners_parse(char *output);
 
+/* ---- reach.c: which TCP ports of other machines a node reaches, which it is asked by a login ---- */
+
+/* The node tries each of the ports at each of the addresses. {address: {"ports": [those that took no connection]}},
+ * without the addresses where all did. New reference; NULL if the node can't be asked. */
+json_object *reach_ask(struct session *session, json_object *resources, const char *node, json_object *addresses,
+                       json_object *ports);
+
 #endif

@@ -1,9 +1,9 @@
 operations_sources += \
-	%D%/early_offer.c %D%/early_offer.h \
+	%D%/early_offer.c \
 	%D%/enter.c %D%/enter.h \
 	%D%/listeners.c %D%/listeners.h \
 	%D%/node_command.c %D%/node_command.h \
-	%D%/reach.c %D%/reach.h \
+	%D%/reach.c \
 	%D%/receiver.c %D%/receiver.h \
 	%D%/unit_logs.c %D%/unit_logs.h \
 	%D%/units.c %D%/units.h \

@@ -1,5 +1,5 @@
-/* reach.c - which TCP ports of other machines a node reaches, see reach.h */
-#include "operations/node/reach.h"
+/* reach.c - which TCP ports of other machines a node reaches, see listeners.h */
+#include "operations/node/listeners.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -24,4 +24,13 @@ int receiver_offer(const struct receiver *receiver, json_object *settings, json_
 /* order: "drain", "serve" or "hold/SERVICE", for the node's gateway; "jobs" or "overlap". *answer: a new reference. */
 int receiver_order(const struct receiver *receiver, const char *order, json_object **answer, memories_error **error);
 
+/* ---- early_offer.c: receiver_offer in a thread, so that a node gets its files while it is another one's turn ---- */
+
+struct early_offer;
+
+/* Takes over settings, which no other thread may use. NULL: it could not begin, and the node waits for its turn. */
+struct early_offer *early_offer_begin(const struct receiver *receiver, json_object *settings);
+/* Waits for it, frees it, and returns as receiver_offer does. answer and error may be NULL. */
+int early_offer_end(struct early_offer *offer, json_object **answer, memories_error **error);
+
 #endif

@@ -23,7 +23,6 @@
 #include "core/base/error.h"
 #include "core/base/true_clock.h"
 #include "operations/pki/certificate.h"
-#include "operations/pki/revocation.h"
 #include "operations/pki/secrets.h"
 
 /* The authority has to outlive what it signs: it is renewed, with its key, before the remaining time is too short. */

@@ -6,9 +6,9 @@ operations_sources += \
 	%D%/holders.c \
 	%D%/login_key.c %D%/login_key.h \
 	%D%/pki.c %D%/pki.h \
-	%D%/revocation.c %D%/revocation.h \
-	%D%/rotation.c %D%/rotation.h \
+	%D%/revocation.c \
+	%D%/rotation.c \
 	%D%/secrets.c %D%/secrets.h \
-	%D%/shipper.c %D%/shipper.h \
+	%D%/shipper.c \
 	%D%/sites.c %D%/sites.h \
 	%D%/tokens.c %D%/tokens.h

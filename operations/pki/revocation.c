@@ -1,10 +1,10 @@
 /*
- * revocation.c - the certificate revocation list of a deployment (RFC 5280, section 5), see revocation.h
+ * revocation.c - the certificate revocation list of a deployment (RFC 5280, section 5), see certificate.h
  *
  *     DIRECTORY/revoked.crl         the list
  *     DIRECTORY/nodes/NAME.former   the certificates that a node had before, the latest one first
  */
-#include "operations/pki/revocation.h"
+#include "operations/pki/certificate.h"
 
 #include <errno.h>
 #include <openssl/pem.h>

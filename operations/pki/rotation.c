@@ -1,5 +1,5 @@
 /*
- * rotation.c - new keys for a deployment that runs, and a new certificate authority, see rotation.h
+ * rotation.c - new keys for a deployment that runs, and a new certificate authority, see pki.h
  *
  *     DIRECTORY/rotation            the step
  *     DIRECTORY/next.crt next.key   the next authority
@@ -8,7 +8,7 @@
  * ca.crt and ca.key are copied from these, so that repeating the step repairs what a crash between two files has left.
  * The first certificate in ca.crt belongs to ca.key.
  */
-#include "operations/pki/rotation.h"
+#include "operations/pki/pki.h"
 
 #include <errno.h>
 #include <openssl/crypto.h>

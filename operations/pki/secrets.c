@@ -19,8 +19,8 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "operations/pki/certificate.h"
 #include "operations/pki/login_key.h"
-#include "operations/pki/revocation.h"
 #include "operations/pki/sites.h"
 #include "operations/pki/tokens.h"
 

@@ -1,5 +1,5 @@
-/* shipper.c - the only identity that receivers accept, see shipper.h */
-#include "operations/pki/shipper.h"
+/* shipper.c - the only identity that receivers accept, see pki.h */
+#include "operations/pki/pki.h"
 
 #include <stdlib.h>
 #include <string.h>

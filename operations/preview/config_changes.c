@@ -1,5 +1,5 @@
-/* config_changes.c - what differs between two configurations, see config_changes.h */
-#include "operations/preview/config_changes.h"
+/* config_changes.c - what differs between two configurations, see differences.h */
+#include "operations/preview/differences.h"
 
 #include <string.h>
 
@@ -9,7 +9,6 @@
 #include "core/base/secret.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/config/care_keys.h"
-#include "operations/preview/differences.h"
 
 #define BOOTSTRAP "bootstrap"
 

@@ -11,7 +11,6 @@
 #include "operations/blueprint/secret_values.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/converge/replacement.h"
-#include "operations/preview/config_changes.h"
 #include "operations/preview/differences.h"
 #include "operations/preview/service_changes.h"
 

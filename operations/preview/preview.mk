@@ -1,7 +1,7 @@
 operations_sources += \
 	%D%/bootstrap_effects.c \
 	%D%/bundle_changes.c \
-	%D%/config_changes.c %D%/config_changes.h \
+	%D%/config_changes.c \
 	%D%/differences.c %D%/differences.h \
 	%D%/plan_details.c %D%/plan_details.h \
 	%D%/plan_text.c \

@@ -8,7 +8,7 @@
 #include "operations/converge/replacement.h"
 #include "operations/converge/run.h"
 #include "operations/data/data_disks.h"
-#include "operations/realize/old_keys.h"
+#include "operations/realize/release.h"
 #include "operations/realize/revive.h"
 #include "operations/realize/ship.h"
 #include "operations/session/secrets.h"

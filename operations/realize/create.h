@@ -15,4 +15,12 @@ int create_before_revoking(struct session *session, memories_error **error);
 /* Whether there are such nodes. They restart in turns, which needs waiting for the topology. */
 int create_is_in_turns(struct session *session, bool *is_in_turns, memories_error **error);
 
+/* ---- reservation.c: the step that reserves the nodes' public addresses (operations/session/static_ips.h) ---- */
+
+/* Reserves the addresses that the record wants and that do not exist, and puts them into the certificates. */
+int reservation_make(struct session *session, memories_error **error);
+/* The same, but only if a node with a static address is yet to be created: it needs a certificate even if it is to be
+ * switched off. The other nodes get theirs when they start. */
+int reservation_make_for_new_nodes(struct session *session, memories_error **error);
+
 #endif

@@ -1,5 +1,5 @@
-/* old_keys.c - ends the keys of nodes that leave, see old_keys.h */
-#include "operations/realize/old_keys.h"
+/* old_keys.c - ends the keys of nodes that leave, see release.h */
+#include "operations/realize/release.h"
 
 #include <string.h>
 

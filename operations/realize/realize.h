@@ -13,4 +13,21 @@ int session_realize(struct session *session, bool wait, memories_error **error);
  */
 int session_realize_beside_nodes(struct session *session, json_object *former, bool wait, memories_error **error);
 
+/* ---- renew.c: brings new certificates to the nodes, where one run of the engine does not do ---- */
+
+/* Brings all nodes that stay up to date, and with that the certificates on them. *all: no node was left out. */
+int renew_staying(struct session *session, bool *all, memories_error **error);
+/* If the nodes' certificates have ended, no node can be reached, not even to release another one. This gives new
+ * certificates to all nodes that stay. */
+int renew_if_expired(struct session *session, memories_error **error);
+/* A new certificate authority takes the old one's place in rounds. All nodes have one before the next begins. */
+int renew_finish_rotation(struct session *session, memories_error **error);
+
+/* ---- unseen.c: an update that does not need the nodes goes on while the state of one is unknown ---- */
+
+/* Such an update may be what a heal needs first, as when it adds a spare machine. This changes the resources that
+ * belong to no node; the members that were healthy have to stay so. If all nodes are seen, or one has to change, it
+ * does nothing, and session->passes_unseen is false. former: the record before the update. */
+int unseen_pass_by(struct session *session, json_object *former, memories_error **error);
+
 #endif

@@ -5,17 +5,17 @@ operations_sources += \
 	%D%/deletion.c %D%/deletion.h \
 	%D%/forget_resources.c %D%/forget_resources.h \
 	%D%/forget_secrets.c %D%/forget_secrets.h \
-	%D%/old_keys.c %D%/old_keys.h \
+	%D%/old_keys.c \
 	%D%/orphans.c %D%/orphans.h \
 	%D%/own_programs.c %D%/own_programs.h \
 	%D%/power.c %D%/power.h \
 	%D%/realize.c %D%/realize.h \
 	%D%/release.c %D%/release.h \
-	%D%/renew.c %D%/renew.h \
-	%D%/reservation.c %D%/reservation.h \
+	%D%/renew.c \
+	%D%/reservation.c \
 	%D%/restarts.c %D%/restarts.h \
 	%D%/revive.c %D%/revive.h \
 	%D%/ship.c %D%/ship.h \
-	%D%/switching.c %D%/switching.h \
+	%D%/switching.c \
 	%D%/turns.c %D%/turns.h \
-	%D%/unseen.c %D%/unseen.h
+	%D%/unseen.c

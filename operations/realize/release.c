@@ -18,7 +18,6 @@
 #include "operations/converge/run.h"
 #include "operations/converge/traffic.h"
 #include "operations/realize/forget_resources.h"
-#include "operations/realize/old_keys.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 

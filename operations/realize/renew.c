@@ -1,5 +1,5 @@
-/* renew.c - brings new certificates to the nodes, see renew.h */
-#include "operations/realize/renew.h"
+/* renew.c - brings new certificates to the nodes, see realize.h */
+#include "operations/realize/realize.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -1,5 +1,5 @@
-/* reservation.c - reserves public addresses before their nodes are created, see reservation.h */
-#include "operations/realize/reservation.h"
+/* reservation.c - reserves public addresses before their nodes are created, see create.h */
+#include "operations/realize/create.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* switching.c - the steps that switch nodes on and off, see switching.h */
-#include "operations/realize/switching.h"
+/* switching.c - the steps that switch nodes on and off, see power.h */
+#include "operations/realize/power.h"
 
 #include <string.h>
 
@@ -7,9 +7,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/realize/power.h"
+#include "operations/realize/create.h"
 #include "operations/realize/release.h"
-#include "operations/realize/reservation.h"
 
 /* Waits until members that were switched on are a majority again. Whether nodes can go was decided before. */
 static int await_reunion(struct session *session, memories_error **error)

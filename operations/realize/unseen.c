@@ -1,5 +1,5 @@
-/* unseen.c - an update beside a node whose state is unknown, see unseen.h */
-#include "operations/realize/unseen.h"
+/* unseen.c - an update beside a node whose state is unknown, see realize.h */
+#include "operations/realize/realize.h"
 
 #include "common/base/array.h"
 #include "core/base/cleanup.h"

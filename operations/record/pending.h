@@ -32,7 +32,7 @@ enum pending {
     PENDING_MOVE,        /* {"verb", …}: it may be in shared state too, so no work begins (pending_refuse_moving) */
     PENDING_REFERENCES,  /* {fingerprint in an earlier store: that in this one}, see operations/api/export.h */
     PENDING_REBUILDING,  /* {key: generation} of machines to be replaced, whose nodes keep their data disks */
-    PENDING_GROWING, /* {node: sizes} whose file systems have to follow their disks (operations/converge/growth.h) */
+    PENDING_GROWING,     /* {node: sizes} whose file systems have to follow their disks (operations/converge/run.h) */
     PENDING_ORIGIN, /* {"number", …}: to be kept with the configuration as a release (operations/change/releases.h) */
 };
 

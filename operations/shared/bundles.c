@@ -9,7 +9,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/archive/bundles.h"
-#include "operations/log/files.h"
+#include "operations/log/log.h"
 #include "operations/shared/shared.h"
 
 /* ---- Sets of bundles: objects whose keys are digests ---- */

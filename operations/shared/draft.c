@@ -1,5 +1,5 @@
-/* draft.c - what this machine has recorded while a log could not be used, see draft.h */
-#include "operations/shared/draft.h"
+/* draft.c - what this machine has recorded while a log could not be used, see replica.h */
+#include "operations/shared/replica.h"
 
 #include <errno.h>
 #include <string.h>

@@ -1,5 +1,5 @@
-/* idle.c - follows shared state with few requests, see idle.h */
-#include "operations/shared/idle.h"
+/* idle.c - follows shared state with few requests, see replica.h */
+#include "operations/shared/replica.h"
 
 #include <string.h>
 #include <sys/param.h>
@@ -8,7 +8,6 @@
 #include "core/base/cleanup.h"
 #include "operations/context/care_lock.h"
 #include "operations/shared/cache.h"
-#include "operations/shared/draft.h"
 
 /* For how long an answer of the place is used, in per cent of a lease. bench/idle.sh counts what follows from them. */
 #define LOG_AGE 25          /* of a log, for a status and the like */

@@ -8,8 +8,6 @@
 #include "core/base/error.h"
 #include "operations/log/objects.h"
 #include "operations/shared/cache.h"
-#include "operations/shared/draft.h"
-#include "operations/shared/idle.h"
 #include "operations/shared/summary.h"
 
 #define CLOCK_STEP_MS 1000 /* a place may tell its time in whole seconds */

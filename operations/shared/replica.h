@@ -30,7 +30,7 @@ struct replica {
     struct log_position position; /* of the confirmed rows */
     bool is_new;                  /* its first transaction will begin the log */
     bool has_ended;
-    bool has_sound_lock;     /* the place has passed the test of operations/log/lock.h, in the last read or since */
+    bool has_sound_lock;     /* the place has passed the test of operations/log/log.h, in the last read or since */
     memories_error *trouble; /* why the rows are those of the cache; NULL: the log could be used */
     uint64_t told_call;      /* 1 + context->calls at the last warning of that; 0 since the log could be used */
     enum log_end ending;     /* what it means when the record is removed */
@@ -46,7 +46,7 @@ struct replica {
     _Atomic int64_t trusted_until_ms; /* 0 without the lease; may be read without the lock */
     memories_error *loss;             /* why the holder may not write any more */
 
-    /* See draft.h. */
+    /* See draft.c. */
     uint64_t offline_call;    /* context->calls of the last call that gave the log up */
     bool holds_draft;         /* the lease is one of the draft */
     struct buffer draft;      /* the file that the rows show; empty if they show none */
@@ -69,14 +69,14 @@ bool replica_is_fresh(const struct replica *replica);
 /* For a replica that can't use its log. If the cache serves, it warns and returns 0; otherwise the error is a copy of
  * `problem`. */
 int replica_fall_back(struct replica *replica, const memories_error *problem, memories_error **error);
-/* Whether its transactions go to a draft (draft.h). */
+/* Whether its transactions go to a draft (draft.c). */
 bool replica_is_offline(const struct replica *replica);
 
 /* *rows: the payload of an entry without the byte of its format, which has to be known. */
 int replica_rows_of(const struct replica *replica, const struct log_entry *entry, struct log_payload *rows,
                     memories_error **error);
 
-/* The number of the last confirmed entry: `at` for operations/log/files.h. */
+/* The number of the last confirmed entry: `at` for operations/log/log.h. */
 int64_t replica_number(struct replica *replica);
 /* Writes a snapshot. The lease has to be this replica's or nobody's. */
 int replica_compact(struct replica *replica, memories_error **error);
@@ -102,5 +102,48 @@ void replica_note_trouble(struct replica *replica, const memories_error *problem
 void replica_tell_trouble(struct replica *replica);
 /* Sends the pending changes without the lease. May return COMMIT_OVERTAKEN. */
 int replica_send(struct replica *replica, memories_error **error);
+
+/* ---- draft.c: what this machine has recorded of a shared deployment while its log could not be used ----
+ *
+ * A call with MEMORIES_FROM_CACHE commits its transactions to a file in place of the log. That draft has the rows that
+ * it began with, and all changes since. A replica that shows a draft has these changes pending. The lease is among
+ * them, so it keeps the processes of this machine apart, and no others.
+ *
+ * The first call that reads the log again sends the draft as one entry, unless that would undo the work of others.
+ * All functions need rows_lock. */
+
+bool draft_exists(const struct replica *replica);
+/* Makes the rows those of the draft as it is on disk now. Without one, as draft_hide. */
+void draft_show(struct replica *replica);
+/* Makes the rows the latest that this machine has seen of the log, with nothing pending. */
+void draft_hide(struct replica *replica);
+
+/* Before and after a transaction. COMMIT_OVERTAKEN: another process has changed the draft meanwhile. */
+int draft_begin(struct replica *replica, memories_error **error);
+int draft_commit(struct replica *replica, memories_error **error);
+
+/* For a replica that has just read its log. Without a draft it does nothing.
+ * MEMORIES_BUSY: somebody has the lease of the log or of the draft. MEMORIES_CONFLICT: both have changed it. */
+int draft_send(struct replica *replica, memories_error **error);
+
+/* ---- idle.c: lets a process that looks after deployments for months (operations/context/care_lock.h) follow them
+ * cheaply ----
+ *
+ * Clouds bill each request, and a listing as a dozen reads. So the contexts of such a process share what any of them
+ * has seen, and ask by GET whether that still holds. Anything else leads to an ordinary read: an error, more than one
+ * new entry, or the work of a command on this machine. A call that changes something always reads in that way. */
+
+/* After an ordinary read. In other processes these do nothing. */
+void idle_saw_catalog(const struct state *state, bool is_read);
+void idle_saw_log(const struct replica *replica, bool is_read);
+
+/* Whether the present call can do without one, for the log with this id or name; NULL: for all. The replicas then count
+ * as up to date. */
+bool idle_is_current(struct state *state, const char *wanted);
+
+/* Whether the replica has the head of its log at this moment, and nobody is at work on it. Needs rows_lock. */
+bool idle_is_at_head(struct replica *replica);
+/* After it has added an entry to that. */
+void idle_wrote(const struct replica *replica);
 
 #endif

@@ -15,7 +15,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/store/files.h"
+#include "core/store/replica.h"
 #include "operations/place/address.h"
 #include "operations/shared/replica.h"
 #include "operations/shared/shared.h"

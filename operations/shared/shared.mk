@@ -1,8 +1,8 @@
 operations_sources += \
 	%D%/bundles.c %D%/bundles.h \
 	%D%/cache.c %D%/cache.h \
-	%D%/draft.c %D%/draft.h \
-	%D%/idle.c %D%/idle.h \
+	%D%/draft.c \
+	%D%/idle.c \
 	%D%/lookup.c \
 	%D%/replica.c %D%/replica.h \
 	%D%/secrets.c %D%/secrets.h \

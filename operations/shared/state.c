@@ -18,7 +18,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/context/care_lock.h"
-#include "operations/shared/idle.h"
+#include "operations/shared/replica.h"
 
 #define JOINED_FILE "%s/shared/address"
 #define KEYS_FILE "%s/keys"

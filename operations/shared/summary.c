@@ -6,7 +6,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/store/files.h"
+#include "core/store/replica.h"
 
 void summary_clear(struct summary *summary)
 {

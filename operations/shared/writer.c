@@ -7,15 +7,13 @@
  * remark or a request to stop, and the holder's changes are put on top of them; or they have taken the lease over.
  * Not all work begins with an entry, so the holder also stops by itself, well before anybody may take over.
  *
- * The transactions of a replica that is offline go to its draft instead (draft.h).
+ * The transactions of a replica that is offline go to its draft instead (replica.h).
  */
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "operations/log/lock.h"
+#include "operations/log/log.h"
 #include "operations/shared/cache.h"
-#include "operations/shared/draft.h"
-#include "operations/shared/idle.h"
 #include "operations/shared/replica.h"
 
 /* The last part of a lease is not used: it covers the errors of two machines in reading the clock of the place. */

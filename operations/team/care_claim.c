@@ -9,7 +9,7 @@
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/store/files.h"
+#include "core/store/replica.h"
 #include "operations/record/find.h"
 #include "operations/record/warnings.h"
 #include "operations/shared/shared.h"

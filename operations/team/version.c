@@ -4,7 +4,7 @@
 #include "common/product/shipped_version.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/store/files.h"
+#include "core/store/replica.h"
 #include "operations/team/sharing.h"
 
 #define VERSION_FILE "team/version"

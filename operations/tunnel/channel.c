@@ -1,5 +1,5 @@
-/* channel.c - one connection through a link, see channel.h */
-#include "operations/tunnel/channel.h"
+/* channel.c - one connection through a link, see proxy.h */
+#include "operations/tunnel/proxy.h"
 
 #include <errno.h>
 #include <poll.h>

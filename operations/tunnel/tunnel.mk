@@ -1,5 +1,5 @@
 operations_sources += \
-	%D%/channel.c %D%/channel.h \
+	%D%/channel.c \
 	%D%/link.c %D%/link.h \
 	%D%/proxy.c %D%/proxy.h \
 	%D%/tunnels.c %D%/tunnels.h

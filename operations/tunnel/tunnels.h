@@ -9,7 +9,7 @@
 
 #include <json-c/json.h>
 
-#include "core/http/router.h"
+#include "core/http/http.h"
 
 struct tunnels;
 

@@ -7,7 +7,6 @@
 #include "common/base/text.h"
 #include "common/product/notes.h"
 #include "plugins/common/server.h"
-#include "sdk/kit/header.h"
 #include "sdk/kit/http.h"
 
 bool server_is_planned(json_object *spec)

@@ -1,5 +1,5 @@
-/* case_process.c - the child process of a case, see case_process.h */
-#include "sdk/check/case_process.h"
+/* case_process.c - the child process of a case, see run.h */
+#include "sdk/check/run.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -9,7 +9,7 @@
 #include "core/http/http.h"
 #include "core/loader/name.h"
 #include "core/loader/slot.h"
-#include "sdk/check/sample.h"
+#include "sdk/check/scene.h"
 #include "sdk/check/watch/guard.h"
 #include "sdk/check/watch/probe.h"
 #include "sdk/check/watch/watch.h"

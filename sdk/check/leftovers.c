@@ -1,5 +1,5 @@
-/* leftovers.c - deletes what a case has left behind, see leftovers.h */
-#include "sdk/check/leftovers.h"
+/* leftovers.c - deletes what a case has left behind, see run.h */
+#include "sdk/check/run.h"
 
 #include <string.h>
 
@@ -7,8 +7,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "sdk/check/case_process.h"
-#include "sdk/check/outcome.h"
 #include "sdk/tool/child.h"
 
 struct removal {

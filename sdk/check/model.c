@@ -1,5 +1,5 @@
-/* model.c - compares a provider's world with what its answers have promised, see model.h */
-#include "sdk/check/model.h"
+/* model.c - compares a provider's world with what its answers have promised, see rehearsal.h */
+#include "sdk/check/rehearsal.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* outcome.c - what the process of a case has reported, see outcome.h */
-#include "sdk/check/outcome.h"
+/* outcome.c - what the process of a case has reported, see run.h */
+#include "sdk/check/run.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,7 +7,7 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "sdk/check/watch/needles.h"
+#include "sdk/check/watch/watch.h"
 
 void outcome_clear(struct outcome *outcome)
 {

@@ -10,7 +10,6 @@
 #include "core/base/json.h"
 #include "core/engine/engine.h"
 #include "core/engine/graph.h"
-#include "core/engine/reference.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/pki/pki.h"
 

@@ -7,7 +7,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/engine/reference.h"
+#include "core/engine/graph.h"
 #include "sdk/check/rehearsal.h"
 
 #define DEFAULT_TIMEOUT_S 300

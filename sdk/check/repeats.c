@@ -1,5 +1,5 @@
-/* repeats.c - tells a mistake once, see repeats.h */
-#include "sdk/check/repeats.h"
+/* repeats.c - tells a mistake once, see run.h */
+#include "sdk/check/run.h"
 
 #include "common/base/text.h"
 #include "core/base/json.h"

@@ -11,11 +11,7 @@
 #include "core/base/json.h"
 #include "core/loader/name.h"
 #include "operations/place/address.h"
-#include "sdk/check/case_process.h"
-#include "sdk/check/leftovers.h"
-#include "sdk/check/outcome.h"
-#include "sdk/check/repeats.h"
-#include "sdk/check/subject.h"
+#include "sdk/check/run.h"
 #include "sdk/tool/child.h"
 
 /* One whole check. */

@@ -1,5 +1,5 @@
-/* sample.c - configurations made from a plugin's schema, see sample.h */
-#include "sdk/check/sample.h"
+/* sample.c - configurations made from a plugin's schema, see scene.h */
+#include "sdk/check/scene.h"
 
 #include <string.h>
 

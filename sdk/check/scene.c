@@ -12,7 +12,6 @@
 #include "core/base/json.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/pki/pki.h"
-#include "sdk/check/sample.h"
 #include "sdk/check/watch/probe.h"
 
 extern const char schema_spec[];

@@ -1,5 +1,5 @@
-/* subject.c - the configuration and the spec of a check, see subject.h */
-#include "sdk/check/subject.h"
+/* subject.c - the configuration and the spec of a check, see run.h */
+#include "sdk/check/run.h"
 
 #include <stdio.h>
 

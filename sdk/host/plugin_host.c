@@ -15,7 +15,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/loader/call_object.h"
-#include "core/loader/channel.h"
 #include "core/loader/decorator.h"
 #include "core/loader/isolate.h"
 #include "core/loader/isolate_wire.h"

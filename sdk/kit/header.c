@@ -1,5 +1,5 @@
-/* header.c - the headers of a response, see header.h */
-#include "sdk/kit/header.h"
+/* header.c - the headers of a response, see http.h */
+#include "sdk/kit/http.h"
 
 #include <stdlib.h>
 

@@ -10,7 +10,6 @@
 #include "core/base/json.h"
 #include "core/loader/descriptor.h"
 #include "core/loader/loader.h"
-#include "core/loader/object.h"
 #include "sdk/tool/elf.h"
 #include "sdk/tool/tool.h"
 

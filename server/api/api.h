@@ -5,7 +5,7 @@
 #include "server/api/search_queue.h"
 #include "server/embedding/embedder.h"
 #include "server/log/log.h"
-#include "server/notes/parameters.h"
+#include "server/notes/filter.h"
 #include "server/relay/relay.h"
 #include "server/search/search.h"
 
@@ -61,5 +61,33 @@ int api_search(struct request *request, struct query query, hit_taker *take, voi
 int api_find_duplicate(struct request *request, const struct note *note, struct note *first);
 /* Adds the members "exact" and "warnings" where there is something to say, each with a comma before it. */
 void api_add_caveats(struct buffer *answer, const struct searched *searched);
+
+/* ---- editing.c: changes that depend on what the request's space holds ----
+ *
+ * Each reads the latest state of the log, and writes on condition that what it has read is unchanged. If another
+ * client was quicker, on any replica, it reads again. */
+
+struct edit {
+    const char *id;
+    const struct json_span *patches; /* for note_patch, in turn */
+    size_t patch_count;
+    int64_t expected; /* as of a change */
+    bool may_create;  /* without such a note, the last patch is a new one */
+};
+
+struct receipt {
+    const char *id;
+    int64_t revision; /* of the note */
+    bool existed;
+    bool is_unchanged; /* the space had it already, so nothing was written */
+};
+
+int api_edit_note(struct request *request, const struct edit *edit, struct receipt *receipt);
+
+/* Stores a note under a new id, unless the space has a duplicate: the receipt is that one's then. */
+int api_add_note_once(struct request *request, const struct note *note, struct receipt *receipt);
+
+/* Deletes the notes that pass, in as many transactions as it takes. A problem tells how many are gone. */
+int api_delete_notes(struct request *request, const struct filter *filter, int64_t *count, int64_t *revision);
 
 #endif

@@ -3,7 +3,6 @@ server_sources += %D%/api.h
 # The notes
 server_sources += %D%/bulk.h
 server_sources += %D%/editing.c
-server_sources += %D%/editing.h
 server_sources += %D%/export.c
 server_sources += %D%/import.c
 server_sources += %D%/memories.c

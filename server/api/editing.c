@@ -1,12 +1,12 @@
-/* editing.c - changes that depend on what the space holds, see editing.h */
-#include "server/api/editing.h"
+/* editing.c - changes that depend on what the space holds, see api.h */
+#include "server/api/api.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "server/notes/patch.h"
+#include "server/notes/note.h"
 
 #define CONFLICT_TIMEOUT_MS 20000
 

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/api/features.h"
 #include "server/api/worker_sources.h"
 

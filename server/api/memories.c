@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/api/api.h"
 #include "server/api/bulk.h"
-#include "server/api/editing.h"
 #include "server/notes/members.h"
 
 #define PAGE_NOTES_DEFAULT 100

@@ -1,5 +1,5 @@
 /* models.c - the routes of OpenAI's API, which the worker answers, and the notes for a chat (docs/server/models.md) */
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/api/api.h"
 #include "server/notes/members.h"
 #include "server/notes/prompt.h"

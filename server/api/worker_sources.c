@@ -1,7 +1,7 @@
 /* worker_sources.c - asks the worker about its sources, see worker_sources.h */
 #include "server/api/worker_sources.h"
 
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 
 #define LIST_TIMEOUT_MS 20000
 

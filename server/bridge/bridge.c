@@ -8,7 +8,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/io.h"
-#include "server/bridge/post.h"
 
 #define POSTS_MAX 16
 #define LINE_BYTES_MAX ((size_t)16 << 20) /* more than the server takes, so that it is the one to refuse */

@@ -1,7 +1,7 @@
 # The program `memories-mcp`. It runs on a user's machine, and has no part of the server.
 bin_PROGRAMS += server/memories-mcp
-server_memories_mcp_SOURCES = %D%/bridge.c %D%/bridge.h %D%/main.c %D%/message.c %D%/message.h %D%/post.c %D%/post.h \
-	%D%/target.c %D%/target.h
+server_memories_mcp_SOURCES = %D%/bridge.c %D%/bridge.h %D%/main.c %D%/message.c %D%/post.c \
+	%D%/target.c
 server_memories_mcp_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS) $(CURL_CFLAGS)
 server_memories_mcp_LDFLAGS = $(AM_LDFLAGS) $(bin_RUNPATH)
 server_memories_mcp_LDADD = common/service/libservice.a common/base/libbase.la common/product/libcommit.la \

@@ -1,5 +1,5 @@
-/* message.c - reads and writes JSON-RPC for the bridge, see message.h */
-#include "server/bridge/message.h"
+/* message.c - reads and writes JSON-RPC for the bridge, see bridge.h */
+#include "server/bridge/bridge.h"
 
 #define INTERNAL_ERROR (-32603)
 

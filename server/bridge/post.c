@@ -1,5 +1,5 @@
-/* post.c - one message on its way to /mcp, see post.h */
-#include "server/bridge/post.h"
+/* post.c - one message on its way to /mcp, see bridge.h */
+#include "server/bridge/bridge.h"
 
 #include <memories/version.h>
 

@@ -1,5 +1,5 @@
-/* target.c - where the bridge sends its messages, see target.h */
-#include "server/bridge/target.h"
+/* target.c - where the bridge sends its messages, see bridge.h */
+#include "server/bridge/bridge.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -11,7 +11,6 @@
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "server/bridge/message.h"
 
 #define URL_VARIABLE "MEMORIES_SERVER_URL"
 #define TOKEN_VARIABLE "MEMORIES_SERVER_TOKEN"

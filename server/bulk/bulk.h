@@ -2,7 +2,7 @@
 #ifndef SERVER_BULK_BULK_H
 #define SERVER_BULK_BULK_H
 
-#include "common/service/http/bulk_format.h"
+#include "common/service/http/request.h"
 #include "server/bulk/json_file.h"
 #include "server/bulk/table.h"
 

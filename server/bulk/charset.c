@@ -1,5 +1,5 @@
-/* charset.c - makes UTF-8 of a table's cells, see charset.h */
-#include "server/bulk/charset.h"
+/* charset.c - makes UTF-8 of a table's cells, see table.h */
+#include "server/bulk/table.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* columns.c - the names of a table's columns, see columns.h */
-#include "server/bulk/columns.h"
+/* columns.c - the names of a table's columns, see table.h */
+#include "server/bulk/table.h"
 
 #include <string.h>
 #include <strings.h>

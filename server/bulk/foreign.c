@@ -1,12 +1,12 @@
-/* foreign.c - the records of other memory servers as notes, see foreign.h */
-#include "server/bulk/foreign.h"
+/* foreign.c - the records of other memory servers as notes, see json_file.h */
+#include "server/bulk/json_file.h"
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/bulk/draft.h"
 #include "server/notes/members.h"
 

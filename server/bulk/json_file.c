@@ -9,10 +9,10 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/encoding.h"
-#include "server/bulk/columns.h"
+#include "server/bulk/table.h"
 #include "server/notes/feature.h"
-#include "server/notes/geometry.h"
 #include "server/notes/members.h"
+#include "server/notes/place.h"
 
 #define RECORD_SEPARATOR '\x1E'
 #define TOKEN_BYTES_MAX 6 /* an error so near to the window's end may be one of a token that is cut: \uXXXX */

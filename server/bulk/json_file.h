@@ -2,13 +2,39 @@
  * json_file.h - reads notes from a file of JSON values
  *
  * Each value is a record, an array of records, or an envelope: an object with such arrays, as a FeatureCollection is.
- * A record is a note, a Feature, or one of foreign.h.
+ * A record is a note, a Feature, or one of foreign.c.
  */
 #ifndef SERVER_BULK_JSON_FILE_H
 #define SERVER_BULK_JSON_FILE_H
 
-#include "server/bulk/foreign.h"
+#include "server/bulk/dates.h"
 #include "server/bulk/input.h"
+#include "server/notes/note.h"
+
+/* ---- foreign.c: the records of other memory servers as notes ----
+ *
+ * Those of mem0 are what its get_all and search return. Entities and relations are those of the knowledge graph of
+ * MCP's reference server (modelcontextprotocol/servers, src/memory). A record is a JSON object whose syntax is right.
+ */
+
+int mem0_read(struct json_span record, const struct date_style *style, struct arena *arena, struct note *note,
+              struct problem *problem);
+
+/* Also one of mem0's graph. */
+int relation_read(struct json_span record, struct arena *arena, struct note *note, struct problem *problem);
+
+/* An entity gives a note for each observation, or one for itself if it has none. It points into its record. */
+struct entity {
+    struct json_reader name, type, observations;
+    bool has_more;
+};
+
+/* Gives the first note, and entity_next the others. */
+int entity_read(struct entity *entity, struct json_span record, struct arena *arena, struct note *note,
+                struct problem *problem);
+int entity_next(struct entity *entity, struct arena *arena, struct note *note, struct problem *problem);
+
+/* ---- json_file.c ---- */
 
 /* At first all zero, but for `is_geojson`. */
 struct json_file {

@@ -7,8 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/service/json/decimal.h"
 #include "server/bulk/draft.h"
-#include "server/bulk/wkt.h"
-#include "server/notes/geometry.h"
+#include "server/notes/place.h"
 
 #define MINUS_SIGN "\xE2\x88\x92" /* U+2212, of Nordic locales */
 #define AXES_ADVICE "if they are no place, name them tag.X and tag.Y"

@@ -2,9 +2,56 @@
 #ifndef SERVER_BULK_TABLE_H
 #define SERVER_BULK_TABLE_H
 
-#include "server/bulk/charset.h"
-#include "server/bulk/columns.h"
+#include "common/base/arena.h"
+#include "common/base/buffer.h"
+#include "server/bulk/csv.h"
+#include "server/bulk/input.h"
 #include "server/notes/note.h"
+
+/* ---- columns.c: what the name of a table's column means, and which row has the names ---- */
+
+#define COLUMN_TAG_PREFIX "tag."
+
+enum column_role {
+    COLUMN_TAG,
+    COLUMN_ID,
+    COLUMN_TEXT,
+    COLUMN_TIME,
+    COLUMN_DATE,
+    COLUMN_LONGITUDE,
+    COLUMN_LATITUDE,
+    COLUMN_X,
+    COLUMN_Y,
+    COLUMN_PLACE,
+    COLUMN_GEOMETRY,
+    COLUMN_CREATED,
+    COLUMN_UPDATED,
+    COLUMN_TAGS,
+    COLUMN_ROLES,
+};
+
+struct column_meaning {
+    enum column_role role;
+    size_t rank; /* of several columns, that of the lowest rank gets the role; 0 for the role's own name */
+};
+
+/* `text_name` is that of input_options. */
+struct column_meaning column_meaning(const char *name, const char *text_name);
+
+/* Moves the window from the file's beginning to the header, past titles, and finds the separator. */
+int columns_find_header(struct input *input, char *separator, struct problem *problem);
+
+/* ---- charset.c: makes UTF-8 of a table's cells. Excel's plain "CSV" is in the code page of its machine, without a
+ * mark. ---- */
+
+/* Unknown until the first byte beyond ASCII. */
+enum charset { CHARSET_UNKNOWN, CHARSET_UTF8, CHARSET_WINDOWS_1252 };
+
+/* Leaves *text as it is, or replaces it by a copy in the arena. *charset is what the cells so far have shown. */
+int charset_decode(enum charset *charset, struct input *input, struct arena *arena, char **text,
+                   struct problem *problem);
+
+/* ---- table.c ---- */
 
 /* Of a place that the columns lon and lat can hold. */
 #define TABLE_POINT_BEGINNING "{\"type\":\"Point\",\"coordinates\":["
@@ -44,5 +91,12 @@ struct tag_columns {
 void table_write_header(struct buffer *buffer, const struct tag_columns *columns);
 /* table_next reads it back, but for the vector. */
 void table_write_row(struct buffer *buffer, const struct tag_columns *columns, const struct note *note);
+
+/* ---- wkt.c: geometries as well-known text (OGC 06-103r4, section 7), as GDAL, QGIS and PostGIS write them into
+ * tables ---- */
+
+/* Adds the geometry as GeoJSON, without measures; geometry_read has yet to check it. False, with a part added, if the
+ * text is not WKT, has a type that GeoJSON lacks, or names a reference system other than WGS 84. */
+bool wkt_convert(const char *text, struct buffer *json);
 
 #endif

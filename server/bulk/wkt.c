@@ -1,11 +1,11 @@
-/* wkt.c - from well-known text to GeoJSON, see wkt.h */
-#include "server/bulk/wkt.h"
+/* wkt.c - from well-known text to GeoJSON, see table.h */
+#include "server/bulk/table.h"
 
 #include <string.h>
 #include <strings.h>
 
 #include "common/service/json/decimal.h"
-#include "server/notes/geometry.h"
+#include "server/notes/place.h"
 
 #define NESTING_MAX 8
 

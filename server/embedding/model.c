@@ -1,13 +1,12 @@
-/* model.c - asks the worker for its embedding model, and for that model's vectors; see model.h */
-#include "server/embedding/model.h"
+/* model.c - asks the worker for its embedding model, and for that model's vectors; see filler.h */
+#include "server/embedding/filler.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/utf8.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/notes/members.h"
-#include "server/notes/vector.h"
 
 #define LIST_TIMEOUT_MS 5000
 #define RETRY_AFTER_MAX_S 3600

@@ -1,13 +1,13 @@
-/* builder.c - makes a segment of notes, see builder.h */
-#include "server/index/builder.h"
+/* builder.c - makes a segment of notes, see refresh.h */
+#include "server/index/refresh.h"
 
 #include <errno.h>
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
+#include "server/index/segment/columns.h"
 #include "server/index/segment/facets.h"
-#include "server/index/segment/stamps.h"
-#include "server/notes/duplicate.h"
+#include "server/notes/note.h"
 
 void builder_clear(struct builder *builder)
 {

@@ -3,10 +3,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
-#include "server/index/manifest.h"
 #include "server/index/private.h"
 #include "server/index/segment/folder.h"
-#include "server/store/manifests.h"
+#include "server/store/inside.h"
 #include "server/store/rows.h"
 
 #define COUNTED_SHARE 8 /* of a batch: a start spends no memory on a space with fewer notes */

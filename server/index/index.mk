@@ -1,5 +1,5 @@
-server_sources += %D%/builder.c %D%/builder.h %D%/index.c %D%/index.h %D%/journal.c %D%/journal.h \
-	%D%/threads.c %D%/manifest.c %D%/manifest.h %D%/merge.c %D%/merge.h %D%/policy.c %D%/policy.h %D%/private.h \
+server_sources += %D%/builder.c %D%/index.c %D%/index.h %D%/journal.c \
+	%D%/threads.c %D%/manifest.c %D%/merge.c %D%/merge.h %D%/policy.c %D%/private.h \
 	%D%/refresh.c %D%/refresh.h %D%/saving.c %D%/settings.h %D%/snapshot.c %D%/snapshot.h %D%/space.c %D%/upkeep.c \
 	%D%/segment_factory.c %D%/segment_factory.h
 

@@ -1,5 +1,5 @@
-/* journal.c - the notes of a space that have changed, see journal.h */
-#include "server/index/journal.h"
+/* journal.c - the notes of a space that have changed, see private.h */
+#include "server/index/private.h"
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"

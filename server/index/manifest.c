@@ -1,14 +1,14 @@
 /*
- * manifest.c - a snapshot as bytes, see manifest.h
+ * manifest.c - a snapshot as bytes, see private.h
  *
  * Each part is a record with its bitmaps behind it. At the end stands a seal.
  */
-#include "server/index/manifest.h"
+#include "server/index/private.h"
 
 #include <string.h>
 
-#include "server/index/segment/checksum.h"
 #include "server/index/segment/folder.h"
+#include "server/index/segment/processor.h"
 #include "server/words/terms.h"
 
 /* The bitmaps: that of the live notes, unless all are; then one for each layer, if there are several. */

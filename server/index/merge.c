@@ -4,7 +4,7 @@
 #include <errno.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/segment/stamps.h"
+#include "server/index/segment/columns.h"
 #include "server/index/text/inverted.h"
 #include "server/index/vectors/clusters.h"
 #include "server/index/vectors/vectors.h"

@@ -1,14 +1,13 @@
 /*
- * policy.c - which segments are worth writing again, see policy.h
+ * policy.c - which segments are worth writing again, see merge.h
  *
  * A merge has to make a segment larger by some factor. So a note is written a logarithmic number of times, and a space
  * has a logarithmic number of segments besides the full ones.
  */
-#include "server/index/policy.h"
+#include "server/index/merge.h"
 
 #include <sys/param.h>
 
-#include "server/index/merge.h"
 #include "server/index/vectors/clusters.h"
 
 #define GROWTH_AT_REST 1.25

@@ -9,8 +9,37 @@
 
 #include <pthread.h>
 
+#include "common/base/buffer.h"
 #include "server/index/index.h"
-#include "server/index/journal.h"
+#include "server/index/refresh.h"
+#include "server/index/snapshot.h"
+
+/* ---- journal.c: the notes of a space that have changed since its snapshot was made ---- */
+
+/* All zero is one that is not kept: it only counts, and the snapshot has to be compared with the store. */
+struct journal {
+    bool is_kept;
+    struct touch *touches;
+    size_t count, capacity;
+    size_t bytes;              /* about what its notes will take in a segment; its owner adds them up */
+    int64_t oldest_generation; /* of its touches, if it has any */
+    int64_t since_ms;          /* since 1970: when the first of them came */
+};
+
+/* It is no longer kept if it grows too long, or memory runs out. */
+void journal_add(struct journal *journal, int64_t number, int64_t generation);
+void journal_give_up(struct journal *journal);
+
+/* Whether nothing is known or feared to have changed up to this generation. */
+static inline bool journal_is_clean(const struct journal *journal, int64_t generation)
+{
+    return journal->is_kept && (!journal->count || journal->oldest_generation > generation);
+}
+
+/* Moves what has changed up to this generation to the list. False if memory runs out. */
+bool journal_take(struct journal *journal, int64_t generation, struct numbers *numbers);
+
+/* ---- The index and its spaces ---- */
 
 #define NEVER INT64_MAX
 #define BRIEF_BATCHES_MAX 8 /* more would hold up other spaces, or a stop */
@@ -102,5 +131,16 @@ bool saving_flush(struct index *index, struct space *space);
 bool saving_save(struct index *index, struct space *space);
 /* When the threads have stopped. */
 void saving_save_all(struct index *index);
+
+/* ---- manifest.c: a snapshot as bytes for the store: the names of its files, and which of their slots count ---- */
+
+/* Parts that are not in files are left out. Returns whether it has all. The buffer is empty before. */
+bool manifest_write(const struct snapshot *snapshot, struct buffer *manifest);
+
+/* Adds the uint64_t names of its files. A manifest that is damaged, or of another format, has none. */
+void manifest_list(const struct buffer *manifest, struct buffer *names);
+
+/* Adds its parts to an empty draft, and removes the files of those that can't be used. Returns whether it has all. */
+bool manifest_open(const struct buffer *manifest, int directory, struct snapshot *draft);
 
 #endif

@@ -5,10 +5,7 @@
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/index/builder.h"
 #include "server/index/merge.h"
-#include "server/index/policy.h"
-#include "server/store/embeddings.h"
 #include "server/store/rows.h"
 
 #define READS_PER_READER 2048 /* rows of an index */

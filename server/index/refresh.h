@@ -9,6 +9,8 @@
 
 #include "server/index/segment_factory.h"
 #include "server/index/snapshot.h"
+#include "server/index/text/inverted.h"
+#include "server/index/vectors/vectors.h"
 #include "server/store/inside.h"
 
 /* Of notes. All zero is an empty list. */
@@ -41,5 +43,27 @@ int refresh_compare(struct refresh *refresh, struct numbers *differing);
 
 /* Adds, removes or patches these notes, and clears the list. */
 int refresh_notes(struct refresh *refresh, struct numbers *numbers);
+
+/* ---- builder.c: makes a segment of some thousand notes, or a patch of as many embeddings ---- */
+
+/* All zero is an empty one. For a patch, `summary.count` is set to the slots of its part, and no note is added. */
+struct builder {
+    struct segment_summary summary;
+    struct buffer columns[SECTION_STAMPS + 1];
+    struct inverted_builder inverted;
+    struct vectors_builder vectors;
+    size_t bytes; /* about as many as the segment will have */
+};
+
+void builder_clear(struct builder *builder);
+#define AUTO_BUILDER __attribute__((cleanup(builder_clear)))
+
+/* Gives the note the next slot. These two are false if memory runs out: the builder can only be cleared then. */
+bool builder_add(struct builder *builder, struct splitter *splitter, int64_t number, const struct note *note);
+/* For a note without a vector of its own. Slots ascend. */
+bool builder_embed(struct builder *builder, uint32_t slot, const struct note *embedding);
+
+/* A segment_writer for a builder: it returns what sink_finish needs. */
+struct segment_summary builder_write(void *builder, struct sink *sink);
 
 #endif

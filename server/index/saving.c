@@ -9,11 +9,10 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/index/manifest.h"
 #include "server/index/merge.h"
 #include "server/index/private.h"
 #include "server/index/segment/folder.h"
-#include "server/store/manifests.h"
+#include "server/store/inside.h"
 
 bool saving_is_worthwhile(const struct index *index, const struct snapshot *snapshot)
 {

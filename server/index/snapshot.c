@@ -4,7 +4,6 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/segment/columns.h"
-#include "server/index/segment/stamps.h"
 
 /* ---- Subsets ---- */
 

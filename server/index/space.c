@@ -9,7 +9,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/index/manifest.h"
 #include "server/index/private.h"
 #include "server/index/segment/folder.h"
 

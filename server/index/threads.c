@@ -97,7 +97,7 @@ static void *keep(void *context)
 
 int threads_start(struct index *index)
 {
-    sigset_t blocked, before; /* signals are for other threads, but see mapping.h */
+    sigset_t blocked, before; /* signals are for other threads, but see folder.h */
     sigfillset(&blocked);
     sigdelset(&blocked, SIGBUS);
     pthread_sigmask(SIG_SETMASK, &blocked, &before);

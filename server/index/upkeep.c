@@ -12,7 +12,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "server/index/merge.h"
-#include "server/index/policy.h"
 #include "server/index/private.h"
 #include "server/index/segment/columns.h"
 #include "server/index/vectors/clusters.h"

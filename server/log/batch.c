@@ -1,5 +1,5 @@
-/* batch.c - changes that are collected, see batch.h */
-#include "server/log/batch.h"
+/* batch.c - changes that are collected, see wire.h */
+#include "server/log/wire.h"
 
 #include <stdlib.h>
 

@@ -15,6 +15,7 @@
 
 #include <stdatomic.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "server/log/follower.h"
 
@@ -139,5 +140,25 @@ int etcd_find_receipt(struct etcd *etcd, struct etcd_receipt *receipt, int64_t l
 
 int etcd_take_turn(struct log *log, bool *is_mine, struct problem *problem);
 void etcd_end_turn(struct log *log);
+
+/* ---- key_walk.c: chooses the ranges in which all keys with a prefix are read, page by page ----
+ *
+ * etcd counts all keys of a range, whatever the limit. To ask for all the rest each time would take it quadratic time.
+ * So a range with many pages is narrowed to the keys that share one more byte, and widened again when those are read.
+ */
+
+struct key_walk {
+    struct buffer from, end; /* the next range, without its end; see `failed` of both */
+    size_t prefix_bytes;
+    bool is_done;
+};
+
+/* The prefix is ASCII, and not empty. */
+void key_walk_begin(struct key_walk *walk, const char *prefix);
+/* The range had so many pages, and the first has ended with this key. */
+void key_walk_pass_key(struct key_walk *walk, const char *key, size_t key_bytes, size_t pages);
+/* The range had no further page. */
+void key_walk_pass_range(struct key_walk *walk);
+void key_walk_clear(struct key_walk *walk);
 
 #endif

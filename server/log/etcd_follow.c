@@ -8,7 +8,6 @@
 #include "common/base/json.h"
 #include "common/base/utf8.h"
 #include "server/log/etcd.h"
-#include "server/log/key_walk.h"
 #include "server/log/wire.h"
 
 /* etcd limits a page by its keys only, so the next one's number follows from the size of the last. */

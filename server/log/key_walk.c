@@ -1,5 +1,5 @@
-/* key_walk.c - the ranges in which all keys with a prefix are read, see key_walk.h */
-#include "server/log/key_walk.h"
+/* key_walk.c - the ranges in which all keys with a prefix are read, see etcd.h */
+#include "server/log/etcd.h"
 
 #include <limits.h>
 #include <string.h>

@@ -13,7 +13,6 @@
 #include "common/base/utf8.h"
 #include "server/log/log.h"
 #include "server/notes/members.h"
-#include "server/notes/vector.h"
 
 bool wire_names_note(const struct note *note)
 {

@@ -2,7 +2,23 @@
 #ifndef SERVER_LOG_WIRE_H
 #define SERVER_LOG_WIRE_H
 
-#include "server/log/batch.h"
+#include "server/store/store.h"
+
+/* ---- batch.c: changes that are collected, to be applied together ---- */
+
+/* All zero is an empty one. */
+struct batch {
+    struct change *changes;
+    size_t count, capacity;
+    struct arena arena; /* for the parts of their notes */
+};
+
+void batch_clear(struct batch *batch);
+#define AUTO_BATCH __attribute__((cleanup(batch_clear)))
+
+int batch_add(struct batch *batch, const struct change *change, struct problem *problem);
+
+/* ---- wire.c ---- */
 
 /* Of a page or a transaction. It has room for CHANGES_MAX notes of which each byte needs an escape. */
 #define WIRE_BYTES_MAX ((size_t)96 << 20)

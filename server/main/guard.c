@@ -1,5 +1,5 @@
-/* guard.c - keeps a primary from beginning a store in place of one that is lost, see guard.h */
-#include "server/main/guard.h"
+/* guard.c - keeps a primary from beginning a store in place of one that is lost, see serve.h */
+#include "server/main/serve.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/product/notes.h"
-#include "server/main/routes.h"
 
 #define AWAITING_PAUSE_MS 100
 #define SERVING_PAUSE_MS 1000

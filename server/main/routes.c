@@ -1,5 +1,5 @@
-/* routes.c - all that the server answers when it keeps notes, see routes.h */
-#include "server/main/routes.h"
+/* routes.c - all that the server answers when it keeps notes, see serve.h */
+#include "server/main/serve.h"
 
 #include "server/api/api.h"
 

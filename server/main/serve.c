@@ -15,8 +15,6 @@
 #include "common/service/program/text_file.h"
 #include "server/api/api.h"
 #include "server/main/directories.h"
-#include "server/main/guard.h"
-#include "server/main/routes.h"
 
 #define TUNNEL_PATH_BYTES (SCRATCH_PATH_BYTES + 32)
 #define REPLICA_TEND_PAUSE_MS 1000

@@ -1,11 +1,11 @@
-/* arguments.c - brings the arguments of a tool into the form that its description asks for, see arguments.h */
-#include "server/mcp/arguments.h"
+/* arguments.c - brings the arguments of a tool into the form that its description asks for, see tools.h */
+#include "server/mcp/tools.h"
 
 #include <ctype.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/notes/note.h"
 
 #define ARGUMENTS_MAX 32  /* no tool takes as many */

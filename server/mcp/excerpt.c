@@ -1,12 +1,12 @@
-/* excerpt.c - shortens the JSON of a memory, see excerpt.h */
-#include "server/mcp/excerpt.h"
+/* excerpt.c - shortens the JSON of a memory, see tools.h */
+#include "server/mcp/tools.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/notes/place.h"
 
 #define MEMBER_SHARE 6    /* where not all fits, place, time and tags may each take this fraction */

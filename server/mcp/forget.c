@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "common/base/cleanup.h"
-#include "server/api/editing.h"
+#include "server/api/api.h"
 #include "server/mcp/tools.h"
 #include "server/notes/members.h"
 

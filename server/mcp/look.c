@@ -1,5 +1,5 @@
-/* look.c - the tool `look`: chooses the sources, and asks them side by side, see look.h */
-#include "server/mcp/look.h"
+/* look.c - the tool `look`: chooses the sources, and asks them side by side, see tools.h */
+#include "server/mcp/tools.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -7,7 +7,7 @@
 #include <sys/param.h>
 
 #include "common/base/clock.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/mcp/look_finding.h"
 
 #define RESULT_BYTES ((size_t)48 << 10) /* all of it goes into a model's context */

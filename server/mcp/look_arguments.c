@@ -1,11 +1,11 @@
-/* look_arguments.c - the arguments of the tool `look`, see look_arguments.h */
-#include "server/mcp/look_arguments.h"
+/* look_arguments.c - the arguments of the tool `look`, see look_finding.h */
+#include "server/mcp/look_finding.h"
 
 #include <math.h>
 #include <string.h>
 
-#include "server/notes/geometry.h"
 #include "server/notes/members.h"
+#include "server/notes/place.h"
 
 /* As in tools/look.json */
 #define LOOK_LIMIT_DEFAULT 10

@@ -6,8 +6,8 @@
 
 #include "common/base/clock.h"
 #include "common/base/utf8.h"
-#include "common/service/json/json_members.h"
-#include "server/mcp/excerpt.h"
+#include "common/service/json/json_value.h"
+#include "server/mcp/tools.h"
 
 #define PROPERTY_BYTES_MAX 400
 #define CAPTION_SHARE 8      /* title and description may each take this fraction of a source's bytes */

@@ -3,7 +3,31 @@
 #define SERVER_MCP_LOOK_FINDING_H
 
 #include "server/api/worker_sources.h"
-#include "server/mcp/look_arguments.h"
+#include "server/notes/filter.h"
+
+/* ---- look_arguments.c: the arguments of the tool `look`, as tools/look.json describes them ---- */
+
+/* Texts that are not given are NULL. */
+struct look_arguments {
+    struct box box; /* with the radius. For a feature or a memory, look_arguments_set_box sets it */
+    double radius_m;
+    const char *feature; /* SOURCE/ID */
+    const char *memory;
+    const char *datetime, *source, *measure, *after;
+    bool wants_picture;
+    int limit;
+};
+
+/* The texts lie in the arena. */
+int look_arguments_parse(struct json_span object, struct arena *arena, struct look_arguments *arguments,
+                         struct problem *problem);
+
+void look_arguments_set_box(struct look_arguments *arguments, struct box of_place);
+
+/* The box that reaches so far beyond this one on each side. */
+struct box look_widen(struct box box, double by_m);
+
+/* ---- look_finding.c ---- */
 
 /* What the findings of one call share. None changes it, so each may have a thread. */
 struct look {

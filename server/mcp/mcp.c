@@ -12,8 +12,6 @@
 #include "common/base/clock.h"
 #include "common/base/variadic.h"
 #include "common/product/shipped_version.h"
-#include "server/mcp/arguments.h"
-#include "server/mcp/quota.h"
 #include "server/mcp/tools.h"
 
 #define MODERN_REVISION "2026-07-28"

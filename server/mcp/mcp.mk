@@ -1,17 +1,12 @@
 server_sources += %D%/arguments.c
-server_sources += %D%/arguments.h
 server_sources += %D%/excerpt.c
-server_sources += %D%/excerpt.h
 server_sources += %D%/forget.c
 server_sources += %D%/look.c
-server_sources += %D%/look.h
 server_sources += %D%/look_arguments.c
-server_sources += %D%/look_arguments.h
 server_sources += %D%/look_finding.c
 server_sources += %D%/look_finding.h
 server_sources += %D%/mcp.c
 server_sources += %D%/quota.c
-server_sources += %D%/quota.h
 server_sources += %D%/recall.c
 server_sources += %D%/remember.c
 server_sources += %D%/tools.c

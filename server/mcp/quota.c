@@ -1,5 +1,5 @@
-/* quota.c - counts the calls of one request, see quota.h */
-#include "server/mcp/quota.h"
+/* quota.c - counts the calls of one request, see tools.h */
+#include "server/mcp/tools.h"
 
 #include <stdlib.h>
 

@@ -3,8 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "common/service/json/json_members.h"
-#include "server/mcp/excerpt.h"
+#include "common/service/json/json_value.h"
 #include "server/mcp/tools.h"
 
 #define RECALL_LIMIT_MAX 100 /* as in tools/recall.json */

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "common/base/cleanup.h"
-#include "server/api/editing.h"
+#include "server/api/api.h"
 #include "server/mcp/tools.h"
 
 /* For a model, null is an argument that it leaves out. So what is to go is named, and becomes a patch of its own. */

@@ -2,7 +2,6 @@
 #include "server/mcp/tools.h"
 
 #include "common/base/embedded.h"
-#include "server/mcp/look.h"
 #include "server/notes/members.h"
 
 EMBED_FILE(remember_description, "server/mcp/tools/remember.json");

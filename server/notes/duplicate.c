@@ -1,5 +1,5 @@
-/* duplicate.c - notes that say the same, see duplicate.h */
-#include "server/notes/duplicate.h"
+/* duplicate.c - notes that say the same, see note.h */
+#include "server/notes/note.h"
 
 #include <string.h>
 

@@ -6,9 +6,8 @@
 #include <strings.h>
 
 #include "server/notes/filter.h"
-#include "server/notes/geometry.h"
 #include "server/notes/members.h"
-#include "server/notes/vector.h"
+#include "server/notes/place.h"
 
 #define TAG_PREFIX "tag."
 /* In OpenAPI's way: GDAL knows no list of types. */

@@ -5,9 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/notes/geometry.h"
 #include "server/notes/members.h"
-#include "server/notes/vector.h"
+#include "server/notes/place.h"
 
 #define BOX_NUMBERS 4
 #define BOX_NUMBERS_WITH_HEIGHTS 6

@@ -1,5 +1,5 @@
-/* geometry.c - checks and writes GeoJSON geometries, see geometry.h */
-#include "server/notes/geometry.h"
+/* geometry.c - checks and writes GeoJSON geometries, see place.h */
+#include "server/notes/place.h"
 
 #include <math.h>
 #include <string.h>

@@ -54,4 +54,16 @@ int tag_list_read(struct tag_list *list, struct json_reader *reader, struct aren
 int tag_list_keep(const struct tag_list *list, struct arena *arena, const struct tag **tags, size_t *count,
                   struct problem *problem);
 
+/* ---- vector.c: a vector in JSON: an array of numbers, or base64 of little-endian float32 as OpenAI's API gives
+ * it ---- */
+
+/* Reads the next value: 1 to NOTE_DIMENSIONS_MAX finite numbers, not all zero. */
+int vector_read(struct json_reader *reader, struct arena *arena, const float **vector, size_t *dimensions,
+                struct problem *problem);
+
+void vector_write_numbers(struct buffer *buffer, const float *vector, size_t dimensions);
+void vector_write_base64(struct buffer *buffer, const float *vector, size_t dimensions);
+/* What that adds, with the quotes. */
+size_t vector_base64_bytes(size_t dimensions);
+
 #endif

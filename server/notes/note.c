@@ -9,9 +9,8 @@
 
 #include "common/base/hex.h"
 #include "server/notes/filter.h"
-#include "server/notes/geometry.h"
 #include "server/notes/members.h"
-#include "server/notes/vector.h"
+#include "server/notes/place.h"
 
 #define UUID_BYTES sizeof "01234567-89ab-cdef-0123-456789abcdef"
 

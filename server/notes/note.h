@@ -8,7 +8,7 @@
 
 #include "common/base/arena.h"
 #include "common/base/buffer.h"
-#include "common/service/http/space.h"
+#include "common/service/http/tokens.h"
 #include "common/service/json/json_reader.h"
 #include "common/service/support/problem.h"
 
@@ -97,5 +97,21 @@ bool note_has_lists(const struct note *note);
 /* The note for releases that know no lists: each tag has its first value. They lie in `firsts`. */
 struct note note_without_lists(const struct note *note, struct tag firsts[NOTE_TAG_NAMES_MAX]);
 bool note_has_tag(const struct note *note, const struct tag *tag);
+
+/* ---- duplicate.c: notes that say the same: their text, place, time and tags are equal, whatever their ids and
+ * vectors ---- */
+
+/* A time may be written in another way, and the values of a tag in another order. */
+bool note_is_duplicate(const struct note *one, const struct note *other);
+
+/* A hash that duplicates have in common. The index stores it: see SEGMENT_FORMAT. */
+uint32_t note_fingerprint(const struct note *note);
+
+/* ---- patch.c: changes a part of a note, by a JSON merge patch (RFC 7396) ---- */
+
+/* Patches the note's JSON, and reads that as note_parse does: `patched`, which may be `note`, lies in the arena. A
+ * vector describes one text, so another text removes it, unless the patch brings its own. The id can't be changed. */
+int note_patch(const struct note *note, struct json_span patch, struct arena *arena, struct note *patched,
+               struct problem *problem);
 
 #endif

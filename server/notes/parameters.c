@@ -1,5 +1,5 @@
-/* parameters.c - the parameters of a query that several routes have, see parameters.h */
-#include "server/notes/parameters.h"
+/* parameters.c - the parameters of a query that several routes have, see filter.h */
+#include "server/notes/filter.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,9 +1,8 @@
-/* patch.c - changes a part of a note, see patch.h */
-#include "server/notes/patch.h"
+/* patch.c - changes a part of a note, see note.h */
+#include "server/notes/note.h"
 
 #include <string.h>
 
-#include "common/service/json/json_members.h"
 #include "common/service/json/json_value.h"
 
 /* Names are compared without their escapes. */

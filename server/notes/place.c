@@ -9,8 +9,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "server/notes/geometry.h"
-
 /* Natural Earth closes Antarctica by an edge from -180 to 179.99999: so near counts as the other side of the map. */
 #define MAP_EDGE_DEGREES 1e-4
 

@@ -1,5 +1,5 @@
-/* vector.c - a vector in JSON, see vector.h */
-#include "server/notes/vector.h"
+/* vector.c - a vector in JSON, see members.h */
+#include "server/notes/members.h"
 
 #include <endian.h>
 #include <math.h>
@@ -7,7 +7,6 @@
 
 #include "common/base/base64.h"
 #include "common/service/json/decimal.h"
-#include "server/notes/members.h"
 
 #define CHUNK_FLOATS 96 /* written at a time; a multiple of three, so that only the last chunk is padded */
 

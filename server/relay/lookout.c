@@ -9,7 +9,6 @@
 #include "common/base/clock.h"
 #include "common/service/http/relayed.h"
 #include "common/service/support/problem.h"
-#include "server/relay/refusal.h"
 
 #define PAUSE_MS 1000
 #define PATIENCE_MS 3000

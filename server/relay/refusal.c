@@ -1,5 +1,5 @@
-/* refusal.c - makes a problem of the worker's answer, see refusal.h */
-#include "server/relay/refusal.h"
+/* refusal.c - makes a problem of the worker's answer, see lookout.h */
+#include "server/relay/lookout.h"
 
 #include <pthread.h>
 #include <string.h>

@@ -6,9 +6,8 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "server/notes/parameters.h"
+#include "server/notes/filter.h"
 #include "server/relay/lookout.h"
-#include "server/relay/refusal.h"
 
 /* An answer that tells a length up to this is taken whole: it keeps its length, and a slow client keeps no place. */
 #define SMALL_ANSWER_BYTES ((uint64_t)1 << 20)

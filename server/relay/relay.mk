@@ -1,1 +1,1 @@
-server_sources += %D%/relay.c %D%/relay.h %D%/lookout.c %D%/lookout.h %D%/refusal.c %D%/refusal.h
+server_sources += %D%/relay.c %D%/relay.h %D%/lookout.c %D%/lookout.h %D%/refusal.c

@@ -1,5 +1,5 @@
-/* baseline.c - what is usual among a view's vectors, see baseline.h */
-#include "server/search/baseline.h"
+/* baseline.c - what is usual among a view's vectors, see by_both.h */
+#include "server/search/by_both.h"
 
 #include <math.h>
 #include <string.h>

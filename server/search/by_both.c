@@ -10,9 +10,8 @@
 #include "server/search/by_both.h"
 
 #include "common/base/cleanup.h"
-#include "server/search/baseline.h"
+#include "server/search/by_vector.h"
 #include "server/search/context.h"
-#include "server/search/probe.h"
 #include "server/search/shortlist.h"
 
 #define DEVIATION_WEIGHT 0.125 /* of the best text score, for each standard deviation */

@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "server/search/text_bounds.h"
 #include "server/search/text_score.h"
 
 #define BAND_RATIO 0.85 /* of its lowest level to its highest */

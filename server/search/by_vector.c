@@ -1,7 +1,6 @@
 /* by_vector.c - the notes of a view that are nearest to a vector, see by_vector.h */
 #include "server/search/by_vector.h"
 
-#include "server/search/probe.h"
 #include "server/search/shortlist.h"
 
 struct nearest {

@@ -1,5 +1,5 @@
 /*
- * probe.c - chooses the notes that are compared with a query, see probe.h
+ * probe.c - chooses the notes that are compared with a query, see by_vector.h
  *
  * The clusters of all layers are read by descending reach, until that is below the collector's aim. A filter, a large
  * limit, or a query that has no near notes keep the aim low, and more is read: in the worst case all signs.
@@ -7,7 +7,7 @@
  * Reaches are calibrated with notes, which a query may be unlike. So reading also goes on until the second half of it
  * has found nothing better.
  */
-#include "server/search/probe.h"
+#include "server/search/by_vector.h"
 
 #include <sys/param.h>
 

@@ -4,7 +4,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "server/index/index.h"
-#include "server/notes/duplicate.h"
+#include "server/notes/note.h"
 #include "server/search/by_both.h"
 #include "server/search/context.h"
 

@@ -1,17 +1,16 @@
 /*
- * text_bounds.c - the sum of text_score.c in small integers, always rounded up, see text_bounds.h
+ * text_bounds.c - the sum of text_score.c in small integers, always rounded up, see text_score.h
  *
  * It takes each note to be as short as its shape allows, to have all the query's stop words, and to follow its
  * neighbour without a pause. Positions are worked on in windows that fit the first-level cache. The loops of a fixed
  * length are written for compilers to turn into vector instructions.
  */
-#include "server/search/text_bounds.h"
+#include "server/search/text_score.h"
 
 #include <math.h>
 #include <sys/param.h>
 
 #include "common/base/cleanup.h"
-#include "server/search/text_score.h"
 
 #define LANES 16                         /* levels in a vector */
 #define SPAN (2 * PASSAGE_NOTES + LANES) /* the aligned vectors that hold a passage */

@@ -3,11 +3,8 @@
 #include <string.h>
 
 #include "common/base/array.h"
-#include "server/store/embeddings.h"
-#include "server/store/history.h"
+#include "server/store/private.h"
 #include "server/store/rows.h"
-#include "server/store/schema.h"
-#include "server/store/writer.h"
 
 #define STALE_NOTES_AT_ONCE 500
 

@@ -1,5 +1,5 @@
-/* checker.c - checks a large store in the background, see checker.h */
-#include "server/store/checker.h"
+/* checker.c - checks a large store in the background, see private.h */
+#include "server/store/private.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -7,7 +7,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/condition.h"
-#include "server/store/private.h"
 #include "server/store/rows.h"
 
 #define DELAY_MS 1000 /* the requests that have waited for the start come first */

@@ -6,8 +6,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "server/store/gaps.h"
-
 /* SQLite takes a quota, a limit on the size of files, and a disk without room for its shared memory for I/O errors. It
  * does not keep errno for a commit, so that is cleared before each call and read here. */
 static bool is_lack_of_room(int code)

@@ -1,6 +1,4 @@
-/* embeddings.c - the embeddings of notes, and the notes that lack one; see embeddings.h and store.h */
-#include "server/store/embeddings.h"
-
+/* embeddings.c - the embeddings of notes, and the notes that lack one; see rows.h and store.h */
 #include "server/store/rows.h"
 
 #define SWEEP_NOTES_MAX ((int64_t)4096) /* that are looked at with one reader */

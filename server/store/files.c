@@ -11,10 +11,7 @@
 #include <time.h>
 
 #include "common/base/cleanup.h"
-#include "server/store/freeze.h"
-#include "server/store/history.h"
 #include "server/store/rows.h"
-#include "server/store/schema.h"
 
 #define NEW_SUFFIX ".new"
 

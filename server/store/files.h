@@ -3,6 +3,7 @@
 #define SERVER_STORE_FILES_H
 
 #include <limits.h>
+#include <stdbool.h>
 #include <sys/types.h>
 
 #include "server/store/inside.h"
@@ -13,12 +14,12 @@
 #define SQLITE_FILES 3
 #define RESERVE_FILE "reserve"
 #define FORKED_FILE "forked"
-#define SUSPECT_FILE "suspect"          /* see checker.h */
+#define SUSPECT_FILE "suspect"          /* see private.h */
 #define CHECKED_AT_ONCE_BYTES (4 << 20) /* a few milliseconds */
 
 struct files {
     int directory; /* open and locked; or -1 */
-    int freeze;    /* see freeze.h; or -1 */
+    int freeze;    /* see freeze.c; or -1 */
     char database_path[PATH_MAX];
     bool is_checked; /* the pages of the database, when it was opened */
 
@@ -64,5 +65,28 @@ int files_problem(struct problem *problem, const char *verb, const char *path);
 /* The same for the failure of a database; 0 if it has none. */
 int files_database_problem(const struct database *database, const char *verb, const char *path,
                            struct problem *problem);
+
+/* ---- freeze.c: keeps the database's file as it is, so that a snapshot can be a hard link to it and needs no disk
+ * space ----
+ *
+ * In WAL mode only checkpoints write to that file. The server makes none while the file has a second name and a
+ * snapshot was made a short while ago: changes stay in the log. That holds across restarts, and ends with the link.
+ *
+ * Both sides meet at an empty file. Its time is that of the last such snapshot; its flock keeps checkpoints and the
+ * making of a snapshot apart; and its record lock shows that the running server is of a release that does all this. */
+
+/* ---- For the server ---- */
+
+/* Returns the value of files.freeze. */
+int freeze_watch(int directory);
+/* Whether a checkpoint may be made. If so, nothing is frozen until freeze_end_checkpoint or files_close. */
+bool freeze_begin_checkpoint(const struct files *files);
+void freeze_end_checkpoint(const struct files *files);
+
+/* ---- For a snapshot ---- */
+
+/* Waits for the server's checkpoint, and allows no other until the returned descriptor is closed: link the database
+ * before that. -1 with errno; EPROTO: the running server would not obey. */
+int freeze_begin(int directory);
 
 #endif

@@ -1,5 +1,5 @@
-/* freeze.c - keeps the database's file as it is for a snapshot, see freeze.h */
-#include "server/store/freeze.h"
+/* freeze.c - keeps the database's file as it is for a snapshot, see files.h */
+#include "server/store/files.h"
 
 #include <errno.h>
 #include <fcntl.h>

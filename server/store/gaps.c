@@ -1,5 +1,6 @@
-/* gaps.c - keeps stale copies of rows out of the database file, see gaps.h and https://sqlite.org/fileformat2.html */
-#include "server/store/gaps.h"
+/* gaps.c - keeps stale copies of rows out of the database file, see database.h and https://sqlite.org/fileformat2.html
+ */
+#include "server/store/database.h"
 
 #include <stdbool.h>
 #include <stdint.h>

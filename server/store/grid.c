@@ -1,5 +1,5 @@
-/* grid.c - keys for boxes and periods, see grid.h */
-#include "server/store/grid.h"
+/* grid.c - keys for boxes and periods, see select.h */
+#include "server/store/select.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /*
- * history.c - the store's past, and the changes since a point of it, see history.h and store.h
+ * history.c - the store's past, and the changes since a point of it, see rows.h and store.h
  *
  * The store keeps only the last change of each note. A follower that has not read to the end therefore lacks the notes
  * of its revision that were changed later, and its revision alone does not say what it has. The history in its
@@ -9,7 +9,7 @@
  *          to it whether these deletions are forgotten.
  *   SEEN   when it read last. If a restored backup has undone this revision, the notes that it lacks will never come.
  */
-#include "server/store/history.h"
+#include "server/store/rows.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -18,8 +18,6 @@
 #include <sys/random.h>
 
 #include "common/base/hex.h"
-#include "server/store/embeddings.h"
-#include "server/store/rows.h"
 
 #define NAME_RANDOM_BYTES 8
 #define HISTORIES_KEPT ((int64_t)1000)

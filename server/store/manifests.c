@@ -1,8 +1,8 @@
-/* manifests.c - what the index has saved, see manifests.h. The table comes with its first row, so that a start needs no
+/* manifests.c - what the index has saved, see inside.h. The table comes with its first row, so that a start needs no
  * room on the disk. */
-#include "server/store/manifests.h"
+#include "server/store/inside.h"
 
-#include "server/store/writer.h"
+#include "server/store/private.h"
 
 int store_directory(const struct store *store)
 {

@@ -4,8 +4,63 @@
 
 #include <pthread.h>
 
-#include "server/store/checker.h"
-#include "server/store/room.h"
+#include "server/store/files.h"
+#include "server/store/inside.h"
+
+/* ---- checker.c: checks a large store in the background, so that opening it takes no time for each note ----
+ *
+ * It only raises a suspicion, which lasts over restarts. The next store_open then checks the file before anything else,
+ * and deals with damage as for a small store. */
+
+struct checker {
+    pthread_t thread;
+    bool is_started;
+    _Atomic bool is_pending, suspects_damage;
+
+    /* With the store's lock: */
+    sqlite3 *reading; /* the connection that it is using, or NULL */
+    bool must_stop, is_interrupted;
+    pthread_cond_t changed;
+};
+
+/* Returns 0 or an errno. */
+int checker_start(struct store *store);
+/* Breaks off a check that is running, so that the log can be emptied. It begins again later. */
+void checker_postpone(struct store *store);
+/* Breaks it off for good. Does nothing if none was started. */
+void checker_stop(struct store *store);
+
+/* ---- room.c: the store's room on the disk: keeps the write-ahead log short, and a reserve for deleting on a full
+ * disk ----
+ *
+ * Deleting writes to the log, and emptying the log makes the database grow. So a primary holds a file of zeros, which
+ * it gives up bit by bit when the disk is full. Until it has that back, notes may only go to free pages of the
+ * database. */
+
+struct room {
+    struct database *database; /* the writer's; it has no transaction open in any of these calls */
+    const struct files *files;
+    int64_t reserve_bytes;
+    bool needs_reserve, is_growth_barred;
+    int wal_pages, wal_pages_max; /* at the maximum the log is copied to the database */
+    int wal_pages_to_wait;        /* at this length the writer waits for readers that keep it from that */
+    _Atomic bool has_long_reader; /* the checker, for which no write waits; its thread sets this */
+};
+
+void room_open(struct room *room, struct database *database, const struct files *files, enum store_role role);
+/* Comes before the database is closed. */
+void room_close(struct room *room);
+
+/* Takes what is missing of the reserve, if the disk has room. */
+void room_fill_reserve(struct room *room);
+void room_before_transaction(struct room *room, bool adds_notes);
+void room_after_commit(struct room *room);
+/* After a transaction has found the disk full. Returns whether it has given up some of the reserve. */
+bool room_make(struct room *room, bool adds_notes);
+/* Tries to leave nothing of deleted notes in the log. Returns whether it has. */
+bool room_wipe_log(struct room *room);
+
+/* ---- The store and its readers ---- */
 
 struct reader_slot {
     struct reader reader; /* its database is opened when it is first lent */
@@ -46,5 +101,38 @@ struct store {
     struct reader_slot readers[READERS_MAX];
     pthread_cond_t reader_returned;
 };
+
+/* ---- writer.c: the thread that changes the database. Jobs that wait together share a transaction, and its
+ * sync. ---- */
+
+struct transaction {
+    struct database *database;
+    struct state state;
+    struct effect *effects; /* with room for the changes of all its jobs */
+    size_t effect_count;
+    bool is_changed, is_reset, has_own_history;
+};
+
+struct job {
+    /* Returns 0, or a status for which it refuses before it has written anything. It may be run again, if the
+     * transaction fails. */
+    int (*run)(struct transaction *transaction, const struct job *job);
+    void *context;
+    struct change *changes; /* NULL if the context has them; they add notes then */
+    size_t count;
+    bool stands_alone; /* it has a transaction of its own */
+    struct problem *problem;
+    /* The writer's */
+    struct job *next;
+    int status;
+    bool is_done;
+};
+
+/* Returns 0, or an errno. */
+int writer_start(struct store *store);
+void writer_stop(struct store *store);
+
+/* Returns when the job is committed, or has failed. */
+int writer_submit(struct store *store, struct job *job);
 
 #endif

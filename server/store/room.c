@@ -1,5 +1,5 @@
-/* room.c - the store's room on the disk, see room.h */
-#include "server/store/room.h"
+/* room.c - the store's room on the disk, see private.h */
+#include "server/store/private.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -8,7 +8,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/store/freeze.h"
+#include "server/store/files.h"
 
 #define RESERVE_BYTES_MAX ((int64_t)32 << 20)
 #define RESERVE_SHARE 8 /* of a small disk it takes an eighth */
@@ -143,7 +143,7 @@ bool room_make(struct room *room, bool adds_notes)
 bool room_wipe_log(struct room *room)
 {
     room_fill_reserve(room);
-    sqlite3_db_release_memory(room->database->sqlite); /* cached pages would bring their gaps back, see gaps.h */
+    sqlite3_db_release_memory(room->database->sqlite); /* cached pages would bring their gaps back, see database.h */
     return checkpoint(room, room->needs_reserve ? SQLITE_CHECKPOINT_PASSIVE : SQLITE_CHECKPOINT_TRUNCATE,
                       READER_PATIENCE_MS / 10) &&
            !room->needs_reserve;

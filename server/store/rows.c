@@ -8,8 +8,7 @@
 #include <string.h>
 
 #include "server/notes/members.h"
-#include "server/store/embeddings.h"
-#include "server/store/grid.h"
+#include "server/store/select.h"
 
 #define NO_CELL ((int64_t)-1)
 #define RECENT_PLACES_MAX 4096

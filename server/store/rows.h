@@ -2,6 +2,7 @@
 #ifndef SERVER_STORE_ROWS_H
 #define SERVER_STORE_ROWS_H
 
+#include "server/store/database.h"
 #include "server/store/inside.h"
 
 void state_read(struct database *database, struct state *state);
@@ -44,5 +45,53 @@ size_t rows_note_bytes(const struct note *note);
 
 /* See store_lacks_supplements. It takes time for each note. */
 bool rows_lack_supplements(struct database *database, const struct state *state);
+
+/* ---- embeddings.c: the embeddings of notes as rows of the tables. Failures are recorded in the database. ---- */
+
+/* Carries out a change that is an embedding. It has no effect unless the note is the one that it was made for. */
+struct effect embeddings_write(struct database *database, const struct change *change);
+
+/* Whether the note with this number had an embedding. */
+bool embeddings_remove(struct database *database, int64_t number);
+
+/* Whether the note with this number has an embedding. The parts of the change lie in the arena. */
+bool embeddings_read(struct database *database, int64_t number, struct arena *arena, struct change *change);
+
+/* ---- schema.c: the tables of the store, and the number of their format ---- */
+
+#define STORE_APPLICATION_ID 0x4d656d4e /* "MemN" */
+#define STORE_FORMAT 2
+
+/* The condition of an index, which a query has to repeat to the letter. */
+#define TIME_HAS_OFFSET "time GLOB '*[+-]??:??*'"
+
+/* Creates the tables in an empty database. */
+void schema_create(struct database *database);
+bool schema_is_outdated(struct database *database);
+/* Adds what an outdated one lacks, within the open transaction. */
+void schema_upgrade(struct database *database);
+/* Fails with SQLITE_ERROR if a table or an index is missing. */
+void schema_check(struct database *database);
+/* Deletes all notes, and all that is known about them, within the open transaction. */
+void schema_empty(struct database *database);
+
+/* ---- history.c: what the store remembers of its past, so that followers can go on. Failures are recorded in the
+ * database. ---- */
+
+#define DELETIONS_KEPT 100000
+
+/* For a primary: ends the present history, and begins one with a random name. */
+void history_begin(struct database *database, struct state *state);
+/* For a replica: moves to a checkpoint of its log. */
+void history_follow(struct database *database, struct state *state, const struct checkpoint *reached);
+/* Forgets the oldest deletions if there are clearly more than `kept`. */
+void history_forget(struct database *database, struct state *state, int64_t kept);
+
+/* Sets state->lineage. */
+void history_read_lineage(struct database *database, struct state *state);
+void history_adopt_lineage(struct database *database, struct state *state, const char *lineage);
+
+/* For a primary, whose store may be the copy of a replica that was between two pages. */
+void history_make_whole(struct database *database, struct state *state);
 
 #endif

@@ -1,6 +1,6 @@
-/* schema.c - the tables of the store, see schema.h. A change that a release can't work with needs a new STORE_FORMAT.
+/* schema.c - the tables of the store, see rows.h. A change that a release can't work with needs a new STORE_FORMAT.
  */
-#include "server/store/schema.h"
+#include "server/store/rows.h"
 
 #include <stdio.h>
 
@@ -26,8 +26,8 @@ static const char format_1[] =
     /* Little-endian float32. They lie apart, so that notes are read without them. */
     "CREATE TABLE vector(number INTEGER PRIMARY KEY, floats BLOB NOT NULL);"
 
-    /* The indexes of the filters; grid.h explains `cell` and `level`. A place has the bounds of its whole (part 0), or
-     * those of parts 1 and 2. `east` and `north` are NULL where they equal `west` and `south`. rows.c explains
+    /* The indexes of the filters; select.h explains `cell` and `level`. A place has the bounds of its whole (part 0),
+     * or those of parts 1 and 2. `east` and `north` are NULL where they equal `west` and `south`. rows.c explains
      * `is_recent`. */
     "CREATE TABLE place(is_recent INTEGER, space INTEGER, cell INTEGER, number INTEGER, part INTEGER,"
     " west REAL NOT NULL, south REAL NOT NULL, east REAL, north REAL,"

@@ -10,9 +10,7 @@
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
-#include "server/store/grid.h"
 #include "server/store/rows.h"
-#include "server/store/schema.h"
 
 #define FIRST_BUDGET 512 /* rows of an index */
 #define BUDGET_GROWTH 4

@@ -2,6 +2,7 @@
 #ifndef SERVER_STORE_SELECT_H
 #define SERVER_STORE_SELECT_H
 
+#include "server/notes/filter.h"
 #include "server/store/inside.h"
 
 /* As reader_select, but gives up and returns false if each condition has more than `budget` rows in its index. The
@@ -10,5 +11,30 @@ bool select_within(struct database *database, const struct filter *filter, size_
 
 /* Whether a note of the filter's space passes it. */
 bool select_passes(const struct filter *filter, const struct note *note);
+
+/* ---- grid.c: keys that let a B-tree find what overlaps a box or a period ----
+ *
+ * Things are sorted by their level, which bounds their size, and then by where they begin. Whatever of one level
+ * overlaps a query begins within it, or at most that size before it. Boxes begin at their south-west corner, and
+ * corners are ordered along a Z-order curve. Such a key costs one insertion into an ordinary index.
+ *
+ * The keys are part of the store's format. */
+
+#define GRID_RANGES_MAX 128
+
+struct cell_range {
+    int64_t first, last;
+};
+
+/* The boxes here don't cross 180°. */
+int64_t grid_cell(const struct box *bounds);
+int grid_level(int64_t cell);
+int64_t grid_first_cell(int level);
+/* Ranges that hold the cells of all bounds of this level that overlap the box, and some more. Returns how many. */
+size_t grid_cover(const struct box *box, int level, struct cell_range ranges[GRID_RANGES_MAX]);
+
+int period_level(const struct period *period);
+/* No period of this level that overlaps `period` begins before this time. */
+int64_t period_earliest_us(const struct period *period, int level);
 
 #endif

@@ -6,7 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "server/store/freeze.h"
+#include "server/store/files.h"
 #include "server/store/private.h"
 
 #define SPARE_BYTES (1 << 20) /* a copy leaves the server this much, and an eighth of its size */

@@ -10,9 +10,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
-#include "server/store/history.h"
+#include "server/store/private.h"
 #include "server/store/rows.h"
-#include "server/store/writer.h"
 
 static void free_store(struct store *store)
 {

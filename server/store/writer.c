@@ -1,12 +1,11 @@
-/* writer.c - the thread that changes the database, see writer.h */
-#include "server/store/writer.h"
+/* writer.c - the thread that changes the database, see private.h */
+#include "server/store/private.h"
 
 #include <signal.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
-#include "server/store/history.h"
 #include "server/store/rows.h"
 
 #define GROUP_CHANGES_MAX 500 /* in one transaction, unless a single job has more */

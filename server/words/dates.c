@@ -2,7 +2,7 @@
 #include "server/words/dates.h"
 
 #include "common/base/cleanup.h"
-#include "server/words/lexicon.h"
+#include "server/words/languages.h"
 #include "server/words/scanner.h"
 
 #define TOKENS_MAX 256

@@ -1,5 +1,5 @@
-/* folding.c - makes the ways to write a letter equal, see folding.h. Unicode's tables are those of utf8proc. */
-#include "server/words/folding.h"
+/* folding.c - makes the ways to write a letter equal, see scanner.h. Unicode's tables are those of utf8proc. */
+#include "server/words/scanner.h"
 
 #include <utf8proc.h>
 

@@ -1,7 +1,7 @@
 /* languages.c - the languages whose endings are known, see languages.h */
 #include "server/words/languages.h"
 
-#include "server/words/folding.h"
+#include "server/words/scanner.h"
 
 const struct language languages[LANGUAGES] = {
     { .name = "english",

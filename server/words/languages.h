@@ -29,4 +29,17 @@ language_set languages_by_letters(struct key word);
 /* English words, each with the forms that no stemmer leads back to it: "go/went/gone buy/bought". */
 extern const char irregular_words[];
 
+/* ---- lexicon.c: looks up the words that languages.c lists ---- */
+
+struct lexeme {
+    struct key word;
+    struct key regular;   /* "go" for "went"; or empty */
+    language_set stop_in; /* where it is a stop word */
+    uint8_t stop_number;  /* among the English ones */
+    uint8_t month;        /* from 1; or 0 */
+};
+
+/* For a word in folded case. All zero if it is not listed. */
+const struct lexeme *lexicon_find(struct key word);
+
 #endif

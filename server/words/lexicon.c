@@ -1,5 +1,5 @@
-/* lexicon.c - a hash table that is filled once, see lexicon.h */
-#include "server/words/lexicon.h"
+/* lexicon.c - a hash table that is filled once, see languages.h */
+#include "server/words/languages.h"
 
 #include <pthread.h>
 

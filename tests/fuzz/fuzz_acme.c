@@ -3,8 +3,8 @@
 
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
-#include "node/acme/lego.h"
-#include "node/acme/peer_report.h"
+#include "node/acme/peers.h"
+#include "node/acme/renewer.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

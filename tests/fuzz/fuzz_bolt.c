@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "plugins/topologies/consensus/snapshot/compact.h"
+#include "plugins/topologies/consensus/snapshot/download.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

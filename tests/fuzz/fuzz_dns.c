@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "node/acme/dns.h"
+#include "node/acme/lookup.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

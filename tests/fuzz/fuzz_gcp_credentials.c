@@ -8,7 +8,6 @@
 
 #include "common/base/cleanup.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "plugins/providers/gcp/credentials/url.h"
 #include "tests/fuzz/fuzz_host.h"
 #include "tests/unit/plugins/providers/gcp/curl_url.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "plugins/providers/gcp/credentials/url.h"
+#include "plugins/providers/gcp/credentials/sources.h"
 #include "tests/unit/plugins/providers/gcp/curl_url.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -5,7 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/ini.h"
+#include "plugins/common/cloud/credentials/setting.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -3,8 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "server/mcp/arguments.h"
-#include "server/mcp/look_arguments.h"
+#include "server/mcp/look_finding.h"
 #include "server/mcp/tools.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

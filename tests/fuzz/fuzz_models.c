@@ -4,8 +4,7 @@
 #include <string.h>
 
 #include "server/notes/prompt.h"
-#include "server/worker/models/refusal.h"
-#include "server/worker/models/translation.h"
+#include "server/worker/models/call.h"
 
 #define KEY "sk-1/2+34567"
 

@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "server/worker/fetch/reach.h"
-#include "server/worker/fetch/url.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

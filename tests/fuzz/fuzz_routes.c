@@ -4,8 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/service/program/text_file.h"
 #include "node/ingress/configuration.h"
-#include "node/ingress/request_log.h"
-#include "node/ingress/routes.h"
+#include "node/ingress/proxy.h"
 #include "node/ingress/site_rules.h"
 
 #define VARIED_BYTES_MAX 1000

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "common/service/http/reply.h"
-#include "server/embedding/model.h"
+#include "server/embedding/filler.h"
 #include "server/log/wire.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "server/worker/stac/calibration.h"
-#include "server/worker/stac/links.h"
-#include "server/worker/stac/page.h"
+#include "server/worker/stac/assets.h"
+#include "server/worker/stac/catalogue.h"
+#include "server/worker/stac/item.h"
 
 #define PAGE_URL "https://catalogue.test/search"
 

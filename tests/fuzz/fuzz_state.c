@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "core/base/cleanup.h"
-#include "operations/log/files.h"
 #include "operations/log/log.h"
 #include "operations/log/team_private.h"
 #include "tests/unit/operations/log/fake_place.h"

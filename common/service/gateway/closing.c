@@ -1,5 +1,5 @@
-/* closing.c - lets the gateway's clients leave before a stop, see closing.h */
-#include "common/service/gateway/closing.h"
+/* closing.c - lets the gateway's clients leave before a stop, see haproxy.h */
+#include "common/service/gateway/haproxy.h"
 
 #include <poll.h>
 #include <string.h>
@@ -7,7 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/service/support/local_socket.h"
+#include "common/service/support/endpoint.h"
 
 #define PATIENCE_MS 3000
 #define BACKLOG_POLL_MS 1

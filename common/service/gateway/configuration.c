@@ -13,8 +13,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "common/service/gateway/closing.h"
-#include "common/service/gateway/refuser.h"
+#include "common/service/gateway/haproxy.h"
 
 #define CLIENTS_MAX 1024ul
 #define SPARE_FILES 96ul   /* for listeners, health checks, resolvers and threads */
@@ -126,7 +125,7 @@ static void write_closing(struct buffer *text)
 }
 
 /* Only HTTP/1.1: by HTTP/2 clients take a refused upload for a broken connection. The first certificate is the default.
- * A connection becomes one of HTTP when its first head is known to be whole and valid; refuser.h says why. */
+ * A connection becomes one of HTTP when its first head is known to be whole and valid; configuration.h says why. */
 static void write_requests(struct buffer *text, const struct gateway_settings *settings)
 {
     buffer_add(text, "\nfrontend requests\n"

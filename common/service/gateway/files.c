@@ -1,5 +1,5 @@
-/* files.c - fills the gateway's directory with what HAProxy reads, see files.h */
-#include "common/service/gateway/files.h"
+/* files.c - fills the gateway's directory with what HAProxy reads, see configuration.h */
+#include "common/service/gateway/configuration.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -10,7 +10,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
-#include "common/service/gateway/configuration.h"
 #include "common/service/support/problem.h"
 
 #define NAME_BYTES 64

@@ -1,5 +1,5 @@
-/* forwarding.c - the headers that only a proxy may set, see forwarding.h */
-#include "common/service/gateway/forwarding.h"
+/* forwarding.c - the headers that only a proxy may set, see haproxy.h */
+#include "common/service/gateway/haproxy.h"
 
 /* A regular expression. HAProxy has the names in lower case. */
 static const char names[] = "^(x-)?("

@@ -6,9 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/service/gateway/configuration.h"
-#include "common/service/gateway/files.h"
-#include "common/service/gateway/messages.h"
-#include "common/service/gateway/refuser.h"
+#include "common/service/gateway/haproxy.h"
 
 struct gateway {
     struct gateway_settings settings;

@@ -1,17 +1,12 @@
 service_sources += %D%/closing.c
-service_sources += %D%/closing.h
 service_sources += %D%/configuration.c
 service_sources += %D%/configuration.h
 service_sources += %D%/files.c
-service_sources += %D%/files.h
 service_sources += %D%/forwarding.c
-service_sources += %D%/forwarding.h
 service_sources += %D%/gateway.c
 service_sources += %D%/gateway.h
 service_sources += %D%/haproxy.c
 service_sources += %D%/haproxy.h
 service_sources += %D%/messages.c
-service_sources += %D%/messages.h
 service_sources += %D%/policy.c
 service_sources += %D%/refuser.c
-service_sources += %D%/refuser.h

@@ -15,7 +15,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/io.h"
-#include "common/service/support/local_socket.h"
+#include "common/service/support/endpoint.h"
 
 #define READY_FILE "ready.cfg"
 #define READY_SOCKET "ready.sock"

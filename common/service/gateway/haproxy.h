@@ -3,6 +3,9 @@
 #define COMMON_SERVICE_GATEWAY_HAPROXY_H
 
 #include <limits.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -42,5 +45,44 @@ void haproxy_kill(struct haproxy *haproxy);
 
 /* For a process that has ended by itself: fails if too many in a row have had a short life. */
 int haproxy_count_end(const struct haproxy *haproxy, unsigned *short_lives, struct problem *problem);
+
+/* ---- messages.c: a pipe for what HAProxy writes, and a thread that reads it ---- */
+
+/* At first all zero. */
+struct messages {
+    int from, to; /* the ends of a pipe; HAProxy writes to the second */
+    atomic_bool are_dropped;
+    bool is_open;
+    pthread_t thread;
+};
+
+/* The reader is the thread. It returns at the end of the pipe. */
+int messages_open(struct messages *messages, void *(*reader)(void *messages), struct problem *problem);
+
+/* A reader that copies them to standard error, unless they `are_dropped`. At each orderly stop HAProxy warns of every
+ * section of its file, and it can only be made quiet altogether. */
+void *messages_pass_on(void *messages);
+
+/* Waits for the last one, so HAProxy must have ended. */
+void messages_close(struct messages *messages);
+
+/* ---- closing.c: lets the gateway's clients leave before a stop, so that none is cut off ---- */
+
+/* HAProxy's own soft stop would not do: it also closes the sockets between its frontends, and the tunnels. */
+#define CLOSING_SOCKET "closing.sock"
+
+/* From the first call on, each answer of the gateway in this directory ends its connection. Returns whether it still
+ * has clients. A gateway that does not answer has none. */
+bool closing_has_clients(const char *directory);
+
+/* Makes the listener refuse connections, in HAProxy too. Those that wait in it get a moment to be accepted. Takes -1.
+ */
+void closing_refuse_clients(int listener);
+
+/* ---- forwarding.c: keeps a client from sending the headers that applications believe because they expect a proxy
+ * to ---- */
+
+/* Rules for a backend of HAProxy: they remove all such headers, and set X-Forwarded-For. The caller's own follow. */
+void forwarding_write_rules(struct buffer *text);
 
 #endif

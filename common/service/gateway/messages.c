@@ -1,5 +1,5 @@
-/* messages.c - passes HAProxy's messages on, see messages.h */
-#include "common/service/gateway/messages.h"
+/* messages.c - passes HAProxy's messages on, see haproxy.h */
+#include "common/service/gateway/haproxy.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -8,9 +8,8 @@
 #include "common/base/hex.h"
 #include "common/product/gateway.h"
 #include "common/service/gateway/configuration.h"
-#include "common/service/gateway/forwarding.h"
-#include "common/service/gateway/refuser.h"
-#include "common/service/http/error.h"
+#include "common/service/gateway/haproxy.h"
+#include "common/service/http/request.h"
 
 #define BASIC_CHALLENGE "WWW-Authenticate", "Basic realm=\"memories\""
 #define BEARER_CHALLENGE "WWW-Authenticate", "Bearer realm=\"memories\""

@@ -1,5 +1,5 @@
-/* refuser.c - delivers the gateway's refusal to a client that is still sending, see refuser.h */
-#include "common/service/gateway/refuser.h"
+/* refuser.c - delivers the gateway's refusal to a client that is still sending, see configuration.h */
+#include "common/service/gateway/configuration.h"
 
 #include <errno.h>
 #include <nettle/base16.h>
@@ -11,7 +11,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/service/support/local_socket.h"
+#include "common/service/support/endpoint.h"
 
 #define PIECE_BYTES (16 << 10)
 #define LINGER_MS 2000

@@ -6,7 +6,7 @@
 #include "common/base/utf8.h"
 #include "common/service/http/exchange.h"
 #include "common/service/http/relayed.h"
-#include "common/service/http/space.h"
+#include "common/service/http/tokens.h"
 
 #define HOST_BYTES_MAX 261 /* a name of DNS and a port */
 #define DIGITS "0123456789"

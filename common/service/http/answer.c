@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "common/service/http/error.h"
 #include "common/service/http/exchange.h"
+#include "common/service/http/request.h"
 
 #define ALL_ANSWERS_BYTES_MAX ((size_t)64 << 20)
 /* The sockets' buffers hide a reader's progress for a while, so it gets this many timeouts for a step. */

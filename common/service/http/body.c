@@ -6,8 +6,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
-#include "common/service/http/bulk_format.h"
 #include "common/service/http/exchange.h"
+#include "common/service/http/request.h"
 
 #define ALL_BODIES_BYTES_MAX ((size_t)32 << 20)
 #define ALL_SPOOLED_BYTES_MAX ((size_t)2 * BULK_BYTES_MAX)

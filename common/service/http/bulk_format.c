@@ -1,5 +1,5 @@
-/* bulk_format.c - the media types of bulk bodies, see bulk_format.h */
-#include "common/service/http/bulk_format.h"
+/* bulk_format.c - the media types of bulk bodies, see request.h */
+#include "common/service/http/request.h"
 
 #include <string.h>
 

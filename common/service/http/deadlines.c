@@ -1,5 +1,5 @@
-/* deadlines.c - ends the connection of a client that is too slow, see deadlines.h */
-#include "common/service/http/deadlines.h"
+/* deadlines.c - ends the connection of a client that is too slow, see exchange.h */
+#include "common/service/http/exchange.h"
 
 #include <stdlib.h>
 #include <sys/socket.h>

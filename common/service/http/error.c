@@ -1,5 +1,5 @@
-/* error.c - a problem as the body of an answer, see error.h */
-#include "common/service/http/error.h"
+/* error.c - a problem as the body of an answer, see request.h */
+#include "common/service/http/request.h"
 
 static const char *type_of(int status)
 {

@@ -87,8 +87,27 @@ struct route {
     const char *path; /* may end in "*", which stands for one or more further characters */
     enum right right;
     int (*answer)(struct request *request);
-    bool is_bulk;      /* a body of bulk_format.h may have up to BULK_BYTES_MAX */
+    bool is_bulk;      /* a body of bulk_format.c may have up to BULK_BYTES_MAX */
     bool is_abortable; /* it runs for long, so a gateway tells it when its client closes the connection */
 };
+
+/* ---- error.c: a problem as the body of an answer, in the shape of OpenAI's API ---- */
+
+/* Adds {"error": {"type", "code", "message", "param"}}. */
+void error_write(struct buffer *buffer, const struct problem *problem);
+
+/* ---- bulk_format.c: the media types in which a body may be as large as BULK_BYTES_MAX ---- */
+
+enum bulk_format {
+    BULK_JSON_LINES, /* notes and arrays of them, with any white space between */
+    BULK_GEOJSON,    /* Features and FeatureCollections, likewise; or as a sequence of RFC 8142 */
+    BULK_CSV,        /* with any separator */
+};
+
+/* Whether a header that lists media types begins with that of a format. Takes NULL. */
+bool bulk_find_format(const char *header, enum bulk_format *format);
+
+/* Whether a Content-Type is that of a format, or that of JSON, which may turn out to be an array of notes. */
+bool bulk_is_possible(const char *header);
 
 #endif

@@ -10,7 +10,6 @@
 #include "common/base/array.h"
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
-#include "common/service/http/space.h"
 
 #define WORDS_MAX 4
 #define BASIC_BYTES_MAX 2048

@@ -2,6 +2,9 @@
 #ifndef COMMON_SERVICE_HTTP_TOKENS_H
 #define COMMON_SERVICE_HTTP_TOKENS_H
 
+#include <stdbool.h>
+#include <string.h>
+
 #include "common/service/http/request.h"
 
 #define TOKEN_DIGEST_BYTES 32 /* SHA-256 */
@@ -38,5 +41,17 @@ int tokens_add_secret(struct tokens *tokens, const char *name, const char *secre
 const struct token *tokens_find(const struct tokens *tokens, const char *authorization);
 
 const char *right_name(enum right right);
+
+/* ---- The names of spaces: the parts of a service's data to which a token can be bound ---- */
+
+#define DEFAULT_SPACE "default"
+#define SPACE_BYTES_MAX 63
+
+/* Whether a space may have this name: 1 to 63 of a-z, A-Z, 0-9, ".", "_", "@" and "-". */
+static inline bool space_is_name(const char *name)
+{
+    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._@-");
+    return length && length <= SPACE_BYTES_MAX && !name[length];
+}
 
 #endif

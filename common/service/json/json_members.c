@@ -1,5 +1,5 @@
-/* json_members.c - takes some members out of a JSON object, see json_members.h */
-#include "common/service/json/json_members.h"
+/* json_members.c - takes some members out of a JSON object, see json_value.h */
+#include "common/service/json/json_value.h"
 
 #include <string.h>
 

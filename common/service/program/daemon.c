@@ -7,9 +7,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/service/gateway/closing.h"
+#include "common/service/gateway/haproxy.h"
 #include "common/service/program/sockets.h"
-#include "common/service/support/local_socket.h"
+#include "common/service/support/endpoint.h"
 
 #define IDLE_PAUSE_MS 3600000
 /* At a stop. The first is longer than a replica keeps an idle connection (client.c), so that no write crosses its end.

@@ -6,7 +6,24 @@
 
 #include "common/service/gateway/gateway.h"
 #include "common/service/http/service.h"
-#include "common/service/program/scratch.h"
+#include "common/service/support/problem.h"
+
+/* ---- scratch.c: a program's temporary directory ---- */
+
+/* Leaves room for the name of a socket in it. */
+#define SCRATCH_PATH_BYTES 80
+
+/* A temporary directory that only this user can enter. */
+struct scratch {
+    char path[SCRATCH_PATH_BYTES]; /* empty while there is none */
+    int lock;
+};
+
+/* Creates it unless that has been done, and removes those that killed programs have left. */
+int scratch_ensure(struct scratch *scratch, struct problem *problem);
+void scratch_remove(struct scratch *scratch);
+
+/* ---- daemon.c ---- */
 
 /* Less than HAProxy's buffer, so that no body without a token keeps the service waiting. */
 #define OPEN_BODY_BYTES_MAX 4096

@@ -1,5 +1,5 @@
 /* scratch.c - a program's temporary directory. It holds a lock on it, so one without a lock is abandoned. */
-#include "common/service/program/scratch.h"
+#include "common/service/program/daemon.h"
 
 #include <fcntl.h>
 #include <stdio.h>

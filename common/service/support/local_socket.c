@@ -1,5 +1,5 @@
-/* local_socket.c - sockets in a directory, see local_socket.h */
-#include "common/service/support/local_socket.h"
+/* local_socket.c - sockets in a directory, see endpoint.h */
+#include "common/service/support/endpoint.h"
 
 #include <stdio.h>
 #include <sys/socket.h>

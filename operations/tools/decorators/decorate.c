@@ -3,8 +3,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/context/context.h"
-#include "operations/tools/decorators/fault.h"
-#include "operations/tools/decorators/trace.h"
+#include "operations/tools/decorators/decorators.h"
 
 /* An unknown plugin name is an error: a trace of it would silently stay empty. */
 static int check_name(const memories_context *context, const char *plugin, memories_error **error)

@@ -1,4 +1,4 @@
 operations_sources += \
 	%D%/decorate.c \
-	%D%/fault.c %D%/fault.h \
-	%D%/trace.c %D%/trace.h
+	%D%/fault.c \
+	%D%/trace.c %D%/decorators.h

@@ -1,5 +1,5 @@
-/* fault.c - makes calls of a plugin fail, to test what happens then, see fault.h */
-#include "operations/tools/decorators/fault.h"
+/* fault.c - makes calls of a plugin fail, to test what happens then, see decorators.h */
+#include "operations/tools/decorators/decorators.h"
 
 #include <stdatomic.h>
 #include <stdlib.h>

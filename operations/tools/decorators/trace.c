@@ -1,10 +1,10 @@
-/* trace.c - writes each call between the core and a plugin as lines of JSON, see trace.h */
-#include "operations/tools/decorators/trace.h"
+/* trace.c - writes each call between the core and a plugin as lines of JSON, see decorators.h */
 #include "common/base/clock.h"
 #include "common/base/io.h"
 #include "common/base/mask.h"
 #include "common/base/text.h"
 #include "common/product/state.h"
+#include "operations/tools/decorators/decorators.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -15,7 +15,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/utf8.h"
-#include "operations/tools/trial/forms.h"
 
 /* With so many on record, each new word is replaced, whoever uses it, and all new addresses share one substitute. */
 #define WORDS_MAX 200000

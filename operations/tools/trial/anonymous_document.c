@@ -6,7 +6,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "operations/tools/trial/forms.h"
 
 /* ---- What members hold. One that is in no list is taken for a name, so a gap costs detail and not privacy. ---- */
 

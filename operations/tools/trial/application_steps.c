@@ -15,7 +15,7 @@
 #include "core/base/json.h"
 #include "operations/config/config.h"
 #include "operations/session/login.h"
-#include "operations/tools/trial/client.h"
+#include "operations/tools/trial/trial_steps.h"
 
 #define VISIT_PATH "/visit"
 #define VISIT_GREETING "Hello, visitor "

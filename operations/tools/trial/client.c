@@ -1,5 +1,5 @@
-/* client.c - requests to a trial's deployment, see client.h */
-#include "operations/tools/trial/client.h"
+/* client.c - requests to a trial's deployment, see trial_steps.h */
+#include "operations/tools/trial/trial_steps.h"
 
 #include <stdlib.h>
 #include <string.h>

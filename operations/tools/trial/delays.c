@@ -1,5 +1,5 @@
-/* delays.c - how long a trial has waited for what, see delays.h */
-#include "operations/tools/trial/delays.h"
+/* delays.c - how long a trial has waited for what, see trial_steps.h */
+#include "operations/tools/trial/trial_steps.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* exchange.c - one request to a cloud with its reply, see exchange.h */
-#include "operations/tools/trial/exchange.h"
+/* exchange.c - one request to a cloud with its reply, see recorder.h */
+#include "operations/tools/trial/recorder.h"
 
 #include <string.h>
 
@@ -7,8 +7,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "operations/tools/trial/anonymous.h"
-#include "operations/tools/trial/forms.h"
-#include "operations/tools/trial/payload.h"
 
 /* Azure's list of the machine sizes in a region takes some megabytes. */
 #define REPLY_BYTES_MAX (8u << 20)

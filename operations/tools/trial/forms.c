@@ -1,5 +1,5 @@
-/* forms.c - recognises ids, addresses and secrets in a text by their form, see forms.h */
-#include "operations/tools/trial/forms.h"
+/* forms.c - recognises ids, addresses and secrets in a text by their form, see anonymous.h */
+#include "operations/tools/trial/anonymous.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>

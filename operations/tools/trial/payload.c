@@ -1,9 +1,9 @@
 /*
- * payload.c - reads what requests and replies carry, see payload.h
+ * payload.c - reads what requests and replies carry, see recorder.h
  *
  * The library does not link libxml2, and the clouds' XML has only elements and text.
  */
-#include "operations/tools/trial/payload.h"
+#include "operations/tools/trial/recorder.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -10,6 +10,9 @@
 #include <json-c/json.h>
 
 #include <memories/memories.h>
+#include <memories/plugin.h>
+
+#include "operations/tools/trial/anonymous.h"
 
 /* About how much memory the record of a trial may take. */
 #define RECORDER_BYTES (256u << 20)
@@ -27,5 +30,30 @@ int recorder_hide_account(struct recorder *recorder, const char *name);
 
 /* An anonymous copy of `report`, with "calls", "slots" and "calls_omitted". New reference; NULL without memory. */
 json_object *recorder_report(struct recorder *recorder, json_object *report);
+
+/* ---- exchange.c: one request to a cloud with its reply, as a trial's report has it ---- */
+
+/* Adds to `entry` what docs/trial-report.md lists for a call, from "action" on. Not 0 without memory. */
+int exchange_describe(json_object *entry, struct anonymous *anonymous, const struct memories_http_request *request,
+                      const struct memories_http_response *response);
+
+/* ---- payload.c: reads what requests and replies carry as documents, so that each value can be judged by its
+ * name ---- */
+
+/* All results are new; NULL if the text is something else, or without memory. */
+
+/* Without percent-encoding. */
+char *payload_decode(const char *text, size_t length);
+
+/* "a=1&b=2&b=3" as {"a": "1", "b": ["2", "3"]}. */
+json_object *payload_form(const char *text);
+
+/*
+ * A body. *format becomes one of:
+ *   "json"
+ *   "xml"        {root: {element: …}} without attributes; "item", "member" and repeated elements are arrays
+ *   "multipart"  a batch of HTTP messages: [{"part", "method" and "path" or "status", "body"}]
+ */
+json_object *payload_read(const char *text, const char **format);
 
 #endif

@@ -5,7 +5,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/tools/trial/client.h"
+#include "operations/tools/trial/trial_steps.h"
 
 #define NOTE_ID "trial"
 #define NOTE_PATH "/v1/memories/" NOTE_ID

@@ -1,9 +1,9 @@
 /*
- * stages.c - the stages of a trial, see stages.h
+ * stages.c - the stages of a trial, see trial_offer.h
  *
  * Nothing here knows a provider. Machine types, log services and the like come from its description.
  */
-#include "operations/tools/trial/stages.h"
+#include "operations/tools/trial/trial_offer.h"
 
 #include <string.h>
 

@@ -2,9 +2,31 @@
 #ifndef OPERATIONS_TOOLS_TRIAL_TRIAL_STEPS_H
 #define OPERATIONS_TOOLS_TRIAL_TRIAL_STEPS_H
 
+#include <json-c/json.h>
+
+#include <memories/memories.h>
+
 #include "common/base/text.h"
 #include "operations/context/context.h"
-#include "operations/tools/trial/delays.h"
+
+/* ---- delays.c: how long a trial has waited for what, by the events of its calls ---- */
+
+/* The phases of one step. Begins with zeros. */
+struct phases {
+    json_object *list; /* [{"operation", "ms"}] */
+    int64_t began_ms;  /* of the last one */
+};
+
+/* A phase lasts until another one begins, or another kind of operation on resources. */
+void phases_note(struct phases *phases, const struct memories_event *event);
+/* Ends the last phase, and hands the list over. NULL if there was none. */
+json_object *phases_take(struct phases *phases);
+
+/* {"create", "first_boot", "health", "visibility", "drain", …} in milliseconds, as far as these steps have measured
+ * them. New reference. */
+json_object *delays_of(json_object *steps);
+
+/* ---- trial_steps.c ---- */
 
 /* The last backup of a deployment, which is kept until the deployment's trial ends. */
 struct trial_backup {
@@ -89,5 +111,31 @@ int trial_outcome(memories_deployment *deployment);
 json_object *trial_document(char *text, memories_error **error);
 /* The document of memories_status. New reference. */
 json_object *trial_ask_status(struct trial *trial, memories_error **error);
+
+/* ---- client.c: requests to a trial's deployment, with what memories_environment gives to any client ---- */
+
+/* Begins with zeros. It has connections of its own, so another thread than the context's may use it. */
+struct client {
+    struct http_client *http;
+    const atomic_int *cancel;
+    char *url, *authorization;           /* of the Memories Server */
+    char *authority, *certificate, *key; /* PEM; the last two may be NULL */
+};
+
+/* The caller has to call client_close in any case. */
+int client_open(struct client *client, const struct trial *trial, memories_error **error);
+void client_close(struct client *client);
+#define AUTO_CLIENT __attribute__((cleanup(client_close)))
+
+/* Both send one request on a new connection, and fail unless it is answered with a status of 2xx. body: JSON, or NULL.
+ * *reply, unless that is NULL: a new reference. */
+int client_ask_server(struct client *client, const char *method, const char *path, const char *body,
+                      json_object **reply, memories_error **error);
+/* member: of a swarm's status. */
+int client_ask_engine(struct client *client, json_object *member, const char *method, const char *path,
+                      const char *body, json_object **reply, memories_error **error);
+
+/* A page of the deployment's first site, by HTTPS through its node gateway. New string. */
+char *client_read_page(const struct trial *trial, const char *path, memories_error **error);
 
 #endif

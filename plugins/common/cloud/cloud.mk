@@ -2,7 +2,6 @@
 noinst_LTLIBRARIES += plugins/common/cloud/libcloud.la
 plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/enter.c \
-	plugins/common/cloud/enter.h \
 	plugins/common/cloud/names.c \
 	plugins/common/cloud/names.h \
 	plugins/common/cloud/slots.c \
@@ -10,13 +9,12 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/api/client.c \
 	plugins/common/cloud/api/client.h \
 	plugins/common/cloud/api/digest.c \
-	plugins/common/cloud/api/digest.h \
+	plugins/common/cloud/api/formats.h \
 	plugins/common/cloud/api/reason.c \
 	plugins/common/cloud/api/reason.h \
 	plugins/common/cloud/api/rest.c \
 	plugins/common/cloud/api/rest.h \
 	plugins/common/cloud/api/rfc3339.c \
-	plugins/common/cloud/api/rfc3339.h \
 	plugins/common/cloud/api/url.c \
 	plugins/common/cloud/api/url.h \
 	plugins/common/cloud/bucket/address.c \
@@ -26,18 +24,13 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/bucket/download.c \
 	plugins/common/cloud/bucket/exchange.c \
 	plugins/common/cloud/bucket/exchange.h \
-	plugins/common/cloud/bucket/files.h \
 	plugins/common/cloud/bucket/upload.c \
 	plugins/common/cloud/credentials/aws_sign.c \
 	plugins/common/cloud/credentials/aws_sign.h \
 	plugins/common/cloud/credentials/command.c \
-	plugins/common/cloud/credentials/command.h \
 	plugins/common/cloud/credentials/file.c \
-	plugins/common/cloud/credentials/file.h \
 	plugins/common/cloud/credentials/ini.c \
-	plugins/common/cloud/credentials/ini.h \
 	plugins/common/cloud/credentials/jwt.c \
-	plugins/common/cloud/credentials/jwt.h \
 	plugins/common/cloud/credentials/setting.c \
 	plugins/common/cloud/credentials/setting.h \
 	plugins/common/cloud/credentials/token.c \
@@ -45,7 +38,6 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/inspect/calls.c \
 	plugins/common/cloud/inspect/calls.h \
 	plugins/common/cloud/inspect/console.c \
-	plugins/common/cloud/inspect/console.h \
 	plugins/common/cloud/inspect/discovery.c \
 	plugins/common/cloud/inspect/discovery.h \
 	plugins/common/cloud/inspect/follow.c \
@@ -57,7 +49,6 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/lower/lowering.c \
 	plugins/common/cloud/lower/lowering.h \
 	plugins/common/cloud/lower/monitoring.c \
-	plugins/common/cloud/lower/monitoring.h \
 	plugins/common/cloud/lower/resources.c \
 	plugins/common/cloud/lower/resources.h \
 	plugins/common/cloud/nodes/user_data.c \
@@ -73,7 +64,6 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/objects/successors.c \
 	plugins/common/cloud/objects/successors.h \
 	plugins/common/cloud/prepare/balancers.c \
-	plugins/common/cloud/prepare/balancers.h \
 	plugins/common/cloud/prepare/disks.c \
 	plugins/common/cloud/prepare/disks.h \
 	plugins/common/cloud/prepare/images.c \
@@ -82,19 +72,15 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/prepare/machine.c \
 	plugins/common/cloud/prepare/machine.h \
 	plugins/common/cloud/prepare/operators.c \
-	plugins/common/cloud/prepare/operators.h \
 	plugins/common/cloud/prepare/preparation.c \
 	plugins/common/cloud/prepare/preparation.h \
 	plugins/common/cloud/prepare/public_key.c \
-	plugins/common/cloud/prepare/public_key.h \
 	plugins/common/cloud/prepare/question.c \
-	plugins/common/cloud/prepare/question.h \
 	plugins/common/cloud/prepare/quota.c \
 	plugins/common/cloud/prepare/quota.h \
 	plugins/common/cloud/prepare/ranges.c \
 	plugins/common/cloud/prepare/ranges.h \
 	plugins/common/cloud/prepare/subnets.c \
-	plugins/common/cloud/prepare/subnets.h \
 	plugins/common/cloud/prepare/zones.c
 cloud_cflags = $(plugin_cflags) $(OPENSSL_CFLAGS) $(ZLIB_CFLAGS)
 plugins_common_cloud_libcloud_la_CFLAGS = $(cloud_cflags)

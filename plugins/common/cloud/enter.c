@@ -1,5 +1,5 @@
-/* enter.c - the slot `enter` of clouds, see enter.h */
-#include "plugins/common/cloud/enter.h"
+/* enter.c - the slot `enter` of clouds, see slots.h */
+#include "plugins/common/cloud/slots.h"
 
 #include <memories/kit/ssh.h>
 

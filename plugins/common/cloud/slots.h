@@ -4,6 +4,7 @@
 
 #include "plugins/common/cloud/names.h"
 #include "plugins/common/cloud/objects/objects.h"
+#include "sdk/kit/plugin.h"
 
 /* What these slots need to know of a provider. Its instance is a struct that begins with struct cloud. */
 struct cloud_ops {
@@ -46,5 +47,11 @@ int32_t batch_power(void *instance, struct memories_call *call, const struct mem
                     size_t count);
 int32_t batch_forget(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
                      size_t count);
+
+/* ---- enter.c: the slot `enter` of clouds: programs are run on a node by the system's ssh ---- */
+
+/* user: whose key the configuration names, for deployments without a login key of their own; NULL: as ssh's own
+ * configuration says. The program runs as root, in the directory of the node's services. */
+int32_t cloud_enter(struct memories_call *call, const char *request, const char *user);
 
 #endif

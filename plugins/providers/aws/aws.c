@@ -9,11 +9,10 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/bucket/bucket.h"
-#include "plugins/common/cloud/enter.h"
 #include "plugins/common/cloud/slots.h"
-#include "plugins/providers/aws/api/xml.h"
+#include "plugins/providers/aws/api/request.h"
 #include "plugins/providers/aws/kinds/kinds.h"
-#include "plugins/providers/aws/nodes/launch.h"
+#include "plugins/providers/aws/nodes/instance.h"
 #include "sdk/kit/plugin.h"
 
 /* For how long AWS may hide what it has made, when the core does not say: "up to a few minutes" (Eventual consistency,

@@ -17,7 +17,7 @@
 #include <json-c/json.h>
 #include <pthread.h>
 
-#include "plugins/common/cloud/inspect/console.h"
+#include "plugins/common/cloud/inspect/follow.h"
 #include "plugins/common/cloud/objects/objects.h"
 #include "plugins/providers/aws/api/client.h"
 

@@ -11,13 +11,11 @@ plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/api/failure.c \
 	plugins/providers/aws/api/failure.h \
 	plugins/providers/aws/api/query.c \
-	plugins/providers/aws/api/query.h \
 	plugins/providers/aws/api/request.c \
 	plugins/providers/aws/api/request.h \
 	plugins/providers/aws/api/service.c \
 	plugins/providers/aws/api/service.h \
 	plugins/providers/aws/api/xml.c \
-	plugins/providers/aws/api/xml.h \
 	plugins/providers/aws/bucket/s3.c \
 	plugins/providers/aws/credentials/credentials.c \
 	plugins/providers/aws/credentials/credentials.h \
@@ -45,7 +43,6 @@ plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/kinds/members.c \
 	plugins/providers/aws/kinds/network.c \
 	plugins/providers/aws/kinds/volumes.c \
-	plugins/providers/aws/kinds/volumes.h \
 	plugins/providers/aws/kinds/watch.c \
 	plugins/providers/aws/lower/balancer.c \
 	plugins/providers/aws/lower/firewall.c \
@@ -63,14 +60,12 @@ plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/nodes/instance_look.c \
 	plugins/providers/aws/nodes/instance_parts.c \
 	plugins/providers/aws/nodes/instances.c \
-	plugins/providers/aws/nodes/launch.h \
 	plugins/providers/aws/nodes/launch_repeat.c \
 	plugins/providers/aws/nodes/launch_request.c \
 	plugins/providers/aws/nodes/launches.c \
 	plugins/providers/aws/nodes/user_data.c \
 	plugins/providers/aws/nodes/user_data.h \
 	plugins/providers/aws/objects/holders.c \
-	plugins/providers/aws/objects/holders.h \
 	plugins/providers/aws/objects/looks.c \
 	plugins/providers/aws/objects/objects.c \
 	plugins/providers/aws/objects/objects.h \
@@ -78,7 +73,6 @@ plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/objects/snapshot.h \
 	plugins/providers/aws/objects/snapshot_ids.c \
 	plugins/providers/aws/objects/steps.c \
-	plugins/providers/aws/objects/steps.h \
 	plugins/providers/aws/prepare/balancer.c \
 	plugins/providers/aws/prepare/images.c \
 	plugins/providers/aws/prepare/machine_types.c \
@@ -91,7 +85,6 @@ plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/prepare/questions.h \
 	plugins/providers/aws/prepare/quotas.c \
 	plugins/providers/aws/prepare/volumes.c \
-	plugins/providers/aws/prepare/volumes.h \
 	plugins/providers/aws/prepare/zones.c
 nodist_plugins_providers_aws_libaws_la_SOURCES = $(aws_json:.json=.description.c) node/nvme_name.py.c
 plugins_providers_aws_libaws_la_CFLAGS = $(cloud_cflags) $(XML2_CFLAGS)

@@ -4,11 +4,9 @@
 #include <memories/version.h>
 
 #include "common/base/json.h"
-#include "plugins/common/cloud/enter.h"
 #include "plugins/common/cloud/slots.h"
 #include "plugins/providers/azure/bucket/blob.h"
-#include "plugins/providers/azure/inspect/doctor.h"
-#include "plugins/providers/azure/inspect/telemetry.h"
+#include "plugins/providers/azure/inspect/inspect.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "sdk/kit/plugin.h"
 

@@ -9,25 +9,20 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/api/failure.c \
 	plugins/providers/azure/api/failure.h \
 	plugins/providers/azure/api/id.c \
-	plugins/providers/azure/api/id.h \
 	plugins/providers/azure/api/request.c \
-	plugins/providers/azure/api/request.h \
 	plugins/providers/azure/api/service.c \
 	plugins/providers/azure/api/service.h \
 	plugins/providers/azure/bucket/account.c \
-	plugins/providers/azure/bucket/account.h \
 	plugins/providers/azure/bucket/blob.h \
 	plugins/providers/azure/bucket/request.c \
 	plugins/providers/azure/bucket/response.c \
 	plugins/providers/azure/credentials/application.c \
 	plugins/providers/azure/credentials/az.c \
 	plugins/providers/azure/credentials/certificate.c \
-	plugins/providers/azure/credentials/certificate.h \
 	plugins/providers/azure/credentials/credentials.c \
 	plugins/providers/azure/credentials/credentials.h \
 	plugins/providers/azure/credentials/managed.c \
 	plugins/providers/azure/credentials/oauth.c \
-	plugins/providers/azure/credentials/oauth.h \
 	plugins/providers/azure/credentials/settings.c \
 	plugins/providers/azure/credentials/settings.h \
 	plugins/providers/azure/credentials/sources.h \
@@ -35,14 +30,12 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/inspect/console.c \
 	plugins/providers/azure/inspect/discover.c \
 	plugins/providers/azure/inspect/doctor.c \
-	plugins/providers/azure/inspect/doctor.h \
+	plugins/providers/azure/inspect/inspect.h \
 	plugins/providers/azure/inspect/estimate.c \
 	plugins/providers/azure/inspect/logs.c \
 	plugins/providers/azure/inspect/metrics.c \
 	plugins/providers/azure/inspect/telemetry.c \
-	plugins/providers/azure/inspect/telemetry.h \
 	plugins/providers/azure/kinds/balancer.c \
-	plugins/providers/azure/kinds/balancer.h \
 	plugins/providers/azure/kinds/disk.c \
 	plugins/providers/azure/kinds/group_removal.c \
 	plugins/providers/azure/kinds/kinds.c \
@@ -59,12 +52,9 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/lower/watch.c \
 	plugins/providers/azure/nodes/forget.c \
 	plugins/providers/azure/nodes/machine_address.c \
-	plugins/providers/azure/nodes/machine_address.h \
 	plugins/providers/azure/nodes/machine_creation.c \
 	plugins/providers/azure/nodes/machine_disks.c \
-	plugins/providers/azure/nodes/machine_disks.h \
 	plugins/providers/azure/nodes/machine_identity.c \
-	plugins/providers/azure/nodes/machine_identity.h \
 	plugins/providers/azure/nodes/machines.c \
 	plugins/providers/azure/nodes/machines.h \
 	plugins/providers/azure/nodes/user_data.c \
@@ -74,13 +64,10 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/objects/objects.c \
 	plugins/providers/azure/objects/objects.h \
 	plugins/providers/azure/objects/together.c \
-	plugins/providers/azure/objects/together.h \
 	plugins/providers/azure/objects/view.c \
-	plugins/providers/azure/objects/view.h \
 	plugins/providers/azure/prepare/addresses.c \
 	plugins/providers/azure/prepare/balancer.c \
 	plugins/providers/azure/prepare/disks.c \
-	plugins/providers/azure/prepare/disks.h \
 	plugins/providers/azure/prepare/firewall.c \
 	plugins/providers/azure/prepare/identity.c \
 	plugins/providers/azure/prepare/images.c \

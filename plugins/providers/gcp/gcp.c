@@ -7,11 +7,9 @@
 
 #include "common/base/json.h"
 #include "plugins/common/cloud/bucket/bucket.h"
-#include "plugins/common/cloud/enter.h"
-#include "plugins/common/cloud/prepare/public_key.h"
+#include "plugins/common/cloud/prepare/logins.h"
 #include "plugins/common/cloud/slots.h"
-#include "plugins/providers/gcp/inspect/doctor.h"
-#include "plugins/providers/gcp/inspect/telemetry.h"
+#include "plugins/providers/gcp/inspect/inspect.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 #include "sdk/kit/plugin.h"
 

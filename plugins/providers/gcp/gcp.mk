@@ -5,11 +5,9 @@ plugins_providers_gcp_libgcp_la_SOURCES = \
 	plugins/providers/gcp/gcp.c \
 	plugins/providers/gcp/gcp.h \
 	plugins/providers/gcp/api/batch.c \
-	plugins/providers/gcp/api/batch.h \
 	plugins/providers/gcp/api/client.c \
 	plugins/providers/gcp/api/client.h \
 	plugins/providers/gcp/api/failure.c \
-	plugins/providers/gcp/api/failure.h \
 	plugins/providers/gcp/api/request.c \
 	plugins/providers/gcp/api/request.h \
 	plugins/providers/gcp/api/service.c \
@@ -23,29 +21,24 @@ plugins_providers_gcp_libgcp_la_SOURCES = \
 	plugins/providers/gcp/credentials/impersonated.c \
 	plugins/providers/gcp/credentials/metadata.c \
 	plugins/providers/gcp/credentials/oauth.c \
-	plugins/providers/gcp/credentials/oauth.h \
 	plugins/providers/gcp/credentials/service_account.c \
 	plugins/providers/gcp/credentials/settings.c \
-	plugins/providers/gcp/credentials/settings.h \
 	plugins/providers/gcp/credentials/sources.h \
 	plugins/providers/gcp/credentials/subject_aws.c \
 	plugins/providers/gcp/credentials/subject_token.c \
 	plugins/providers/gcp/credentials/url.c \
-	plugins/providers/gcp/credentials/url.h \
 	plugins/providers/gcp/credentials/user.c \
 	plugins/providers/gcp/inspect/access.c \
 	plugins/providers/gcp/inspect/console.c \
 	plugins/providers/gcp/inspect/discover.c \
 	plugins/providers/gcp/inspect/doctor.c \
-	plugins/providers/gcp/inspect/doctor.h \
+	plugins/providers/gcp/inspect/inspect.h \
 	plugins/providers/gcp/inspect/estimate.c \
 	plugins/providers/gcp/inspect/logs.c \
 	plugins/providers/gcp/inspect/metrics.c \
-	plugins/providers/gcp/inspect/telemetry.h \
 	plugins/providers/gcp/kinds/access.c \
 	plugins/providers/gcp/kinds/balancer.c \
 	plugins/providers/gcp/kinds/disk.c \
-	plugins/providers/gcp/kinds/disk.h \
 	plugins/providers/gcp/kinds/kinds.c \
 	plugins/providers/gcp/kinds/kinds.h \
 	plugins/providers/gcp/kinds/logs.c \
@@ -59,9 +52,7 @@ plugins_providers_gcp_libgcp_la_SOURCES = \
 	plugins/providers/gcp/lower/nodes.c \
 	plugins/providers/gcp/lower/watch.c \
 	plugins/providers/gcp/nodes/access_config.c \
-	plugins/providers/gcp/nodes/access_config.h \
 	plugins/providers/gcp/nodes/agent.c \
-	plugins/providers/gcp/nodes/agent.h \
 	plugins/providers/gcp/nodes/forget.c \
 	plugins/providers/gcp/nodes/instance.h \
 	plugins/providers/gcp/nodes/instance_change.c \
@@ -70,11 +61,8 @@ plugins_providers_gcp_libgcp_la_SOURCES = \
 	plugins/providers/gcp/nodes/instance_request.c \
 	plugins/providers/gcp/nodes/instances.c \
 	plugins/providers/gcp/nodes/metadata.c \
-	plugins/providers/gcp/nodes/metadata.h \
 	plugins/providers/gcp/nodes/redirect.c \
-	plugins/providers/gcp/nodes/redirect.h \
 	plugins/providers/gcp/nodes/ssh_keys.c \
-	plugins/providers/gcp/nodes/ssh_keys.h \
 	plugins/providers/gcp/nodes/user_data.c \
 	plugins/providers/gcp/nodes/user_data.h \
 	plugins/providers/gcp/objects/looks.c \
@@ -86,12 +74,9 @@ plugins_providers_gcp_libgcp_la_SOURCES = \
 	plugins/providers/gcp/objects/operations.c \
 	plugins/providers/gcp/prepare/balancer.c \
 	plugins/providers/gcp/prepare/disks.c \
-	plugins/providers/gcp/prepare/disks.h \
 	plugins/providers/gcp/prepare/gpus.c \
-	plugins/providers/gcp/prepare/gpus.h \
 	plugins/providers/gcp/prepare/images.c \
 	plugins/providers/gcp/prepare/machine_series.c \
-	plugins/providers/gcp/prepare/machine_series.h \
 	plugins/providers/gcp/prepare/machines.c \
 	plugins/providers/gcp/prepare/network.c \
 	plugins/providers/gcp/prepare/permissions.c \

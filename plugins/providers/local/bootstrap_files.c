@@ -1,5 +1,5 @@
-/* bootstrap_files.c - the files that a node's bootstrap names, see bootstrap_files.h */
-#include "plugins/providers/local/bootstrap_files.h"
+/* bootstrap_files.c - the files that a node's bootstrap names, see definition.h */
+#include "plugins/providers/local/definition.h"
 
 #include <errno.h>
 #include <fcntl.h>

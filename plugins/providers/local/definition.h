@@ -10,9 +10,11 @@
 #define LOCAL_DEFINITION_H
 
 #include <json-c/json.h>
+#include <stdbool.h>
 
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/local.h"
+#include "plugins/providers/local/problem.h"
 
 /* Makes the definition for a create or update operation. `hosts`: names and addresses of the network, or NULL. */
 json_object *definition_make(const struct local *local, const struct memories_operation *operation,
@@ -49,5 +51,35 @@ uint32_t definition_stop_timeout_ms(json_object *definition);
 
 /* True when a file of a bootstrap may have this path: %c/…, %d/…, %l/…, without "..". Pure. */
 bool definition_file_allowed(const char *path);
+
+/* ---- bootstrap_files.c: the files that a node's bootstrap names, in the node's directory ---- */
+
+/* Both bootstraps have their specifiers replaced. */
+struct bootstrap_files {
+    struct memories_call *call;
+    const char *directory; /* the node's */
+    json_object *wanted;
+    json_object *former; /* NULL: there is none */
+    bool is_in_use;      /* the node goes on running if the contents stay: such files are left alone */
+    bool is_running;     /* new secrets wait for its stop: a program could read a new key with its former certificate */
+};
+
+/* Whether a service of the bootstrap does not run as root. */
+bool bootstrap_has_accounts(json_object *bootstrap);
+
+/* Writes the wanted files. Deletes those that only the former bootstrap has, unless a program has changed them.
+ * *changed is set if a file differs from the former one. */
+int32_t bootstrap_files_write(const struct bootstrap_files *files, bool *changed, struct problem *problem);
+
+/* ---- setup.c: how far a running node is with its bootstrap, at its first start and after an update ---- */
+
+/* MEMORIES_STATE_PENDING, _READY, or _BROKEN with the reason in `problem`. A node that was set up once is not broken by
+ * a later failure, since it would be replaced for that: the failure is among the states of its programs. */
+uint32_t setup_state(const char *directory, json_object *definition, struct problem *problem);
+
+/* To be called before a definition is replaced by one that needs a restart. former: NULL if it is not known. */
+int32_t setup_prepare_change(const char *directory, json_object *former, json_object *wanted, struct problem *problem);
+/* Whether that was called since the node's last start. */
+bool setup_is_outdated(const char *directory);
 
 #endif

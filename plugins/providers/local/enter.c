@@ -1,10 +1,10 @@
 /* enter.c - the slot `enter`: memories-node runs a program beside a node's services, or restarts one of them */
-#include "plugins/providers/local/node/enter.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/local.h"
+#include "plugins/providers/local/node/service.h"
 #include "plugins/providers/local/program.h"
-#include "sdk/kit/machine/enter.h"
+#include "sdk/kit/machine/setup.h"
 #include "sdk/kit/plugin.h"
 
 /* Enters the machine of a node. The machine's systemd is the only child of the program that boots it. A signal ends

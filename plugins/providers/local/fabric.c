@@ -17,12 +17,10 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/files.h"
-#include "plugins/providers/local/node/search_path.h"
+#include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"
 #include "plugins/providers/local/rootless/holder.h"
-#include "plugins/providers/local/rootless/relay.h"
-#include "plugins/providers/local/run.h"
 
 #define SPACES "/run/netns"
 

@@ -12,7 +12,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/digits.h"
 #include "common/base/text.h"
-#include "plugins/providers/local/node/log_expiry.h"
+#include "plugins/providers/local/node/log_file.h"
 
 /* The beginning of a line, in which a time is looked for. */
 #define HEAD_BYTES 100

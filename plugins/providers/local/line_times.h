@@ -1,7 +1,7 @@
 /*
  * line_times.h - the time of each line of one file of a log
  *
- * The supervisor notes the times (log_times.h). Text that it has not written has no notes, such as the logs of a
+ * The supervisor notes the times (line_times.h). Text that it has not written has no notes, such as the logs of a
  * machine's own services. Then a line has the time that is in its text, or that of the line before; the first lines
  * have the time of the file's last change.
  */
@@ -9,9 +9,24 @@
 #define LOCAL_LINE_TIMES_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <sys/types.h>
 
-#include "plugins/providers/local/log_times.h"
+/* ---- The format of the times of a log ----
+ *
+ * Most programs write their output without times. So the supervisor writes FILE.times beside each file of a log. It
+ * notes there at which time the text after a certain byte was written. The provider reads these files. */
+
+#define LOG_TIMES_SUFFIX ".times"
+
+/* One note: the time of the text from this byte to that of the next note. Both numbers ascend, unless the clock was set
+ * back. */
+struct log_time {
+    uint64_t offset;
+    int64_t time_ms; /* since 1970 */
+};
+
+/* ---- line_times.c ---- */
 
 struct line_times {
     int fd;         /* the file with the notes; -1: there is none */

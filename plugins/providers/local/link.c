@@ -1,5 +1,5 @@
-/* link.c - the link between the networks of two deployments, see link.h */
-#include "plugins/providers/local/link.h"
+/* link.c - the link between the networks of two deployments, see joins.h */
+#include "plugins/providers/local/joins.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -9,7 +9,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/fabric.h"
-#include "plugins/providers/local/run.h"
+#include "plugins/providers/local/program.h"
 
 /* Room for "t" or "f" and the digits of a network's name. */
 #define LINK_NAME_BYTES (1 + FABRIC_ID_DIGITS + 1)

@@ -12,13 +12,10 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/balancer/configuration.c \
 	plugins/providers/local/balancer/configuration.h \
 	plugins/providers/local/balancer/control.c \
-	plugins/providers/local/balancer/control.h \
 	plugins/providers/local/balancer/plan.c \
-	plugins/providers/local/balancer/plan.h \
 	plugins/providers/local/balancer/resources.c \
 	plugins/providers/local/balancer/resources.h \
 	plugins/providers/local/bootstrap_files.c \
-	plugins/providers/local/bootstrap_files.h \
 	plugins/providers/local/claims.c \
 	plugins/providers/local/claims.h \
 	plugins/providers/local/definition.c \
@@ -36,12 +33,9 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/line_times.c \
 	plugins/providers/local/line_times.h \
 	plugins/providers/local/link.c \
-	plugins/providers/local/link.h \
 	plugins/providers/local/local.c \
 	plugins/providers/local/local.h \
-	plugins/providers/local/log_times.h \
 	plugins/providers/local/log_follow.c \
-	plugins/providers/local/log_follow.h \
 	plugins/providers/local/log_reader.c \
 	plugins/providers/local/log_reader.h \
 	plugins/providers/local/logs.c \
@@ -49,11 +43,8 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/metrics.c \
 	plugins/providers/local/network.c \
 	plugins/providers/local/node/search_path.c \
-	plugins/providers/local/node/search_path.h \
 	plugins/providers/local/nodes.c \
-	plugins/providers/local/nodes.h \
 	plugins/providers/local/notes.c \
-	plugins/providers/local/notes.h \
 	plugins/providers/local/nspawn.c \
 	plugins/providers/local/nspawn.h \
 	plugins/providers/local/port.c \
@@ -69,9 +60,7 @@ plugins_providers_local_liblocal_la_SOURCES = $(local_node_client_sources) \
 	plugins/providers/local/rootless/subid.c \
 	plugins/providers/local/rootless/subid.h \
 	plugins/providers/local/run.c \
-	plugins/providers/local/run.h \
-	plugins/providers/local/setup.c \
-	plugins/providers/local/setup.h
+	plugins/providers/local/setup.c
 plugins_providers_local_liblocal_la_LIBADD = common/product/libinstallation.la
 plugins_providers_local_liblocal_la_CFLAGS = $(plugin_cflags)
 

@@ -1,5 +1,5 @@
-/* log_follow.c - follows logs with inotify, see log_follow.h */
-#include "plugins/providers/local/log_follow.h"
+/* log_follow.c - follows logs with inotify, see log_reader.h */
+#include "plugins/providers/local/log_reader.h"
 
 #include <errno.h>
 #include <poll.h>

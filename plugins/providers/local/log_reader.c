@@ -18,7 +18,7 @@
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/log_expiry.h"
+#include "plugins/providers/local/node/log_file.h"
 #include "sdk/kit/plugin.h"
 
 #define CHUNK_BYTES 65536

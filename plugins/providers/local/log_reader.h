@@ -56,4 +56,10 @@ void log_reader_send_all_new(struct log_reader *reader);
 
 void log_reader_clear(struct log_reader *reader);
 
+/* ---- log_follow.c: waits for new text in the nodes' logs, and for new logs and nodes ---- */
+
+/* Returns when the call is cancelled, or its receiver wants no more. wanted: the only node that is asked for, or NULL.
+ */
+int32_t log_follow(struct log_reader *reader, const char *wanted, struct problem *problem);
+
 #endif

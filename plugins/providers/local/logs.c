@@ -4,7 +4,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/local.h"
-#include "plugins/providers/local/log_follow.h"
 #include "plugins/providers/local/log_reader.h"
 #include "sdk/kit/plugin.h"
 

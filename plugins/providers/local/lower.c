@@ -3,7 +3,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/openings.h"
-#include "plugins/providers/local/balancer/plan.h"
+#include "plugins/providers/local/balancer/resources.h"
 #include "plugins/providers/local/local.h"
 #include "sdk/kit/plugin.h"
 

@@ -14,7 +14,6 @@
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/joins.h"
 #include "plugins/providers/local/local.h"
-#include "plugins/providers/local/nodes.h"
 #include "sdk/kit/plugin.h"
 
 static char *record_path(const struct local *local, const char *deployment)

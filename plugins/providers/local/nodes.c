@@ -1,5 +1,5 @@
 /* nodes.c - the resource local.node: a supervised directory, with a network namespace where there is a fabric */
-#include "plugins/providers/local/nodes.h"
+#include "plugins/providers/local/joins.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -8,13 +8,11 @@
 #include "common/base/json.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/files.h"
-#include "plugins/providers/local/joins.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"
 #include "plugins/providers/local/rootless/holder.h"
-#include "plugins/providers/local/setup.h"
 #include "sdk/kit/plugin.h"
 
 /* How often the core asks whether the commands of a node's bootstrap are done. */

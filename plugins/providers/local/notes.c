@@ -1,5 +1,5 @@
-/* notes.c - notes on keys of a configuration that have no effect on this machine, see notes.h */
-#include "plugins/providers/local/notes.h"
+/* notes.c - notes on keys of a configuration that have no effect on this machine, see prepare.h */
+#include "plugins/providers/local/prepare.h"
 
 #include <stdio.h>
 #include <string.h>

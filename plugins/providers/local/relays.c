@@ -1,4 +1,4 @@
-/* relays.c - finds the ports of a node that are relayed, and tells them to the holder (rootless/relay.h) */
+/* relays.c - finds the ports of a node that are relayed, and tells them to the holder (rootless/holder.h) */
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
@@ -12,7 +12,6 @@
 #include "plugins/providers/local/port.h"
 #include "plugins/providers/local/rootless.h"
 #include "plugins/providers/local/rootless/holder.h"
-#include "plugins/providers/local/rootless/relay.h"
 
 /* In a longer range of ports, only the bootstrap's are relayed. */
 #define RANGE_MAX 64

@@ -9,7 +9,6 @@
 #include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless/subid.h"
-#include "plugins/providers/local/run.h"
 #include "sdk/kit/plugin.h"
 
 /* How long to wait for the holder's end. */

@@ -1,9 +1,9 @@
 /*
- * run.c - runs a system program, see run.h
+ * run.c - runs a system program, see program.h
  *
  * Input and output are files in memory, not pipes, so that nothing has to be written or read while the program runs.
  */
-#include "plugins/providers/local/run.h"
+#include "plugins/providers/local/program.h"
 
 #include <errno.h>
 #include <sys/wait.h>
@@ -11,8 +11,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
 #include "common/base/spawn.h"
-#include "plugins/providers/local/node/search_path.h"
-#include "plugins/providers/local/program.h"
+#include "plugins/providers/local/node/base.h"
 
 static char *memory_file_text(int fd)
 {

@@ -1,5 +1,5 @@
-/* setup.c - how far a running node is with its bootstrap, see setup.h */
-#include "plugins/providers/local/setup.h"
+/* setup.c - how far a running node is with its bootstrap, see definition.h */
+#include "plugins/providers/local/definition.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,7 +8,7 @@
 #include "common/base/json.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/commands.h"
+#include "plugins/providers/local/node/supervisor.h"
 #include "plugins/providers/local/nspawn.h"
 
 #define STATUS_TIMEOUT_MS 2000

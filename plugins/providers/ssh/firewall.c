@@ -2,7 +2,6 @@
 #include "firewall.h"
 
 #include "host_services.h"
-#include "rules.h"
 #include "sites.h"
 
 /* ---- Planning ---- */

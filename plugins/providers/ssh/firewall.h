@@ -7,6 +7,7 @@
 #define MEMORIES_SSH_FIREWALL_H
 
 #include "hosts.h"
+#include "provider.h"
 
 #define FIREWALL_TYPE "ssh.firewall"
 #define FIREWALL_KEY "firewall"
@@ -24,5 +25,16 @@ int32_t firewall_compare(struct memories_call *call, struct provider *provider, 
 
 /* firewall_put serves create and update. Only an update logs in, and a read that finishes one or has no outputs. */
 batch_slot firewall_put, firewall_read;
+
+/* ---- rules.c: a deployment's table for nft(8), which filters the ports of its listeners and no others ---- */
+
+/* spec.listeners; for a topology that has none, its bootstraps' ports in that form. New reference; NULL: no memory. */
+json_object *rules_listeners(json_object *spec);
+
+/* An address or a CIDR as ADDRESS/BITS, in the call's memory. NULL: it is neither. */
+const char *rules_cidr(struct memories_call *call, const char *range);
+
+/* A file that replaces the table "inet memories_LAYOUT" in one transaction. It is the same for all hosts. */
+int32_t rules_write(struct memories_call *call, json_object *spec, json_object *choices, const char **text);
 
 #endif

@@ -1,7 +1,6 @@
 /* lower.c - the slot lower: one resource for each node, the firewall, and the router */
 #include "firewall.h"
-#include "ports.h"
-#include "router.h"
+#include "sites.h"
 
 #define GATEWAY_SERVICE "memories-gateway"
 

@@ -4,7 +4,7 @@
 #include "claim.h"
 #include "firewall.h"
 #include "host_services.h"
-#include "router.h"
+#include "sites.h"
 
 #define WAIT_S 5 /* on the host, for a bootstrap: that saves round trips */
 #define POLL_MS 200

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "claim.h"
-#include "ports.h"
+#include "sites.h"
 
 struct placement {
     struct memories_call *call;

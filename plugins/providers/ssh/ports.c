@@ -1,11 +1,10 @@
-/* ports.c - the ports of deployments that share a host, see ports.h */
-#include "ports.h"
+/* ports.c - the ports of deployments that share a host, see sites.h */
+#include "sites.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "rules.h"
-#include "sites.h"
+#include "firewall.h"
 
 #define OFFSET_STEP 100
 #define OFFSET_MAX 20000

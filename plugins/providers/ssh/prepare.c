@@ -1,8 +1,8 @@
 /* prepare.c - the slot prepare: looks at the hosts, and chooses among them */
 #include "claim.h"
 #include "firewall.h"
-#include "ports.h"
 #include "preflight.h"
+#include "sites.h"
 
 int32_t provider_prepare(void *instance, struct memories_call *call, const char *text)
 {

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "claim.h"
-#include "rules.h"
+#include "firewall.h"
 #include "sites.h"
 
 /* Of a host's public ports, which may be a long range, so many are tried. */

@@ -1,5 +1,5 @@
-/* router.c - the resource that stands for the routers on a deployment's hosts, see router.h */
-#include "router.h"
+/* router.c - the resource that stands for the routers on a deployment's hosts, see sites.h */
+#include "sites.h"
 
 #include "facts.h"
 #include "firewall.h"

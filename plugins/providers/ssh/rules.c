@@ -1,5 +1,5 @@
-/* rules.c - a deployment's table for nft(8), see rules.h */
-#include "rules.h"
+/* rules.c - a deployment's table for nft(8), see firewall.h */
+#include "firewall.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>

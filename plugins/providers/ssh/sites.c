@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "claim.h"
-#include "rules.h"
+#include "firewall.h"
 
 bool sites_are_shared(json_object *spec)
 {

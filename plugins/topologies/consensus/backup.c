@@ -6,7 +6,6 @@
 #include "common/base/json.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
-#include "plugins/topologies/consensus/purge.h"
 #include "plugins/topologies/consensus/snapshot/download.h"
 #include "sdk/kit/plugin.h"
 

@@ -4,7 +4,6 @@
 #include <memories/version.h>
 
 #include "common/base/json.h"
-#include "plugins/topologies/consensus/purge.h"
 #include "sdk/kit/plugin.h"
 
 /* consensus.json */

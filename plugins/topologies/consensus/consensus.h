@@ -10,7 +10,9 @@
 #ifndef PLUGINS_TOPOLOGIES_CONSENSUS_H
 #define PLUGINS_TOPOLOGIES_CONSENSUS_H
 
+#include "sdk/kit/balancer.h"
 #include "sdk/kit/etcd/cluster.h"
+#include "sdk/kit/spec.h"
 
 /* The defaults of the keys of these names. */
 #define CONSENSUS_CLIENT_PORT 2379
@@ -117,5 +119,45 @@ int32_t defragment_step(struct cluster *cluster, bool may_compact, struct defrag
 int32_t defragment_begin_at(struct cluster *cluster, int64_t revision, struct defragmentation *state);
 /* Has etcd remove the old revisions that a backup has brought, which no client can read. It does not wait. */
 int32_t defragment_drop_restored_revisions(struct cluster *cluster);
+
+/* ---- plan_balancer.c: config.network.load_balancer in a cluster: one address for its Memories Servers ---- */
+
+/* After spec_network. */
+int32_t plan_balancer(struct balancer_setup *plan, struct spec *spec, int client_port, int peer_port);
+
+/* Gives the member names[index] a gateway. That prefers the server on its own node, and falls back on the others. */
+void plan_gateway(struct balancer_setup *plan, struct spec *spec, json_object *bootstrap, const char *const *names,
+                  int count, int index);
+
+/* ---- plan_storage.c: how much the members keep: the storage quota, old revisions, and Raft's log ---- */
+
+/* etcd maps its database. Only the index of the keys and the end of Raft's log have to be in memory. */
+#define STORAGE_QUOTA_PER_MEMORY 2
+
+/* The keys of these names below config.consensus. */
+struct storage_settings {
+    int64_t compact_after_s;
+    int64_t purge_after_s; /* or PURGE_UNABLE */
+    int64_t quota_mib;
+    int64_t snapshot_count; /* 0: etcd's own */
+};
+
+struct storage_settings storage_read(const struct spec *spec);
+/* Adds to the spec what later calls have to know: space.c, and the next plan. */
+void storage_add_to_spec(struct spec *spec);
+
+/* ---- purge.c: the action purge, which takes deleted and replaced values out of the members' files ---- */
+
+/* The default of consensus.purge_after_s in a new cluster with a server. */
+#define PURGE_AFTER_S 86400
+/* In place of it: the members lack the options that a purge needs. */
+#define PURGE_UNABLE (-1)
+
+/* Whether the backups of this cluster are to be without deleted and replaced values. */
+bool purge_covers_backups(const struct cluster *cluster);
+/* Adds "purge" to a status, if the agent is to purge this cluster. 0 or non-zero. */
+int purge_report(const struct cluster *cluster, json_object *document);
+/* Takes the action's next step, and answers the call. */
+int32_t purge_step(struct cluster *cluster);
 
 #endif

@@ -14,12 +14,9 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/lineage.c \
 	plugins/topologies/consensus/plan.c \
 	plugins/topologies/consensus/plan_balancer.c \
-	plugins/topologies/consensus/plan_balancer.h \
 	plugins/topologies/consensus/plan_storage.c \
-	plugins/topologies/consensus/plan_storage.h \
 	plugins/topologies/consensus/probe.c \
 	plugins/topologies/consensus/purge.c \
-	plugins/topologies/consensus/purge.h \
 	plugins/topologies/consensus/release.c \
 	plugins/topologies/consensus/restore.c \
 	plugins/topologies/consensus/revision.c \
@@ -28,11 +25,9 @@ plugins_topologies_consensus_libconsensus_la_SOURCES = \
 	plugins/topologies/consensus/snapshot/bolt_read.c \
 	plugins/topologies/consensus/snapshot/bolt_write.c \
 	plugins/topologies/consensus/snapshot/compact.c \
-	plugins/topologies/consensus/snapshot/compact.h \
 	plugins/topologies/consensus/snapshot/download.c \
 	plugins/topologies/consensus/snapshot/download.h \
 	plugins/topologies/consensus/snapshot/spool.c \
-	plugins/topologies/consensus/snapshot/spool.h \
 	plugins/topologies/consensus/space.c \
 	plugins/topologies/consensus/status.c \
 	plugins/topologies/consensus/verify.c

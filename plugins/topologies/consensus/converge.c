@@ -4,7 +4,6 @@
 #include "common/base/text.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
-#include "plugins/topologies/consensus/purge.h"
 #include "sdk/kit/plugin.h"
 
 /* The time from etcd's start until it listens. */

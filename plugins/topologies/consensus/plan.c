@@ -7,9 +7,6 @@
 #include "plugins/common/server.h"
 #include "plugins/common/worker.h"
 #include "plugins/topologies/consensus/consensus.h"
-#include "plugins/topologies/consensus/plan_balancer.h"
-#include "plugins/topologies/consensus/plan_storage.h"
-#include "plugins/topologies/consensus/purge.h"
 
 #define NODES_MAX 7
 #define NODES_DEFAULT 3

@@ -1,5 +1,5 @@
-/* plan_balancer.c - one address for a cluster's Memories Servers, see plan_balancer.h */
-#include "plugins/topologies/consensus/plan_balancer.h"
+/* plan_balancer.c - one address for a cluster's Memories Servers, see consensus.h */
+#include "plugins/topologies/consensus/consensus.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

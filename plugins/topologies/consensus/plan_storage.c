@@ -1,12 +1,10 @@
-/* plan_storage.c - how much the members keep, see plan_storage.h */
-#include "plugins/topologies/consensus/plan_storage.h"
+/* plan_storage.c - how much the members keep, see consensus.h */
+#include "plugins/topologies/consensus/consensus.h"
 
 #include <inttypes.h>
 
 #include "common/base/json.h"
 #include "common/product/room.h"
-#include "plugins/topologies/consensus/consensus.h"
-#include "plugins/topologies/consensus/purge.h"
 
 /* A plan comes before the machines. Where the configuration is silent, they count as the clouds' smallest defaults. */
 #define USUAL_ROOT_GB 20

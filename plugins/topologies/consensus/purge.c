@@ -1,5 +1,5 @@
 /*
- * purge.c - takes deleted and replaced values out of the members' files, see purge.h
+ * purge.c - takes deleted and replaced values out of the members' files, see consensus.h
  *
  * They leave the database by a compaction and a defragmentation. For the write-ahead log etcd has no such request. It
  * begins a new file when the last one is full (wal.Save), releases the earlier ones at its next snapshot of Raft
@@ -8,7 +8,7 @@
  *
  * Each step is short, and begins when all members are up to date, so that none falls behind by it.
  */
-#include "plugins/topologies/consensus/purge.h"
+#include "plugins/topologies/consensus/consensus.h"
 
 #include <inttypes.h>
 #include <memories/kit/run.h>

@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #include "plugins/topologies/consensus/consensus.h"
-#include "plugins/topologies/consensus/snapshot/compact.h"
+#include "plugins/topologies/consensus/snapshot/download.h"
 #include "sdk/kit/plugin.h"
 
 /* The number is raised by this at least, in case the clock was set back since the last restore. It is a week of 1,500

@@ -7,9 +7,8 @@
 #include "common/product/notes.h"
 #include "common/product/room.h"
 #include "plugins/common/server.h"
+#include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
-#include "plugins/topologies/consensus/plan_storage.h"
-#include "sdk/kit/header.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/text.h"
 

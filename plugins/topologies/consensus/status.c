@@ -7,7 +7,6 @@
 #include "common/base/json.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
-#include "plugins/topologies/consensus/purge.h"
 #include "sdk/kit/plugin.h"
 
 static const char *role_of(const struct cluster *cluster, const struct member *member)

@@ -8,7 +8,6 @@
 #include "common/base/json.h"
 #include "common/base/variadic.h"
 #include "plugins/topologies/swarmed/swarmed.h"
-#include "sdk/kit/header.h"
 #include "sdk/kit/http.h"
 
 /* The newest API whose documents are as they are read here. An engine with an older one is asked in that. */

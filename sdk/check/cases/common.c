@@ -11,11 +11,10 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/validator/schema.h"
-#include "sdk/check/model.h"
 #include "sdk/check/rehearsal.h"
 #include "sdk/check/scene.h"
+#include "sdk/check/watch/guard.h"
 #include "sdk/check/watch/probe.h"
-#include "sdk/check/watch/purity.h"
 #include "sdk/check/watch/watch.h"
 
 extern const char schema_config[];

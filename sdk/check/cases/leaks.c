@@ -5,7 +5,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "sdk/check/model.h"
+#include "sdk/check/rehearsal.h"
 #include "sdk/check/scene.h"
 #include "sdk/check/watch/probe.h"
 #include "sdk/check/watch/watch.h"

@@ -3,7 +3,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "sdk/check/model.h"
 #include "sdk/check/rehearsal.h"
 
 /* ---- read unknown ------------------------------------------------------------------------------------------------ */

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "core/base/cleanup.h"
-#include "sdk/check/watch/purity.h"
 
 struct piece {
     struct piece *next;

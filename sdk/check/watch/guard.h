@@ -8,6 +8,7 @@
 #define SDK_CHECK_GUARD_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 /* Memory for `bytes`, all zero. what: its name for the report, such as "the request" (a constant). Accesses up to align
  * - 1 bytes after its end may not be noticed. NULL without memory. May be called from several threads. */
@@ -26,5 +27,19 @@ void guard_enter(const char *slot);
 /* For the report, as "waits": what the process is waiting for, such as "node/node1"; NULL: it does not wait. The text
  * is not copied. */
 void guard_await(const char *what);
+
+/* ---- purity.c: keeps a pure slot from looking outside: at files, the network, other processes, or the time ----
+ *
+ * The program defines time, gettimeofday and clock_gettime, which a plugin then uses in place of the C library's.
+ * purity_shift_clock changes their time. All other calls are refused by the kernel. */
+
+/* Changes the time for plugins and for this program by this many seconds. */
+void purity_shift_clock(int64_t seconds);
+
+/* From now on, this thread and those that it creates get the signal SIGSYS for system calls that reach outside. This
+ * can't be undone. Returns 0, or -1 if the kernel does not support it. */
+int purity_forbid_calls(void);
+/* The name of a forbidden call. May be used in a signal handler. */
+const char *purity_call_name(int number);
 
 #endif

@@ -1,5 +1,5 @@
-/* needles.c - recognises secrets in a text, see needles.h */
-#include "sdk/check/watch/needles.h"
+/* needles.c - recognises secrets in a text, see watch.h */
+#include "sdk/check/watch/watch.h"
 
 #include <stdlib.h>
 #include <string.h>

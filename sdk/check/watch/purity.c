@@ -1,5 +1,5 @@
-/* purity.c - keeps a pure slot from looking outside, see purity.h */
-#include "sdk/check/watch/purity.h"
+/* purity.c - keeps a pure slot from looking outside, see guard.h */
+#include "sdk/check/watch/guard.h"
 
 #include <linux/audit.h>
 #include <linux/filter.h>

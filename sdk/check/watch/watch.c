@@ -12,7 +12,6 @@
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
-#include "sdk/check/watch/needles.h"
 
 enum {
     PROCESS_PAUSE_MS_MAX = 100, /* between two looks at a process that the plugin has started */

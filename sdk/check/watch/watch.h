@@ -7,6 +7,8 @@
 #ifndef SDK_CHECK_WATCH_WATCH_H
 #define SDK_CHECK_WATCH_WATCH_H
 
+#include <json-c/json.h>
+
 #include "sdk/check/check.h"
 
 /* To be called once, before the plugin is loaded. */
@@ -41,5 +43,14 @@ void watch_connection(void);
 /* Whether the plugin has so far done without requests, connections and processes. Then it has no account behind it, and
  * cases may create many objects. */
 bool watch_is_self_contained(void);
+
+/* ---- needles.c: recognises secrets in a text: whole or in part, plain or encoded ---- */
+
+/* Adds a secret to `needles`, a JSON object. name: what findings call it. part_bytes: a part of this length gives it
+ * away. Secrets so short that any text might have them are ignored. */
+void needles_add(json_object *needles, const char *name, const char *value, size_t part_bytes);
+
+/* The name of a secret that these bytes show; NULL if there is none. */
+const char *needles_find(json_object *needles, const char *bytes, size_t count);
 
 #endif

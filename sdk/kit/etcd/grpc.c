@@ -8,7 +8,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 
 /* ---- The messages, with the fields that are in use ---- */
 

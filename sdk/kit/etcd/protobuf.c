@@ -1,5 +1,5 @@
-/* protobuf.c - messages of Protocol Buffers to and from JSON, see protobuf.h */
-#include "sdk/kit/etcd/protobuf.h"
+/* protobuf.c - messages of Protocol Buffers to and from JSON, see grpc.h */
+#include "sdk/kit/etcd/grpc.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,10 +1,8 @@
-/* boot.c - the early commands of a cloud's machine, see boot.h */
-#include "sdk/kit/machine/boot.h"
+/* boot.c - the early commands of a cloud's machine, see script.h */
+#include "sdk/kit/machine/script.h"
 
 #include "common/base/json.h"
-#include "sdk/kit/machine/changes.h"
-#include "sdk/kit/machine/fence.h"
-#include "sdk/kit/machine/script.h"
+#include "sdk/kit/machine/accounts.h"
 #include "sdk/kit/quote.h"
 
 /* The key "hostname" is not enough: Ubuntu on Google Cloud lets cloud-init create no /etc/hostname, and without that

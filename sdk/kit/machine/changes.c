@@ -1,11 +1,10 @@
-/* changes.c - the commands and files of a bootstrap that changes, see changes.h */
-#include "sdk/kit/machine/changes.h"
+/* changes.c - the commands and files of a bootstrap that changes, see script.h */
+#include "sdk/kit/machine/script.h"
 
 #include <memories/kit/etcd.h>
 #include <string.h>
 
 #include "common/base/json.h"
-#include "sdk/kit/machine/script.h"
 #include "sdk/kit/quote.h"
 
 /* These are not in the data directory, which belongs to the services and may be restored from another node's backup. */

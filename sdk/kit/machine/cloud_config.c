@@ -6,7 +6,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "sdk/kit/machine/boot.h"
 #include "sdk/kit/machine/script.h"
 #include "sdk/kit/quote.h"
 

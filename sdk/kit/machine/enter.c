@@ -1,5 +1,5 @@
-/* enter.c - what root runs on a node for `enter`, see enter.h */
-#include "sdk/kit/machine/enter.h"
+/* enter.c - what root runs on a node for `enter`, see setup.h */
+#include "sdk/kit/machine/setup.h"
 
 #include "common/base/json.h"
 #include "sdk/kit/quote.h"

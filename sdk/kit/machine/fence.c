@@ -1,8 +1,7 @@
-/* fence.c - which accounts of a node reach the services that tell its secrets, see fence.h */
-#include "sdk/kit/machine/fence.h"
+/* fence.c - which accounts of a node reach the services that tell its secrets, see accounts.h */
+#include "sdk/kit/machine/accounts.h"
 
 #include "common/base/json.h"
-#include "sdk/kit/machine/accounts.h"
 #include "sdk/kit/machine/setup.h"
 
 /* Where each cloud hands out tokens. Its other services stay closed. */

@@ -3,8 +3,6 @@
 
 #include "common/base/json.h"
 #include "sdk/kit/machine/accounts.h"
-#include "sdk/kit/machine/changes.h"
-#include "sdk/kit/machine/fence.h"
 #include "sdk/kit/quote.h"
 
 /* The functions of node/scripts/retry.sh, reliance.sh, guest.sh and guest_packages.sh. */

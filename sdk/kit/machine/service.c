@@ -1,5 +1,5 @@
-/* service.c - a service of a bootstrap as a unit of systemd, see service.h */
-#include "sdk/kit/machine/service.h"
+/* service.c - a service of a bootstrap as a unit of systemd, see setup.h */
+#include "sdk/kit/machine/setup.h"
 
 #include <string.h>
 

@@ -9,7 +9,6 @@
 #include "common/base/text.h"
 #include "sdk/kit/machine/accounts.h"
 #include "sdk/kit/machine/script.h"
-#include "sdk/kit/machine/service.h"
 
 /* Those that add_own_files may add. */
 #define OWN_FILES_MAX 7

@@ -39,4 +39,22 @@ bool setup_brings(const char *package);
 /* Whether the bootstrap installs a Docker Engine. */
 bool setup_has_docker(json_object *bootstrap);
 
+/* ---- service.c: a service of a bootstrap as a unit of systemd ---- */
+
+/* has_data_disk: the data directory is a disk of its own. NULL: no memory. */
+const char *setup_service_unit(struct memories_call *call, const struct layout *layout, json_object *bootstrap,
+                               json_object *service, bool has_data_disk);
+
+/* The content for layout_variables_path. NULL: no memory. */
+const char *setup_service_variables(struct memories_call *call, const struct layout *layout, json_object *service);
+
+/* A file for needrestart's conf.d that keeps it from restarting these services, and those of the system that they need.
+ * Ubuntu runs it after each automatic update, on all nodes of a cluster at about the same time. NULL: no memory. */
+const char *setup_service_exemptions(struct memories_call *call, const struct layout *layout, json_object *services);
+
+/* ---- enter.c: what root runs on a node for a request of the slot `enter` ---- */
+
+/* Adds the words to an array. Non-zero: no memory. */
+int setup_enter(struct memories_call *call, const struct layout *layout, json_object *request, json_object *words);
+
 #endif

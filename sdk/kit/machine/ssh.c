@@ -5,7 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "sdk/kit/machine/enter.h"
+#include "sdk/kit/machine/setup.h"
 
 #define OUTPUT_MARK "memories-output-begins"
 

@@ -1,5 +1,5 @@
-/* checksum.c - CRC-32C, see checksum.h */
-#include "server/index/segment/checksum.h"
+/* checksum.c - CRC-32C, see processor.h */
+#include "server/index/segment/processor.h"
 
 #include <pthread.h>
 #include <string.h>

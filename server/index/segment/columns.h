@@ -60,4 +60,18 @@ uint64_t segment_terms(const struct segment *segment, const uint64_t *slots);
  * another, it reads only the sections with an item for each slot, and the fingerprints in any order. */
 void columns_merge(const struct source *sources, size_t count, struct segment_summary *summary, struct sink *sink);
 
+/* ---- stamps.c: which embedding a segment has of each note, so that a later one is noticed ---- */
+
+/* SECTION_STAMPS has one for each note with an embedding, by ascending slot. */
+struct stamp {
+    uint64_t slot;
+    int64_t revision; /* of the embedding */
+};
+
+/* The revision of this note's embedding; 0 if it has none. */
+int64_t stamps_find(const struct segment *segment, uint32_t slot);
+
+/* The sources' new slots may interleave. */
+void stamps_merge(const struct source *sources, size_t count, struct sink *sink);
+
 #endif

@@ -1,5 +1,5 @@
-/* mapping.c - files that are mapped for reading, see mapping.h */
-#include "server/index/segment/mapping.h"
+/* mapping.c - files that are mapped for reading, see folder.h */
+#include "server/index/segment/folder.h"
 
 #include <errno.h>
 #include <pthread.h>

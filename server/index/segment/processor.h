@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #define CACHE_LINE_BYTES 64
 
@@ -30,5 +31,16 @@ static inline void prefetch_bytes(const void *bytes, size_t count)
     for (size_t at = 0; at < count; at += CACHE_LINE_BYTES)
         __builtin_prefetch((const char *)bytes + at);
 }
+
+/* ---- checksum.c: CRC-32C (RFC 3720, B.4), by the processor's instruction where it has one ---- */
+
+uint32_t checksum(const void *bytes, size_t length);
+/* The same number, without that instruction. */
+uint32_t checksum_plain(const void *bytes, size_t length);
+
+#define CHECKSUM_LANES 4
+
+/* Those of CHECKSUM_LANES blocks in a row, whose length is a multiple of 8. It is faster than one after the other. */
+void checksum_blocks(const uint8_t *bytes, size_t length, uint32_t sums[CHECKSUM_LANES]);
 
 #endif

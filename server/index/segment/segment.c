@@ -6,9 +6,8 @@
 
 #include "common/base/cleanup.h"
 #include "server/index/segment/bits.h"
-#include "server/index/segment/checksum.h"
 #include "server/index/segment/folder.h"
-#include "server/index/segment/mapping.h"
+#include "server/index/segment/processor.h"
 #include "server/notes/filter.h"
 
 int order_compare(const void *left, const void *right)

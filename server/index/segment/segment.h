@@ -24,7 +24,7 @@ enum section_kind {
     SECTION_LENGTHS,
     SECTION_BY_NUMBER,
     SECTION_BY_FINGERPRINT,
-    /* stamps.h */
+    /* columns.h */
     SECTION_STAMPS,
     /* postings.h */
     SECTION_WORDS,

@@ -8,7 +8,6 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
-#include "server/index/segment/checksum.h"
 #include "server/index/segment/folder.h"
 #include "server/index/segment/processor.h"
 

@@ -1,5 +1,5 @@
-/* stamps.c - which embedding a segment has of each note, see stamps.h */
-#include "server/index/segment/stamps.h"
+/* stamps.c - which embedding a segment has of each note, see columns.h */
+#include "server/index/segment/columns.h"
 
 #include <errno.h>
 

@@ -1,10 +1,10 @@
 /*
- * dictionary.c - a hash table with linear probing, see dictionary.h
+ * dictionary.c - a hash table with linear probing, see postings.h
  *
  * Clients choose the keys. So the hash is SipHash-1-3 (Aumasson and Bernstein, 2012) with a random secret, and they
  * can't make keys collide.
  */
-#include "server/index/text/dictionary.h"
+#include "server/index/text/postings.h"
 
 #include <endian.h>
 #include <pthread.h>

@@ -10,7 +10,7 @@
 #include <time.h>
 
 #include "server/index/segment/bits.h"
-#include "server/index/text/shape.h"
+#include "server/index/text/grades.h"
 #include "server/notes/filter.h"
 
 #define MINUTE_US ((int64_t)60 * 1000 * 1000)

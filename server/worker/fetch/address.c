@@ -1,5 +1,5 @@
-/* address.c - IP addresses, see address.h */
-#include "server/worker/fetch/address.h"
+/* address.c - IP addresses, see reach.h */
+#include "server/worker/fetch/reach.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>

@@ -15,7 +15,6 @@
 
 #include "common/base/clock.h"
 #include "common/service/support/problem.h"
-#include "server/worker/fetch/pool.h"
 #include "server/worker/fetch/transfer.h"
 
 #define POLL_MS_MAX 60000

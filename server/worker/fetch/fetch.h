@@ -12,7 +12,6 @@
 
 #include "common/base/buffer.h"
 #include "server/worker/fetch/reach.h"
-#include "server/worker/fetch/url.h"
 
 /* Before there are threads, and after they have ended. $SSL_CERT_FILE may name the system's authorities. */
 int fetch_set_up(struct problem *problem);

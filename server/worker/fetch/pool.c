@@ -1,5 +1,5 @@
-/* pool.c - connections that are kept between requests, see pool.h */
-#include "server/worker/fetch/pool.h"
+/* pool.c - connections that are kept between requests, see transfer.h */
+#include "server/worker/fetch/transfer.h"
 
 #include <pthread.h>
 #include <string.h>

@@ -4,9 +4,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "server/worker/fetch/address.h"
-#include "server/worker/fetch/url.h"
-
 int reach_validate(const struct reach *reach, struct problem *problem)
 {
     for (size_t i = 0; i < reach->prefix_count; i++) {

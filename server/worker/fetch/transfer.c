@@ -8,7 +8,6 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "server/worker/fetch/pool.h"
 
 #define HEAD_BYTES_MAX (64 * 1024)
 #define CONNECT_TIMEOUT_MS 10000L

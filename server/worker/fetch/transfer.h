@@ -5,6 +5,7 @@
 #include <netinet/in.h>
 
 #include "server/worker/fetch/fetch.h"
+#include "server/worker/fetch/reach.h"
 
 struct transfer {
     struct url url;
@@ -29,5 +30,14 @@ void transfer_free(struct transfer *transfer);
 
 /* Sends and receives what it can without waiting. */
 void transfer_step(struct fetch *fetch);
+
+/* ---- pool.c: connections that are kept between requests ---- */
+
+/* libcurl can't share connections among threads. So each lies in a multi handle of its own, which one request at a time
+ * takes: the last one that was used for this origin, or a new one. NULL if memory runs out. */
+CURLM *pool_take(const struct url *url);
+/* Takes over both. If the pool is full, the oldest connection is closed. */
+void pool_give_back(CURLM *multi, struct url *url);
+void pool_clear(void);
 
 #endif

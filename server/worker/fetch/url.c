@@ -1,5 +1,5 @@
-/* url.c - URLs as libcurl reads them, see url.h */
-#include "server/worker/fetch/url.h"
+/* url.c - URLs as libcurl reads them, see reach.h */
+#include "server/worker/fetch/reach.h"
 
 #include <ctype.h>
 #include <stdio.h>

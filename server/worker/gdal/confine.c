@@ -1,5 +1,5 @@
-/* confine.c - takes from GDAL and PROJ their own ways out, see confine.h */
-#include "server/worker/gdal/confine.h"
+/* confine.c - takes from GDAL and PROJ their own ways out, see dataset.h */
+#include "server/worker/gdal/dataset.h"
 
 #include <cpl_conv.h>
 #include <cpl_http.h>

@@ -1,5 +1,5 @@
-/* geotiff.c - reads chosen pixels of a GeoTIFF block by block, see geotiff.h */
-#include "server/worker/gdal/geotiff.h"
+/* geotiff.c - reads chosen pixels of a GeoTIFF block by block, see dataset.h */
+#include "server/worker/gdal/dataset.h"
 
 #include <cpl_string.h>
 #include <limits.h>
@@ -8,9 +8,8 @@
 
 #include "common/base/arena.h"
 #include "common/base/clock.h"
-#include "server/worker/fetch/url.h"
-#include "server/worker/gdal/dataset.h"
-#include "server/worker/gdal/remote_vsi.h"
+#include "server/worker/fetch/reach.h"
+#include "server/worker/gdal/remote_file.h"
 
 #define BLOCK_MIB_MAX 32     /* of a tile or strip, unpacked */
 #define UNPACKED_MIB_MAX 512 /* of all blocks of one call */

@@ -6,6 +6,7 @@
 #ifndef SERVER_WORKER_GDAL_REMOTE_FILE_H
 #define SERVER_WORKER_GDAL_REMOTE_FILE_H
 
+#include <gdal.h>
 #include <stdbool.h>
 
 #include "common/base/buffer.h"
@@ -33,5 +34,13 @@ void remote_file_clear(struct remote_file *file);
 bool remote_file_read(struct remote_file *file, struct byte_range range, void *bytes);
 /* Fetches what will be read, with one request for ranges that are neighbours. Sorts them. */
 bool remote_file_prefetch(struct remote_file *file, struct byte_range *ranges, size_t count);
+
+/* ---- remote_vsi.c: the virtual file system through which GDAL reads remote files ---- */
+
+int remote_vsi_install(struct problem *problem);
+
+/* Opens the file, which has to last as long as the dataset, as a GeoTIFF; or gives NULL. The file system has this one
+ * file, for this thread and during this call. GDAL never learns a URL, so it can't derive others from it. */
+GDALDatasetH remote_vsi_open(struct remote_file *file);
 
 #endif

@@ -1,5 +1,5 @@
-/* remote_vsi.c - the virtual file system through which GDAL reads remote files, see remote_vsi.h */
-#include "server/worker/gdal/remote_vsi.h"
+/* remote_vsi.c - the virtual file system through which GDAL reads remote files, see remote_file.h */
+#include "server/worker/gdal/remote_file.h"
 
 #include <cpl_vsi.h>
 #include <errno.h>

@@ -1,5 +1,5 @@
-/* confinement.c - limits what the worker can do, see confinement.h */
-#include "server/worker/main/confinement.h"
+/* confinement.c - limits what the worker can do, see serve.h */
+#include "server/worker/main/serve.h"
 
 #include <fcntl.h>
 #include <limits.h>

@@ -1,5 +1,5 @@
-/* options.c - the command line of memories-worker, see options.h */
-#include "server/worker/main/options.h"
+/* options.c - the command line of memories-worker, see serve.h */
+#include "server/worker/main/serve.h"
 
 #include "common/base/cleanup.h"
 #include "common/product/shipped_version.h"

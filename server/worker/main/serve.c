@@ -11,7 +11,6 @@
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
 #include "server/worker/fetch/fetch.h"
-#include "server/worker/main/confinement.h"
 #include "server/worker/models/models.h"
 #include "server/worker/sources/sources.h"
 

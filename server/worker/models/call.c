@@ -5,11 +5,9 @@
 #include <strings.h>
 
 #include "common/base/clock.h"
-#include "common/service/http/error.h"
 #include "common/service/http/relayed.h"
+#include "common/service/http/request.h"
 #include "server/worker/fetch/fetch.h"
-#include "server/worker/models/key.h"
-#include "server/worker/models/refusal.h"
 
 /* A large model on a processor is silent for long. The limits can be wide, since a call ends when its client leaves. */
 #define SILENCE_MS (30 * 60 * 1000)

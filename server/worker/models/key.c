@@ -1,5 +1,5 @@
-/* key.c - keeps a model's key out of what its endpoint says, see key.h */
-#include "server/worker/models/key.h"
+/* key.c - keeps a model's key out of what its endpoint says, see call.h */
+#include "server/worker/models/call.h"
 
 #include <string.h>
 

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/worker/models/call.h"
 
 static const char *const use_names[] = { [MODEL_CHAT] = "chat", [MODEL_EMBEDDINGS] = "embeddings" };

@@ -1,10 +1,9 @@
-/* refusal.c - makes a problem for the client of an endpoint's error, see refusal.h */
-#include "server/worker/models/refusal.h"
+/* refusal.c - makes a problem for the client of an endpoint's error, see call.h */
+#include "server/worker/models/call.h"
 
 #include <string.h>
 
-#include "common/service/json/json_members.h"
-#include "server/worker/models/key.h"
+#include "common/service/json/json_value.h"
 
 #define WORDS "%.240s" /* leaves room in a problem for what to do */
 #define CODE_BYTES_MAX 64

@@ -1,12 +1,10 @@
-/* translation.c - makes the answer for a client of the reply of an endpoint, see translation.h */
-#include "server/worker/models/translation.h"
+/* translation.c - makes the answer for a client of the reply of an endpoint, see call.h */
+#include "server/worker/models/call.h"
 
 #include <string.h>
 
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/notes/members.h"
-#include "server/notes/vector.h"
-#include "server/worker/models/key.h"
 
 #define DATA_FIELD "data:"
 #define FLOATS_AT_A_TIME 256

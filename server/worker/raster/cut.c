@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "server/worker/gdal/dataset.h"
-#include "server/worker/raster/stencil.h"
 
 #define STEPS 16 /* along each side of a lattice */
 #define LATTICE_POINTS ((STEPS + 1) * (STEPS + 1))

@@ -5,7 +5,7 @@
 #include <math.h>
 #include <ogr_srs_api.h>
 
-#include "server/worker/gdal/geotiff.h"
+#include "server/worker/gdal/dataset.h"
 #include "server/worker/raster/raster.h"
 
 /* Within it, the first pixel reaches from 0, 0 to 1, 1. */

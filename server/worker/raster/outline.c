@@ -1,5 +1,5 @@
-/* outline.c - reads an outline, and spreads probes over it, see outline.h */
-#include "server/worker/raster/outline.h"
+/* outline.c - reads an outline, and spreads probes over it, see raster.h */
+#include "server/worker/raster/raster.h"
 
 #include <math.h>
 #include <sys/param.h>

@@ -4,9 +4,30 @@
 
 #include <stdint.h>
 
+#include "common/base/arena.h"
 #include "common/base/buffer.h"
+#include "common/service/support/problem.h"
+#include "server/notes/place.h"
 #include "server/worker/fetch/reach.h"
-#include "server/worker/raster/outline.h"
+
+/* ---- outline.c: the shape of a feature or of a note, read once for all scenes of a request ---- */
+
+#define OUTLINE_VERTICES_MAX 250000
+
+struct outline {
+    const char *place;
+    struct box box;
+    bool is_area;
+    struct vertex *vertices;
+    size_t count;
+    struct box *probes; /* points that are spread over it, at least one: they tell how much of it a scene covers */
+    size_t probe_count;
+};
+
+/* The outline lies in the arena, and refers to the place. */
+int outline_read(const char *place, struct arena *arena, const struct outline **outline, struct problem *problem);
+
+/* ---- A reading and its results ---- */
 
 #define WINDOW_PIXELS_MAX (1024 * 1024)
 #define PICTURE_SIDE_MAX 1024

@@ -1,2 +1,2 @@
 worker_gdal_sources += %D%/cut.c %D%/cut.h %D%/draw.c %D%/grid.c %D%/grid.h %D%/measure.c %D%/raster.h %D%/scene.c \
-	%D%/scene.h %D%/slots.c %D%/slots.h %D%/outline.c %D%/outline.h %D%/stencil.c %D%/stencil.h
+	%D%/scene.h %D%/slots.c %D%/slots.h %D%/outline.c %D%/stencil.c

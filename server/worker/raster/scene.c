@@ -4,7 +4,7 @@
 #include <math.h>
 
 #include "common/base/cleanup.h"
-#include "server/worker/fetch/url.h"
+#include "server/worker/fetch/reach.h"
 #include "server/worker/gdal/dataset.h"
 #include "server/worker/raster/slots.h"
 

@@ -1,11 +1,11 @@
 /*
- * stencil.c - projects and rasterizes an outline, see stencil.h
+ * stencil.c - projects and rasterizes an outline, see cut.h
  *
  * A GIS projects the vertices alone, while an edge of GeoJSON is straight in degrees. Here an edge is divided only if
  * the two courses are more than half a pixel apart: a field has exactly GDAL's pixels, and a long border stays in
  * place.
  */
-#include "server/worker/raster/stencil.h"
+#include "server/worker/raster/cut.h"
 
 #include <gdal_alg.h>
 #include <math.h>

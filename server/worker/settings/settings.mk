@@ -1,1 +1,1 @@
-worker_sources += %D%/settings.c %D%/settings.h %D%/source_kind.h
+worker_sources += %D%/settings.c %D%/settings.h

@@ -1,5 +1,5 @@
-/* kinds.c - the kinds of sources that this worker is built with, see kinds.h */
-#include "server/worker/sources/kinds.h"
+/* kinds.c - the kinds of sources that this worker is built with, see sources.h */
+#include "server/worker/sources/sources.h"
 
 #include <string.h>
 

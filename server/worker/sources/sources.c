@@ -4,9 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/notes/geometry.h"
-#include "server/notes/parameters.h"
-#include "server/worker/sources/kinds.h"
+#include "server/notes/filter.h"
+#include "server/notes/place.h"
 
 #define ITEM_PATH "/items/"
 

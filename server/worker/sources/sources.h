@@ -20,4 +20,13 @@ int sources_check_files(struct sources *sources, struct problem *problem);
 int sources_answer_list(struct sources *sources, struct request *request);
 int sources_answer(struct sources *sources, struct request *request);
 
+/* ---- kinds.c: the kinds of sources that this worker is built with ---- */
+
+/* After fetch_set_up, before there are threads; and after they have ended. */
+int kinds_set_up(struct problem *problem);
+void kinds_tear_down(void);
+
+/* In a worker without GDAL each name gives a kind whose sources answer 501. */
+int kinds_find(const char *name, const struct source_kind **kind, struct problem *problem);
+
 #endif

@@ -1,1 +1,1 @@
-worker_sources += %D%/kinds.c %D%/kinds.h %D%/sources.c %D%/sources.h
+worker_sources += %D%/kinds.c %D%/sources.c %D%/sources.h

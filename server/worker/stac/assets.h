@@ -22,4 +22,9 @@ struct asset_search {
 int assets_find(const struct asset_search *search, const struct item_parts *parts, struct arena *arena,
                 struct item *scene, struct problem *problem);
 
+/* ---- calibration.c: decides which scale and offset turn the numbers in a band's file into values ---- */
+
+/* For the recipe's band of this index. *offset_from is a literal that says what has decided the offset. */
+struct band calibrate(const struct recipe *recipe, const struct item *scene, size_t index, const char **offset_from);
+
 #endif

@@ -1,5 +1,5 @@
-/* cache.c - a hash table whose entries are also in a list by their last use, see cache.h */
-#include "server/worker/stac/cache.h"
+/* cache.c - a hash table whose entries are also in a list by their last use, see catalogue.h */
+#include "server/worker/stac/catalogue.h"
 
 #include <nettle/sha2.h>
 #include <pthread.h>

@@ -4,7 +4,7 @@
  * Since the processing baseline 04.00, ESA adds 1000 to the numbers of Sentinel-2, and items say "offset: -0.1". For
  * one of its collections Earth Search subtracts that again. It says so in a flag, but leaves the offset in the item.
  */
-#include "server/worker/stac/calibration.h"
+#include "server/worker/stac/assets.h"
 
 #include <math.h>
 

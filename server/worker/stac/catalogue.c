@@ -7,7 +7,7 @@
 #include "common/base/clock.h"
 #include "common/base/fnv.h"
 #include "server/worker/fetch/fetch.h"
-#include "server/worker/stac/links.h"
+#include "server/worker/stac/item.h"
 
 #define PAGE_BYTES_MAX ((size_t)16 << 20)
 #define PAGE_LIFE_MS 30000

@@ -1,14 +1,14 @@
-/* evidence.c - a value as JSON, see evidence.h */
-#include "server/worker/stac/evidence.h"
+/* evidence.c - a value as JSON, see sample.h */
+#include "server/worker/stac/sample.h"
 
 #include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
-#include "common/service/http/error.h"
+#include "common/service/http/request.h"
 #include "server/worker/stac/findings.h"
-#include "server/worker/stac/links.h"
-#include "server/worker/stac/numbers.h"
+#include "server/worker/stac/item.h"
+#include "server/worker/stac/spans.h"
 
 #define NEGATIVE_PERCENT_MAX 10 /* dark water has a few */
 

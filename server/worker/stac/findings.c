@@ -16,7 +16,7 @@
 #include "common/base/clock.h"
 #include "server/worker/gdal/allowance.h"
 #include "server/worker/stac/assets.h"
-#include "server/worker/stac/links.h"
+#include "server/worker/stac/item.h"
 
 #define PAGE_ITEMS_MIN 20
 #define PAGE_ITEMS_MAX 100

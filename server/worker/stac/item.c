@@ -9,7 +9,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
-#include "server/notes/geometry.h"
+#include "server/notes/place.h"
 
 #define FOOTPRINT_BYTES_MAX ((size_t)256 << 10) /* a longer one gives way to the box */
 #define SCENE_HEIGHT_MAX_DEGREES 20

@@ -1,5 +1,5 @@
-/* links.c - URLs, see links.h */
-#include "server/worker/stac/links.h"
+/* links.c - URLs, see item.h */
+#include "server/worker/stac/item.h"
 
 #include <string.h>
 #include <strings.h>

@@ -1,9 +1,9 @@
-/* numbers.c - writes lists of numbers as JSON, see numbers.h */
-#include "server/worker/stac/numbers.h"
+/* numbers.c - writes lists of numbers as JSON, see spans.h */
+#include "server/worker/stac/spans.h"
 
 #include <math.h>
 
-#include "server/worker/vector/number.h"
+#include "server/worker/vector/fields.h"
 
 void numbers_add(struct buffer *buffer, const double *numbers, size_t count)
 {

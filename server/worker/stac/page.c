@@ -1,10 +1,10 @@
-/* page.c - pages of items, see page.h */
-#include "server/worker/stac/page.h"
+/* page.c - pages of items, see catalogue.h */
+#include "server/worker/stac/catalogue.h"
 
 #include <string.h>
 #include <strings.h>
 
-#include "server/worker/stac/links.h"
+#include "server/worker/stac/item.h"
 
 #define LINK_BYTES_MAX ((size_t)64 << 10)
 

@@ -1,10 +1,10 @@
 /*
- * presets.c - Sentinel-2 Level-2A and Landsat Collection 2 Level-2, see presets.h
+ * presets.c - Sentinel-2 Level-2A and Landsat Collection 2 Level-2, see recipe.h
  *
  * Sentinel-2's classes 4, 5 and 6 are vegetation, bare ground and water. Landsat's bits 0 to 4 are fill, the edge of a
  * cloud, cirrus, cloud and shadow.
  */
-#include "server/worker/stac/presets.h"
+#include "server/worker/stac/recipe.h"
 
 #include <string.h>
 #include <strings.h>

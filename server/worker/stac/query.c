@@ -1,11 +1,11 @@
-/* query.c - requests for items (STAC API 1.0: Item Search, with the extensions Sort and Query), see query.h */
-#include "server/worker/stac/query.h"
+/* query.c - requests for items (STAC API 1.0: Item Search, with the extensions Sort and Query), see catalogue.h */
+#include "server/worker/stac/catalogue.h"
 
 #include <math.h>
 
 #include "common/base/cleanup.h"
-#include "server/worker/stac/links.h"
-#include "server/worker/stac/numbers.h"
+#include "server/worker/stac/item.h"
+#include "server/worker/stac/spans.h"
 
 #define SECOND_US 1000000
 #define MARGIN_DEGREES 1e-6

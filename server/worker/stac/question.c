@@ -1,11 +1,11 @@
-/* question.c - the parameters that the routes have in common, see question.h */
-#include "server/worker/stac/question.h"
+/* question.c - the parameters that the routes have in common, see findings.h */
+#include "server/worker/stac/findings.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "server/notes/parameters.h"
+#include "server/notes/filter.h"
 #include "server/worker/stac/item.h"
 
 static int read_box(const char *text, struct box *box, struct problem *problem)

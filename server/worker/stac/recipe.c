@@ -7,7 +7,7 @@
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "server/worker/settings/source_kind.h"
+#include "server/worker/settings/settings.h"
 
 #define CLASS_MAX 63
 #define BIT_MAX 31

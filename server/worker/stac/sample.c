@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/array.h"
-#include "server/worker/stac/calibration.h"
+#include "server/worker/stac/assets.h"
 
 #define READINGS_MAX 8 /* at once, for all requests and sources: each holds a window's pixels */
 

@@ -2,8 +2,8 @@
 #ifndef SERVER_WORKER_STAC_SAMPLE_H
 #define SERVER_WORKER_STAC_SAMPLE_H
 
+#include "server/worker/stac/findings.h"
 #include "server/worker/stac/item.h"
-#include "server/worker/stac/question.h"
 #include "server/worker/stac/source.h"
 
 /* Its first members are set by whoever asks; the others are zero at first. */
@@ -31,5 +31,11 @@ void sample_recall(struct sample *sample);
 /* These wait while other threads read as many scenes as the worker may at once. */
 void sample_measure(struct sample *sample);
 int sample_draw(struct sample *sample, int size, struct buffer *png);
+
+/* ---- evidence.c: writes a sample as one of `values`: its numbers, what they rest on, and what speaks against
+ * them ---- */
+
+/* The sample is done. */
+void evidence_add_value(struct buffer *answer, const struct sample *sample);
 
 #endif

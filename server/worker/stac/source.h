@@ -3,7 +3,7 @@
 #define SERVER_WORKER_STAC_SOURCE_H
 
 #include "server/worker/raster/slots.h"
-#include "server/worker/settings/source_kind.h"
+#include "server/worker/settings/settings.h"
 #include "server/worker/stac/catalogue.h"
 #include "server/worker/stac/recipe.h"
 

@@ -9,6 +9,7 @@
 
 #include "common/base/buffer.h"
 #include "common/service/json/json_reader.h"
+#include "server/notes/place.h"
 
 #define WORD_BYTES 100
 
@@ -40,5 +41,12 @@ struct word span_word(struct json_span value);
 struct word span_name(struct json_span name);
 /* A string of up to so many bytes; otherwise *text is NULL. False if memory runs out. */
 bool span_text(struct json_span value, size_t bytes_max, struct arena *arena, const char **text);
+
+/* ---- numbers.c: writes lists of numbers as JSON ---- */
+
+/* With commas between them; NAN as null. */
+void numbers_add(struct buffer *buffer, const double *numbers, size_t count);
+/* After a comma, as the member "bbox". */
+void box_add_member(struct buffer *buffer, const struct box *box);
 
 #endif

@@ -2,7 +2,7 @@
 #ifndef SERVER_WORKER_STAC_STAC_H
 #define SERVER_WORKER_STAC_STAC_H
 
-#include "server/worker/settings/source_kind.h"
+#include "server/worker/settings/settings.h"
 
 extern const struct source_kind stac_kind;
 

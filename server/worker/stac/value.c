@@ -2,11 +2,10 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "server/notes/parameters.h"
-#include "server/worker/stac/evidence.h"
+#include "server/notes/filter.h"
 #include "server/worker/stac/findings.h"
-#include "server/worker/stac/numbers.h"
 #include "server/worker/stac/sample.h"
+#include "server/worker/stac/spans.h"
 
 #define THREADS_MAX 4 /* that measure a series, with the request's own */
 #define PNG_MEDIA_TYPE "image/png"

@@ -1,5 +1,5 @@
-/* candidates.c - the ids that a file's spatial index gives for a box, see candidates.h */
-#include "server/worker/vector/candidates.h"
+/* candidates.c - the ids that a file's spatial index gives for a box, see walk.h */
+#include "server/worker/vector/walk.h"
 
 #include <cpl_string.h>
 

@@ -1,5 +1,5 @@
-/* copy.c - the features of a file without a spatial index, read once, see copy.h */
-#include "server/worker/vector/copy.h"
+/* copy.c - the features of a file without a spatial index, read once, see map.h */
+#include "server/worker/vector/map.h"
 
 #include <fcntl.h>
 #include <math.h>
@@ -11,7 +11,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
 #include "common/service/support/problem.h"
-#include "server/worker/vector/shape.h"
+#include "server/worker/vector/layer.h"
 
 #define COPY_GIB_MAX 2
 #define COPY_FEATURES_MAX 4000000

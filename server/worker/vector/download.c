@@ -1,5 +1,5 @@
-/* download.c - a map whose file comes from a URL, see download.h */
-#include "server/worker/vector/download.h"
+/* download.c - a map whose file comes from a URL, see map.h */
+#include "server/worker/vector/map.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

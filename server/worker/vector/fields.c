@@ -11,7 +11,6 @@
 #include "common/base/utf8.h"
 #include "common/service/json/decimal.h"
 #include "common/service/json/json_reader.h"
-#include "server/worker/vector/number.h"
 
 #define ENCLOSING_DEPTH 16 /* that is left for the answers around a JSON value */
 /* GDAL's time zones: 0 is unknown, 1 is local, and others count quarters of an hour from 100. */

@@ -52,4 +52,12 @@ void fields_add_properties(struct buffer *buffer, const struct fields *fields, c
 /* Adds the line, with its end, that a feature has if its field has the value that a client has written so. */
 int field_parse_value(const struct field *field, const char *text, struct buffer *line, struct problem *problem);
 
+/* ---- number.c: numbers as the JSON of features has them ---- */
+
+/* Adds a finite number with few digits that read back as the same one. */
+void number_add(struct buffer *buffer, double value);
+
+/* To 9 places, which is 0.1 mm in degrees. The results are those that number_add writes quickly. */
+double number_round(double value);
+
 #endif

@@ -1,5 +1,5 @@
-/* indexed.c - features that are read from their file for each request, see indexed.h */
-#include "server/worker/vector/indexed.h"
+/* indexed.c - features that are read from their file for each request, see map.h */
+#include "server/worker/vector/map.h"
 
 #include <cpl_string.h>
 #include <inttypes.h>
@@ -9,8 +9,8 @@
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/service/support/problem.h"
-#include "server/worker/vector/candidates.h"
-#include "server/worker/vector/shape.h"
+#include "server/worker/vector/layer.h"
+#include "server/worker/vector/walk.h"
 
 /* All are opened at once, since another file may have the path later. */
 #define READER_COUNT 4

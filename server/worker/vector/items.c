@@ -1,5 +1,5 @@
-/* items.c - answers the routes for the features of a map, see items.h */
-#include "server/worker/vector/items.h"
+/* items.c - answers the routes for the features of a map, see map.h */
+#include "server/worker/vector/map.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -7,7 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
-#include "server/notes/parameters.h"
+#include "server/notes/filter.h"
 
 #define GEOJSON_MEDIA_TYPE "application/geo+json"
 #define PAGE_LIMIT_DEFAULT 100

@@ -2,8 +2,6 @@
 #include "server/worker/vector/map.h"
 
 #include "common/base/cleanup.h"
-#include "server/worker/vector/copy.h"
-#include "server/worker/vector/indexed.h"
 
 struct map {
     atomic_int references;

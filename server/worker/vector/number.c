@@ -1,5 +1,5 @@
-/* number.c - numbers as the JSON of features has them, see number.h */
-#include "server/worker/vector/number.h"
+/* number.c - numbers as the JSON of features has them, see fields.h */
+#include "server/worker/vector/fields.h"
 
 #include <float.h>
 #include <math.h>

@@ -1,10 +1,10 @@
-/* projection.c - between the reference system of a layer and WGS 84, see projection.h */
-#include "server/worker/vector/projection.h"
+/* projection.c - between the reference system of a layer and WGS 84, see layer.h */
+#include "server/worker/vector/layer.h"
 
 #include <math.h>
 #include <stdio.h>
 
-#include "server/notes/geometry.h"
+#include "server/notes/place.h"
 
 #define GRID_CELLS 16 /* along a side */
 #define GRID_POINTS ((GRID_CELLS + 1) * (GRID_CELLS + 1))

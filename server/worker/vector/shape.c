@@ -1,10 +1,10 @@
-/* shape.c - the geometry of a feature as GeoJSON in WGS 84, see shape.h */
-#include "server/worker/vector/shape.h"
+/* shape.c - the geometry of a feature as GeoJSON in WGS 84, see layer.h */
+#include "server/worker/vector/layer.h"
 
 #include <math.h>
 
-#include "server/notes/geometry.h"
-#include "server/worker/vector/number.h"
+#include "server/notes/place.h"
+#include "server/worker/vector/fields.h"
 
 #define PIECES_PER_EDGE_MAX 64
 #define COLLECTION_DEPTH_MAX 8

@@ -6,8 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
-#include "server/worker/vector/download.h"
-#include "server/worker/vector/items.h"
+#include "server/worker/vector/map.h"
 
 #define REFRESH_DEFAULT_S (24 * 3600)
 #define REFRESH_MAX_S (365 * 24 * 3600)

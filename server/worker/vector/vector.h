@@ -2,7 +2,7 @@
 #ifndef SERVER_WORKER_VECTOR_VECTOR_H
 #define SERVER_WORKER_VECTOR_VECTOR_H
 
-#include "server/worker/settings/source_kind.h"
+#include "server/worker/settings/settings.h"
 
 extern const struct source_kind vector_kind;
 

@@ -1,5 +1,5 @@
-/* digest.c - digests as clouds write them, see digest.h */
-#include "plugins/common/cloud/api/digest.h"
+/* digest.c - digests as clouds write them, see formats.h */
+#include "plugins/common/cloud/api/formats.h"
 
 #include <openssl/evp.h>
 #include <openssl/hmac.h>

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 
 #define TIMEOUT_MS 60000
 /* Five hundred machines in a page, each with its user data; all sizes of machines in a region are some megabytes. */

@@ -1,5 +1,5 @@
-/* rfc3339.c - times as clouds write them, see rfc3339.h */
-#include "plugins/common/cloud/api/rfc3339.h"
+/* rfc3339.c - times as clouds write them, see formats.h */
+#include "plugins/common/cloud/api/formats.h"
 
 #include <stdio.h>
 #include <string.h>

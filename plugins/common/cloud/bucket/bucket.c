@@ -13,9 +13,9 @@
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/bucket/files.h"
+#include "plugins/common/cloud/bucket/exchange.h"
 #include "plugins/common/cloud/slots.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 
 #define OPERATIONS_MAX 64
 #define LIMIT_MAX 1000

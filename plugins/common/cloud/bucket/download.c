@@ -1,4 +1,4 @@
-/* download.c - an object goes into a file range by range, see files.h */
+/* download.c - an object goes into a file range by range, see exchange.h */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -7,7 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
-#include "plugins/common/cloud/bucket/files.h"
+#include "plugins/common/cloud/bucket/exchange.h"
 
 /* The size of the whole object; -1: the response is not the range that was asked for (RFC 9110, 14). */
 static int64_t object_bytes(const struct bucket_request *request)

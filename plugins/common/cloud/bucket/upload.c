@@ -1,4 +1,4 @@
-/* upload.c - a file becomes an object part by part, whole or not at all, see files.h */
+/* upload.c - a file becomes an object part by part, whole or not at all, see exchange.h */
 #include <errno.h>
 #include <fcntl.h>
 #include <openssl/rand.h>
@@ -9,8 +9,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/bucket/files.h"
-#include "sdk/kit/header.h"
+#include "plugins/common/cloud/bucket/exchange.h"
+#include "sdk/kit/http.h"
 
 #define MIB ((int64_t)1 << 20)
 #define PARTS_MAX 10000 /* Amazon S3's limit, the lowest of the three clouds */

@@ -7,7 +7,7 @@
 #include <time.h>
 
 #include "common/base/hex.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "sdk/kit/plugin.h"
 
 #define ALGORITHM "AWS4-HMAC-SHA256"

@@ -1,5 +1,5 @@
-/* command.c - running a command of the user's that prints credentials, see command.h */
-#include "plugins/common/cloud/credentials/command.h"
+/* command.c - running a command of the user's that prints credentials, see setting.h */
+#include "plugins/common/cloud/credentials/setting.h"
 
 #include <errno.h>
 #include <fcntl.h>

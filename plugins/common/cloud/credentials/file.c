@@ -1,5 +1,5 @@
-/* file.c - reads the small files of settings and credentials, see file.h */
-#include "plugins/common/cloud/credentials/file.h"
+/* file.c - reads the small files of settings and credentials, see setting.h */
+#include "plugins/common/cloud/credentials/setting.h"
 
 #include <errno.h>
 #include <string.h>

@@ -1,5 +1,5 @@
-/* ini.c - the format of the configuration of clouds' own tools, see ini.h */
-#include "plugins/common/cloud/credentials/ini.h"
+/* ini.c - the format of the configuration of clouds' own tools, see setting.h */
+#include "plugins/common/cloud/credentials/setting.h"
 
 #include <ctype.h>
 #include <stdbool.h>

@@ -1,5 +1,5 @@
-/* jwt.c - signed statements about who one is, see jwt.h */
-#include "plugins/common/cloud/credentials/jwt.h"
+/* jwt.c - signed statements about who one is, see token.h */
+#include "plugins/common/cloud/credentials/token.h"
 
 #include <openssl/rsa.h>
 #include <stdbool.h>

@@ -1,11 +1,10 @@
-/* console.c - what the nodes have written to their serial consoles, see console.h */
-#include "plugins/common/cloud/inspect/console.h"
+/* console.c - what the nodes have written to their serial consoles, see follow.h */
+#include "plugins/common/cloud/inspect/follow.h"
 
 #include <string.h>
 
 #include "common/base/json.h"
 #include "common/base/utf8.h"
-#include "plugins/common/cloud/inspect/follow.h"
 #include "plugins/common/cloud/objects/objects.h"
 
 /* The bootstrap's lines have this. cloud-init, the kernel or a login prompt may put something before it. */

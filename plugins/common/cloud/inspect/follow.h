@@ -11,6 +11,7 @@
 #include <json-c/json.h>
 #include <stdbool.h>
 
+#include "common/base/buffer.h"
 #include "sdk/kit/plugin.h"
 
 /* What an event says. */
@@ -52,5 +53,20 @@ bool follow_repeats(struct memories_call *call, struct follow_patience *patience
 
 /* Reports that the deployment has no such service. service: its key in the configuration, "cloudwatch". */
 int32_t follow_refuse_uncollected(struct memories_call *call, const char *service);
+
+/* ---- console.c: a provider's `logs` for a request with "console": what the nodes have written to their serial
+ * consoles ---- */
+
+struct console {
+    struct buffer bytes;                /* as the machine has written them */
+    struct memories_error_detail error; /* the cloud's; code 0: none */
+};
+
+/* Reads the console of the node with these outputs. A code is returned, and the reason reported, only when nothing
+ * could be sent. */
+typedef int32_t console_reader(void *client, struct memories_call *call, json_object *outputs, struct console *console);
+
+/* request: of the slot. The lines go out by host->stream, as valid UTF-8 without control characters. */
+int32_t console_send(struct memories_call *call, json_object *request, console_reader *reader, void *client);
 
 #endif

@@ -1,5 +1,5 @@
-/* monitoring.c - what a spec asks of a cloud's services for metrics, alerts and logs, see monitoring.h */
-#include "plugins/common/cloud/lower/monitoring.h"
+/* monitoring.c - what a spec asks of a cloud's services for metrics, alerts and logs, see lowering.h */
+#include "plugins/common/cloud/lower/lowering.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -6,7 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "plugins/common/cloud/api/formats.h"
 
 /* More than any text that a cloud takes when it is compressed. */
 #define TEXT_MAX (1024 * 1024)

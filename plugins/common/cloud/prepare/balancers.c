@@ -1,9 +1,7 @@
-/* balancers.c - what every cloud has to choose for a load balancer, see balancers.h */
-#include "plugins/common/cloud/prepare/balancers.h"
+/* balancers.c - what every cloud has to choose for a load balancer, see ranges.h */
+#include "plugins/common/cloud/prepare/ranges.h"
 
 #include "common/base/json.h"
-#include "plugins/common/cloud/prepare/ranges.h"
-#include "plugins/common/cloud/prepare/subnets.h"
 #include "sdk/kit/block.h"
 
 json_object *balancers_asked(const struct preparation *preparation)

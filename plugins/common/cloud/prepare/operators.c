@@ -1,5 +1,5 @@
-/* operators.c - who reaches the ports by which memories manages a cloud's nodes, see operators.h */
-#include "plugins/common/cloud/prepare/operators.h"
+/* operators.c - who reaches the ports by which memories manages a cloud's nodes, see preparation.h */
+#include "plugins/common/cloud/prepare/preparation.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -9,7 +9,6 @@
 #include "plugins/common/cloud/names.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/disks.h"
-#include "plugins/common/cloud/prepare/operators.h"
 
 int preparation_begin(struct preparation *preparation, const struct preparation_terms *terms, struct cloud *cloud,
                       struct memories_call *call, json_object *request, json_object *result)

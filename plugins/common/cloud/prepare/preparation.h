@@ -9,6 +9,7 @@
 
 #include "common/base/array.h"
 #include "plugins/common/cloud/objects/objects.h"
+#include "sdk/kit/block.h"
 
 /* A node's own demands. */
 struct demand {
@@ -71,9 +72,9 @@ struct preparation {
     const char *region;
     struct demand *demands;
     size_t count;
-    struct question *ahead; /* with the answers that lie ready, see question.h */
+    struct question *ahead; /* with the answers that lie ready, see question.c */
     size_t ahead_count;
-    const char *address_url; /* that is asked for this machine's public address (operators.h); NULL: none is */
+    const char *address_url; /* that is asked for this machine's public address (operators.c); NULL: none is */
     const struct memories_http_response *address; /* its answer; NULL: none yet */
     int failed;                                   /* memory ran out */
 };
@@ -129,5 +130,53 @@ const char *image_name(const struct preparation *preparation, json_object *image
 bool image_is_missed(const struct preparation *preparation, json_object *image);
 /* A step after all choices: nodes that are there keep the image they have, where new ones get another. */
 int32_t images_keep_earlier(struct preparation *preparation);
+
+/* ---- operators.c: who reaches the ports by which memories manages a cloud's nodes ----
+ *
+ * The spec names the firewall's rules for these ports (spec.operators). Whom they let in is a choice that stays until
+ * an update: the addresses that the configuration names; or private ones, where no node has a public address; or the
+ * one under which this machine is seen in the internet, which a service is asked for. */
+
+/* Steps of the preflight. The first one has the service asked along with the cloud's next questions, so that it costs
+ * no time of its own. The second one chooses, and notes what everybody reaches; it comes before the rules are judged.
+ */
+int32_t operators_ask(struct preparation *preparation);
+int32_t operators_choose(struct preparation *preparation);
+
+/* Lets those in who were chosen, and nobody else, by the rules that `spec` has for them. Without a choice they stay as
+ * they are. 0, or MEMORIES_NO_MEMORY. */
+int operators_admit(json_object *spec, json_object *choices);
+
+/* ---- question.c: how the preflight asks a cloud, of providers that ask for one object or list at a time ----
+ *
+ * Each step asks its questions when it needs the answers. But several questions that are sent at the same time take no
+ * longer than one. So all questions that need no other answer are sent before the first of these steps, which then
+ * finds its answers ready. */
+
+struct question {
+    const char *action;  /* "regions.get", for the estimate */
+    const char *path;    /* with its query, at the service 0 (rest.h); NULL: no memory was left for it */
+    const char *member;  /* of the reply that holds a list; NULL: the answer is one object */
+    json_object *answer; /* out: the list, or the object, which the preparation keeps; NULL after an error */
+    unsigned reason;
+    struct memories_error_detail error;
+};
+
+/* The questions of one step that need no other answer: fills in at most QUESTIONS_AHEAD_MAX, and returns how many. */
+#define QUESTIONS_AHEAD_MAX 6
+typedef size_t questions_of_step(struct preparation *preparation, struct question *questions);
+
+/* Sends the questions of these steps, all at the same time, and keeps the answers for preparation_ask. */
+int32_t preparation_ask_ahead(struct preparation *preparation, questions_of_step *const *steps, size_t count);
+
+/* Answers the questions: those that were not asked ahead are sent at the same time, by the cloud's client. A
+ * code is returned, and the reason reported, when nothing could be asked; the error of a single question is left to the
+ * caller. */
+int32_t preparation_ask(struct preparation *preparation, struct question *questions, size_t count);
+/* The same, but the first error is reported, unless it says that there is no such object: then there is no answer. */
+int32_t preparation_find(struct preparation *preparation, struct question *questions, size_t count);
+
+/* Reports the first error among them. */
+int32_t answers_check(const struct preparation *preparation, const struct question *questions, size_t count);
 
 #endif

@@ -1,5 +1,5 @@
-/* public_key.c - reads a public key of ssh, see public_key.h */
-#include "plugins/common/cloud/prepare/public_key.h"
+/* public_key.c - reads a public key of ssh, see logins.h */
+#include "plugins/common/cloud/prepare/logins.h"
 
 #include <stdbool.h>
 #include <string.h>

@@ -1,5 +1,5 @@
-/* question.c - how the preflight asks a cloud, see question.h */
-#include "plugins/common/cloud/prepare/question.h"
+/* question.c - how the preflight asks a cloud, see preparation.h */
+#include "plugins/common/cloud/prepare/preparation.h"
 
 #include <string.h>
 

@@ -47,4 +47,41 @@ const char *address_take_free(struct preparation *preparation, const char *cidr,
 /* Whether each subnet among the choices has room for the nodes that are to be in it; else that is reported. */
 int32_t ranges_check_room(struct preparation *preparation);
 
+/* ---- subnets.c: subnets of clouds that have them in all zones of a region, and the places of nodes in them ----
+ *
+ * Nodes whose address must be known beforehand and nodes that get theirs from the cloud are in subnets of their own, so
+ * that the cloud gives nobody's address away: where a subnet of the spec has both, each kind gets half of its block. */
+
+/* For a network that the deployment creates, makes the choices "network" and "subnets": [{"key", "name", "cidr"}].
+ * Failures are reported. */
+int32_t subnets_choose(struct preparation *preparation);
+
+/* The one with this key among the subnets of the choices, borrowed; NULL: there is none. */
+json_object *subnets_find(json_object *subnets, const char *key);
+
+/* The subnet and, where it must be known, the address of a node; an existing subnet, which has an "id", is for all.
+ * taken: of addresses_taken (ranges.h). choice: the node's, which gets "subnet", "address", "addresses", the type and
+ * "architecture". */
+int32_t subnets_place_node(struct preparation *preparation, const struct demand *demand, json_object *taken,
+                           json_object *choice);
+
+/* ---- balancers.c: what every cloud has to choose for a load balancer ---- */
+
+/* "load_balancer" of the spec, and of the earlier choices; NULL: there is none. Borrowed, like all objects here. */
+json_object *balancers_asked(const struct preparation *preparation);
+json_object *balancers_earlier(const struct preparation *preparation);
+bool balancers_is_internal(const struct preparation *preparation);
+/* The choice for a node that is a member; NULL after the last one. */
+json_object *balancers_member(const struct preparation *preparation, size_t index);
+
+/* If the spec has a balancer, makes the choice "load_balancer" and returns it; else NULL. drain_s: how long the
+ * cloud's balancer takes at most to follow a node's health check. */
+json_object *balancers_choose(struct preparation *preparation, int64_t drain_s);
+
+/* Gives the choice of an internal balancer a "subnet", and an address in the member `name`: the earlier one while a
+ * subnet holds it, else the last free one in the first member's subnet, since clouds give out theirs from the start.
+ * taken: of addresses_taken (ranges.h). Failures are reported. */
+int32_t balancers_choose_address(struct preparation *preparation, json_object *taken, const char *name,
+                                 json_object *choice);
+
 #endif

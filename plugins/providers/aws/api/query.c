@@ -1,5 +1,5 @@
-/* query.c - parameters as the form that the query protocols send, see query.h */
-#include "plugins/providers/aws/api/query.h"
+/* query.c - parameters as the form that the query protocols send, see request.h */
+#include "plugins/providers/aws/api/request.h"
 
 #include <string.h>
 

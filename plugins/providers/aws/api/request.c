@@ -10,9 +10,7 @@
 #include "plugins/common/cloud/api/rest.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
 #include "plugins/providers/aws/api/failure.h"
-#include "plugins/providers/aws/api/query.h"
-#include "plugins/providers/aws/api/xml.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
 #define TIMEOUT_MS 60000

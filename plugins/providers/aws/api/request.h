@@ -8,6 +8,7 @@
 
 #include <json-c/json.h>
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "plugins/providers/aws/api/service.h"
 
@@ -61,5 +62,26 @@ bool aws_reply_may_have_effect(const struct aws_reply *reply);
 /* The error of a reply, with the place where it happened (a resource key, a config path). */
 struct memories_error_detail aws_reply_error(struct memories_call *call, const struct aws_reply *reply,
                                              const char *where);
+
+/* ---- query.c: parameters as the form that the query protocols send ---- */
+
+/* {"Filter": [{"Name": "a", "Value": ["b"]}]} -> "Action=…&Version=…&Filter.1.Name=a&Filter.1.Value.1=b" (EC2; the
+ * other services number lists as Filter.member.1). In the call's memory; NULL when there is none. */
+const char *query_body(struct memories_call *call, const struct aws_service *service, const char *action,
+                       json_object *parameters, size_t *bytes);
+
+/* ---- xml.c: the XML of the query protocols' replies, as JSON ---- */
+
+/* Call this once in a process, before other threads use libxml2. */
+void xml_init(void);
+
+/*
+ * The children of the document's element: an element with text becomes a string, one with elements an object, one with
+ * elements named `item` or `member` (how these protocols write lists) an array. Namespaces and attributes are left out.
+ * A list without elements is "": json_count gives 0 for it.
+ * S3 repeats the element `Contents` among others: that name becomes an array.
+ * NULL: it is no XML, or has a document type (no service sends one); *no_memory tells the third reason.
+ */
+json_object *xml_to_json(const char *text, size_t bytes, bool *no_memory);
 
 #endif

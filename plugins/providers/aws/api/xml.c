@@ -1,5 +1,5 @@
-/* xml.c - the XML of the query protocols' replies, as JSON, see xml.h */
-#include "plugins/providers/aws/api/xml.h"
+/* xml.c - the XML of the query protocols' replies, as JSON, see request.h */
+#include "plugins/providers/aws/api/request.h"
 
 #include <libxml/parser.h>
 #include <limits.h>

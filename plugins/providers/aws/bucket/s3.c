@@ -10,14 +10,13 @@
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/bucket/bucket.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
-#include "plugins/providers/aws/api/xml.h"
+#include "plugins/providers/aws/api/request.h"
 #include "plugins/providers/aws/aws.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 
 /* It tells where any bucket is, and is what compatible services without regions expect. */
 #define DEFAULT_REGION "us-east-1"

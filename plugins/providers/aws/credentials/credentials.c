@@ -5,7 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/providers/aws/credentials/sources.h"
 #include "sdk/kit/plugin.h"
 

@@ -1,7 +1,7 @@
 /* process.c - credentials that a program of the user's prints (credential_process of a profile) */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/command.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/aws/credentials/sources.h"
 #include "sdk/kit/plugin.h"
 

@@ -9,8 +9,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/path.h"
-#include "plugins/common/cloud/credentials/file.h"
-#include "plugins/common/cloud/credentials/ini.h"
 #include "plugins/common/cloud/credentials/setting.h"
 #include "sdk/kit/plugin.h"
 

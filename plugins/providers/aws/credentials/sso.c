@@ -10,9 +10,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/cloud/api/rfc3339.h"
-#include "plugins/common/cloud/credentials/file.h"
+#include "plugins/common/cloud/api/formats.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/aws/credentials/sources.h"
 #include "sdk/kit/plugin.h"
 

@@ -5,7 +5,6 @@
 
 #include "common/base/json.h"
 #include "plugins/providers/aws/kinds/kinds.h"
-#include "plugins/providers/aws/kinds/volumes.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "sdk/kit/block.h"
 #include "sdk/kit/plugin.h"

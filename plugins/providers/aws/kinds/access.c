@@ -10,7 +10,7 @@
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/lower/firewall.h"
-#include "plugins/providers/aws/objects/holders.h"
+#include "plugins/providers/aws/objects/objects.h"
 #include "sdk/kit/plugin.h"
 
 /* ---- Security group ---- */

@@ -9,7 +9,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 

@@ -4,7 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/aws/kinds/kinds.h"
-#include "plugins/providers/aws/objects/holders.h"
+#include "plugins/providers/aws/objects/objects.h"
 #include "sdk/kit/plugin.h"
 
 /* ---- VPC ---- */

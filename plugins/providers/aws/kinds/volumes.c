@@ -1,9 +1,8 @@
-/* volumes.c - EBS volumes: the data disk that outlives its instance, and how any volume is modified; see volumes.h */
-#include "plugins/providers/aws/kinds/volumes.h"
+/* volumes.c - EBS volumes: the data disk that outlives its instance, and how any volume is modified; see kinds.h */
+#include "plugins/providers/aws/kinds/kinds.h"
 
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/providers/aws/kinds/kinds.h"
 #include "sdk/kit/plugin.h"
 
 /* What a gp3 has if nothing is asked for. A modification keeps a higher speed unless it names these. */

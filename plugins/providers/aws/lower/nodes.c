@@ -4,7 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/aws/lower/lower.h"
-#include "plugins/providers/aws/prepare/volumes.h"
+#include "plugins/providers/aws/prepare/prepare.h"
 
 static void set_subnet(struct lowering *lowering, json_object *object, json_object *chosen)
 {

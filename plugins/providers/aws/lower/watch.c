@@ -3,8 +3,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/cloud/lower/monitoring.h"
+#include "plugins/common/cloud/api/formats.h"
+#include "plugins/common/cloud/lower/lowering.h"
 #include "plugins/providers/aws/lower/lower.h"
 
 #define AGENT_POLICY "CloudWatchAgentServerPolicy"

@@ -2,7 +2,7 @@
  * instance.h - nodes: EC2 instances with their volumes
  *
  * instances.c has the kind and what is done with instances that are there, instance_look.c what they tell, launches.c
- * how they are launched (launch.h), instance_address.c their static addresses, instance_parts.c their disks, groups
+ * how they are launched (instance.h), instance_address.c their static addresses, instance_parts.c their disks, groups
  * and profiles.
  */
 #ifndef AWS_INSTANCE_H
@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/providers/aws/objects/objects.h"
 
 /* Which nodes an instance was launched with: "memories-members", "memories-members-1", …: NAME:BEGINNING OF ITS TOKEN
@@ -90,5 +91,39 @@ int32_t instances_act(struct objects *objects, const struct instance_action *act
 int32_t instances_create(struct objects *objects);
 /* The number of requests that launch nodes with these lowered inputs; 0: no memory. */
 size_t instances_launch_count(struct memories_call *call, json_object *const *inputs, size_t count);
+
+/* ---- One request that launches instances ----
+ *
+ * Nodes that are alike and have no address of their own to ask for are launched by one request: it marks all of its
+ * instances alike, so a mark lists the nodes with the beginnings of their tokens, in the order of the launch index. */
+
+/* AWS advises against more at a time. */
+#define LAUNCHED_AT_ONCE 100
+
+struct launch {
+    struct object *members[LAUNCHED_AT_ONCE]; /* NULL: of a repeated launch, one that has its answer already */
+    const char *nodes[LAUNCHED_AT_ONCE], *tokens[LAUNCHED_AT_ONCE]; /* of them all */
+    size_t count;
+    const struct object *example; /* one whose inputs stand for all */
+    char *likeness;               /* what its nodes have in common; NULL: no other can join */
+    const char *zone;             /* where it is tried, and the subnet there */
+    const char *subnet;
+    char token[SHA256_HEX];
+    json_object *parameters; /* owned */
+};
+
+/* launch_request.c: its parameters. Secrets come in here, and go no further than into the request. */
+int32_t launch_compose(struct objects *objects, struct launch *launch);
+
+/* launch_repeat.c: the same request again. Remembers launches before they are sent. */
+void launches_remember(struct memories_call *call, struct aws *aws, const struct launch *launches, size_t count);
+/* Forgets the launch of a node whose instance is on record, deleted, or was never created. */
+void launches_forget(struct aws *aws, const char *node);
+/* The same of those of a batch that have outputs, or of all, which are removed. */
+void launches_settle(struct objects *objects, bool removed);
+/* Whether the launch that the object was sent with is remembered. */
+bool launch_is_known(struct aws *aws, const struct object *object);
+/* Puts the object where it was in the launch that it was sent with. False: it was sent with none. */
+bool launch_repeat(struct objects *objects, struct launch *launches, size_t *count, struct object *object);
 
 #endif

@@ -6,7 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 #include "sdk/kit/plugin.h"

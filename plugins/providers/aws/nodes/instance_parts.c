@@ -11,7 +11,7 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/aws/api/failure.h"
-#include "plugins/providers/aws/kinds/volumes.h"
+#include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 #include "sdk/kit/plugin.h"

@@ -1,5 +1,5 @@
 /*
- * launch_repeat.c - the same launch again, see launch.h
+ * launch_repeat.c - the same launch again, see instance.h
  *
  * AWS gives back the instances that it has made when the same request comes again, under the same token and for the
  * same zone. Which nodes a launch was for, and where, follows from what was due and had room at that moment. So it is
@@ -16,10 +16,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/file.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/nodes/instance.h"
-#include "plugins/providers/aws/nodes/launch.h"
 #include "sdk/kit/plugin.h"
 
 /* ---- The file: an array of launches ---- */

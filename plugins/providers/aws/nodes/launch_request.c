@@ -1,10 +1,9 @@
-/* launch_request.c - the parameters of a launch, see launch.h */
+/* launch_request.c - the parameters of a launch, see instance.h */
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/aws/nodes/instance.h"
-#include "plugins/providers/aws/nodes/launch.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 #include "sdk/kit/plugin.h"
 

@@ -1,4 +1,4 @@
-/* launches.c - how nodes are launched, several by one request, see launch.h */
+/* launches.c - how nodes are launched, several by one request, see instance.h */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,7 +8,6 @@
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/nodes/instance.h"
-#include "plugins/providers/aws/nodes/launch.h"
 #include "sdk/kit/plugin.h"
 
 /* Everything that the request has, but the name; NULL for one that has an address of its own. */

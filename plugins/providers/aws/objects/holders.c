@@ -1,5 +1,5 @@
-/* holders.c - what still uses an object that AWS refuses to delete, see holders.h */
-#include "plugins/providers/aws/objects/holders.h"
+/* holders.c - what still uses an object that AWS refuses to delete, see objects.h */
+#include "plugins/providers/aws/objects/objects.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -6,7 +6,6 @@
 #include "plugins/providers/aws/api/denial.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/kinds/kinds.h"
-#include "plugins/providers/aws/objects/holders.h"
 #include "sdk/kit/plugin.h"
 
 /* The pause before the deletion of an object that was still in use is tried again. */

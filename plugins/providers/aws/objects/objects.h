@@ -10,7 +10,34 @@
 
 #include "plugins/common/cloud/objects/objects.h"
 #include "plugins/providers/aws/objects/snapshot.h"
-#include "plugins/providers/aws/objects/steps.h"
+
+/* ---- steps.c: changes that take several requests, with a look before each ----
+ *
+ * After a look at a batch, a kind's `next_step` tells what is due for each object. These requests are sent together. */
+
+struct object_step {
+    struct objects *objects;
+    const struct snapshot *snapshot;
+    struct object *object;
+    struct observed observed;
+    struct aws_request request; /* its parameters are owned; no action: none */
+    void (*take)(struct object_step *step, const struct aws_reply *reply); /* NULL: step_conclude */
+    int failed;                                                            /* memory ran out */
+};
+
+/* Makes a request to EC2 the step. Returns its empty parameters, borrowed. */
+json_object *step_begin(struct object_step *step, const char *action, const char *progress);
+/* The object is pending, and is looked at again soon. Returns true. */
+bool step_wait(struct object_step *step);
+/* True: this list has failed, and so has the object now. */
+bool step_lacks_list(struct object_step *step, enum snapshot_list list);
+/* After a refusal the object has failed; otherwise it is looked at again. */
+void step_conclude(struct object_step *step, const struct aws_reply *reply);
+
+/* Sends the requests of those steps that have one, and hands out the replies. */
+int32_t steps_send(struct objects *objects, struct object_step *steps, size_t count);
+
+/* ---- objects.c ---- */
 
 /* The provider that a batch is of. */
 static inline struct aws *aws_of(const struct objects *objects)
@@ -83,7 +110,7 @@ struct kind {
      * snapshot has the lists before that one. NULL: nothing. */
     int (*want)(const struct objects *objects, const struct snapshot *snapshot, const struct object *object,
                 enum snapshot_list list, json_object *ids);
-    /* For an object with inputs that is ready or stopped: whether it lacks something; see steps.h. NULL: it never does.
+    /* For an object with inputs that is ready or stopped: whether it lacks something; see steps.c. NULL: it never does.
      */
     bool (*next_step)(struct object_step *step);
     /* After that, the steps that are taken for one object after the other; changes what was observed. The object
@@ -143,5 +170,20 @@ int32_t objects_check_account(struct objects *objects);
 
 /* Lists the present state of all objects of the batch. */
 int32_t objects_snapshot(struct objects *objects, struct snapshot *snapshot);
+
+/* ---- holders.c: what still uses an object that AWS refuses to delete ---- */
+
+/* A list of what may be in an object, or use it. The rows of a kind end with an empty one. */
+struct holder {
+    const char *member; /* the output, or input, with the id that is asked about */
+    const char *filter; /* of the request, that takes this id */
+    const char *action, *list, *id, *noun;
+};
+#define HOLDERS_MAX 5 /* lists of a kind */
+#define HOLDERS_INTERFACES "DescribeNetworkInterfaces", "networkInterfaceSet", "networkInterfaceId", "network interface"
+#define HOLDERS_GROUPS "DescribeSecurityGroups", "securityGroupInfo", "groupId", "security group"
+
+/* Asks AWS. "" when nothing is found or it can't be asked; NULL: no memory. */
+const char *object_holders(struct objects *objects, const struct object *object);
 
 #endif

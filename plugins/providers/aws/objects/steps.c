@@ -1,9 +1,8 @@
-/* steps.c - changes that take several requests, see steps.h */
-#include "plugins/providers/aws/objects/steps.h"
+/* steps.c - changes that take several requests, see objects.h */
+#include "plugins/providers/aws/objects/objects.h"
 
 #include "plugins/providers/aws/api/denial.h"
 #include "plugins/providers/aws/api/failure.h"
-#include "plugins/providers/aws/objects/objects.h"
 #include "sdk/kit/plugin.h"
 
 #define STEP_POLL_MS 500

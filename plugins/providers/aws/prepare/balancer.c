@@ -9,7 +9,7 @@
 
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/common/cloud/prepare/balancers.h"
+#include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/providers/aws/prepare/prepare.h"
 #include "sdk/kit/block.h"
 

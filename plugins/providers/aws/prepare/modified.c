@@ -9,7 +9,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/aws/prepare/prepare.h"
-#include "plugins/providers/aws/prepare/volumes.h"
 #include "sdk/kit/doctor.h"
 #include "sdk/kit/plugin.h"
 

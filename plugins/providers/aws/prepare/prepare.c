@@ -7,9 +7,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/cloud/prepare/operators.h"
+#include "plugins/common/cloud/prepare/preparation.h"
 #include "plugins/providers/aws/lower/firewall.h"
-#include "plugins/providers/aws/prepare/volumes.h"
 #include "sdk/kit/plugin.h"
 
 /* ---- Where ---- */

@@ -20,6 +20,7 @@
 #ifndef AWS_PREPARE_H
 #define AWS_PREPARE_H
 
+#include "plugins/common/cloud/prepare/disks.h"
 #include "plugins/common/cloud/prepare/preparation.h"
 #include "plugins/common/cloud/prepare/quota.h"
 #include "plugins/providers/aws/aws.h"
@@ -120,5 +121,13 @@ int32_t network_choose(struct preparation *preparation);
 /* balancer.c: the subnets of a load balancer. The first adds its question. */
 int balancer_ask(struct preparation *preparation);
 int32_t balancer_choose(struct preparation *preparation);
+
+/* ---- volumes.c: disks: EBS volumes ---- */
+
+extern const struct disk_types aws_disks;
+
+/* The types for a deployment with these choices; NULL: a new one. Deployments from before data disks got gp3 for a type
+ * in capitals, and keep it: an io2 may be slower, and costs more. */
+const struct disk_types *aws_disks_for(json_object *choices);
 
 #endif

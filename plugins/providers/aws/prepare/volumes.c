@@ -1,9 +1,8 @@
-/* volumes.c - disks: EBS volumes, see volumes.h */
-#include "plugins/providers/aws/prepare/volumes.h"
+/* volumes.c - disks: EBS volumes, see prepare.h */
+#include "plugins/providers/aws/prepare/prepare.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/aws/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 
 /* docs.aws.amazon.com/ebs: "Amazon EBS volume types". Sizes are GiB: at least the GB that were asked for. */

@@ -1,5 +1,5 @@
-/* id.c - compares ids and names, see id.h */
-#include "plugins/providers/azure/api/id.h"
+/* id.c - compares ids and names, see service.h */
+#include "plugins/providers/azure/api/service.h"
 
 #include <locale.h>
 #include <pthread.h>

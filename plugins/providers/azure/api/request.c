@@ -1,12 +1,12 @@
-/* request.c - how Azure's REST APIs differ from others, see request.h */
-#include "plugins/providers/azure/api/request.h"
+/* request.c - how Azure's REST APIs differ from others, see client.h */
+#include "plugins/providers/azure/api/client.h"
 
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/azure/api/failure.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"

@@ -2,7 +2,10 @@
 #ifndef AZURE_SERVICE_H
 #define AZURE_SERVICE_H
 
+#include <json-c/json.h>
 #include <stdbool.h>
+
+#include <memories/plugin.h>
 
 #include "plugins/providers/azure/credentials/settings.h"
 
@@ -42,5 +45,16 @@ bool azure_cloud_is_microsofts(const struct azure_cloud *cloud);
 /* Whether a URL out of a reply belongs to the service: it has its host and port, or those of one of its regions
  * (westeurope.management.azure.com), and https if the service has. */
 bool azure_service_has(const struct azure_cloud *cloud, enum azure_service service, const char *url);
+
+/* ---- id.c: compares ids and names. Azure does not keep their case, and a resource group may have letters of any
+ * script ---- */
+
+/* False if one is NULL. */
+bool is_same_id(const char *one, const char *other);
+/* A key for tables, the same for all spellings of an id. In the call's memory; NULL: there is none. */
+const char *id_key(struct memories_call *call, const char *id);
+
+/* The element of a list that has such an id, or name, as this member. Borrowed; NULL: there is none. */
+json_object *id_find(json_object *items, const char *member, const char *id);
 
 #endif

@@ -1,5 +1,5 @@
-/* account.c - the storage account of an address, see account.h */
-#include "plugins/providers/azure/bucket/account.h"
+/* account.c - the storage account of an address, see blob.h */
+#include "plugins/providers/azure/bucket/blob.h"
 
 #include <string.h>
 #include <strings.h>

@@ -4,10 +4,9 @@
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/http_date.h"
-#include "plugins/common/cloud/api/digest.h"
-#include "plugins/providers/azure/bucket/account.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/providers/azure/bucket/blob.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 
 /* Since 2020-10-02, listings mark the directories of an account with a hierarchical namespace. */
 #define API_VERSION "2021-08-06"

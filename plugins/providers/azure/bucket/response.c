@@ -9,7 +9,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/http_date.h"
 #include "plugins/providers/azure/bucket/blob.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 
 /* The character at *text, which may be written as an entity; *text moves behind it. */
 static char take_character(const char **text)

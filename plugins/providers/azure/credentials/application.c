@@ -2,8 +2,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "plugins/providers/azure/credentials/certificate.h"
-#include "plugins/providers/azure/credentials/oauth.h"
+#include "plugins/providers/azure/credentials/sources.h"
 #include "sdk/kit/plugin.h"
 
 /* The variables of one family. Variables of different families are not combined. */

@@ -1,8 +1,7 @@
 /* az.c - the token of the account that az itself works with (az login) */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/command.h"
-#include "plugins/providers/azure/credentials/oauth.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/azure/credentials/sources.h"
 #include "sdk/kit/quote.h"
 

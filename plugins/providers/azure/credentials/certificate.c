@@ -1,5 +1,5 @@
-/* certificate.c - an application that proves who it is by a certificate, see certificate.h */
-#include "plugins/providers/azure/credentials/certificate.h"
+/* certificate.c - an application that proves who it is by a certificate, see sources.h */
+#include "plugins/providers/azure/credentials/sources.h"
 
 #include <errno.h>
 #include <openssl/err.h>
@@ -13,9 +13,8 @@
 #include "common/base/fs.h"
 #include "common/base/hex.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/file.h"
-#include "plugins/common/cloud/credentials/jwt.h"
 #include "plugins/common/cloud/credentials/setting.h"
+#include "plugins/common/cloud/credentials/token.h"
 #include "sdk/kit/plugin.h"
 
 /* How long an assertion is valid: ten minutes, as in Microsoft's libraries. It is used for one request. */

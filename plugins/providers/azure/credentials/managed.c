@@ -11,9 +11,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/common/cloud/credentials/file.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/azure/credentials/sources.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
 #define METADATA_HOST "http://169.254.169.254"

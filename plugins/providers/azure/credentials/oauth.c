@@ -1,12 +1,12 @@
-/* oauth.c - asking Microsoft Entra ID for access tokens, see oauth.h */
-#include "plugins/providers/azure/credentials/oauth.h"
+/* oauth.c - asking Microsoft Entra ID for access tokens, see sources.h */
+#include "plugins/providers/azure/credentials/sources.h"
 
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
 #define TIMEOUT_MS 30000

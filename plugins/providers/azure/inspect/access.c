@@ -1,10 +1,10 @@
-/* access.c - what the credentials may do in a subscription: missing resource providers and actions; see doctor.h */
+/* access.c - what the credentials may do in a subscription: missing resource providers and actions; see inspect.h */
 #include <fnmatch.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/azure/inspect/doctor.h"
+#include "plugins/providers/azure/inspect/inspect.h"
 
 /* docs/providers/azure-role.json, a custom role as az takes it */
 extern const char azure_role[];

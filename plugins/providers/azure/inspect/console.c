@@ -6,7 +6,7 @@
  */
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/providers/azure/inspect/telemetry.h"
+#include "plugins/providers/azure/inspect/inspect.h"
 #include "plugins/providers/azure/nodes/machines.h"
 
 #define ACTION "retrieveBootDiagnosticsData?api-version=" COMPUTE_VERSION "&sasUriExpirationTimeInMinutes=5"

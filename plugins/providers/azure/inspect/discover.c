@@ -6,10 +6,10 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/discovery.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/providers/azure/kinds/balancer.h"
-#include "plugins/providers/azure/nodes/machine_address.h"
+#include "plugins/providers/azure/kinds/kinds.h"
+#include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/nodes/user_data.h"
-#include "plugins/providers/azure/objects/view.h"
+#include "plugins/providers/azure/objects/looks.h"
 #include "sdk/kit/plugin.h"
 
 #define RESOURCES_VERSION "2022-09-01"
@@ -175,7 +175,7 @@ static int32_t add_found(struct discovery *discovery, json_object *found, struct
 
 /* ---- Back to what was chosen ---- */
 
-/* A subnet for nodes without fixed addresses is named after the one that it shares a range with (subnets.h). */
+/* A subnet for nodes without fixed addresses is named after the one that it shares a range with (ranges.h). */
 static const char *key_of_subnet(struct memories_call *call, json_object *all, const char *name)
 {
     const char *ending = strrchr(name, '-');

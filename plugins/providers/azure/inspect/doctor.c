@@ -1,9 +1,9 @@
-/* doctor.c - checks settings, endpoints and credentials, see doctor.h */
-#include "plugins/providers/azure/inspect/doctor.h"
+/* doctor.c - checks settings, endpoints and credentials, see inspect.h */
+#include "plugins/providers/azure/inspect/inspect.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/jwt.h"
+#include "plugins/common/cloud/credentials/token.h"
 #include "plugins/common/cloud/names.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/prepare/prepare.h"

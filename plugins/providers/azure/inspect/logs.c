@@ -1,12 +1,11 @@
-/* logs.c - reads the logs of the nodes' services from Log Analytics, see telemetry.h */
+/* logs.c - reads the logs of the nodes' services from Log Analytics, see inspect.h */
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/digest.h"
-#include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/inspect/follow.h"
-#include "plugins/providers/azure/inspect/telemetry.h"
+#include "plugins/providers/azure/inspect/inspect.h"
 
 /* Lines can be searched some minutes after they were written. */
 #define LATE_MS (5 * 60 * 1000)

@@ -1,5 +1,5 @@
 /*
- * metrics.c - reads the four metrics from Azure Monitor, see telemetry.h
+ * metrics.c - reads the four metrics from Azure Monitor, see inspect.h
  *
  * Azure measures all machines without an agent. One request asks for all metrics of several nodes.
  */
@@ -7,9 +7,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/inspect/series.h"
-#include "plugins/providers/azure/inspect/telemetry.h"
+#include "plugins/providers/azure/inspect/inspect.h"
 
 /* Nodes in one request, as in Azure's own requests for several machines. */
 #define NODES_MAX 50

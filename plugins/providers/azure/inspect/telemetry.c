@@ -1,9 +1,9 @@
-/* telemetry.c - finds nodes by the ids of their machines, and configures rsyslog for logs; see telemetry.h */
-#include "plugins/providers/azure/inspect/telemetry.h"
+/* telemetry.c - finds nodes by the ids of their machines, and configures rsyslog for logs; see inspect.h */
+#include "plugins/providers/azure/inspect/inspect.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/azure/api/id.h"
+#include "plugins/providers/azure/api/service.h"
 #include "sdk/kit/machine/cloud_config.h"
 
 json_object *azure_nodes(struct memories_call *call, json_object *resources)

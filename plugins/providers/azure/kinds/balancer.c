@@ -1,11 +1,10 @@
-/* balancer.c - a Standard Load Balancer, see balancer.h */
-#include "plugins/providers/azure/kinds/balancer.h"
+/* balancer.c - a Standard Load Balancer, see kinds.h */
+#include "plugins/providers/azure/kinds/kinds.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/azure/objects/looks.h"
-#include "plugins/providers/azure/objects/view.h"
 
 #define FRONTEND_NAME "frontend"
 #define PROBE_NAME "gateway"

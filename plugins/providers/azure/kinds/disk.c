@@ -3,12 +3,12 @@
  *
  * The inputs have its type in one of two forms. With "disk_type", "iops" and "throughput" it is a type that Azure can't
  * convert. "initial" has these three for a disk that Azure converts while its machine is deallocated: later they are
- * the machine's affair (nodes/machine_disks.h), and an update of the disk changes only its size.
+ * the machine's affair (nodes/machines.h), and an update of the disk changes only its size.
  */
 #include "common/base/json.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/objects/looks.h"
-#include "plugins/providers/azure/objects/together.h"
+#include "plugins/providers/azure/objects/objects.h"
 
 static int disk_fill(const struct objects *objects, const struct object *object, json_object *body)
 {

@@ -7,7 +7,7 @@
  */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/azure/inspect/telemetry.h"
+#include "plugins/providers/azure/inspect/inspect.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "sdk/kit/plugin.h"
 

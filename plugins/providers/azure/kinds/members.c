@@ -1,5 +1,5 @@
 /*
- * members.c - the members of a load balancer: entries of its pool, see balancer.h
+ * members.c - the members of a load balancer: entries of its pool, see kinds.h
  *
  * Creating, updating, deleting and waiting for these are all the same step: look at the pool, and send one request for
  * all members of the batch that are not as wanted. While the balancer is busy they are pending, so that those which
@@ -11,9 +11,8 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/providers/azure/kinds/balancer.h"
+#include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/objects/looks.h"
-#include "plugins/providers/azure/objects/view.h"
 
 enum goal { GOAL_NONE, GOAL_JOIN, GOAL_LEAVE };
 

@@ -3,10 +3,10 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/prepare/logins.h"
 #include "plugins/providers/azure/lower/lower.h"
-#include "plugins/providers/azure/prepare/disks.h"
+#include "plugins/providers/azure/prepare/prepare.h"
 
 static void set_zones(struct lowering *lowering, json_object *inputs, json_object *choice)
 {
@@ -36,7 +36,7 @@ static const char *lower_address(struct lowering *lowering, const char *name, co
     return key;
 }
 
-/* The machine's own steps attach the address of the input "public_address" (nodes/machine_address.h). key: its
+/* The machine's own steps attach the address of the input "public_address" (nodes/machines.h). key: its
  * resource. */
 static void set_address(struct lowering *lowering, json_object *inputs, json_object *choice, const char *key)
 {

@@ -3,8 +3,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/lower/monitoring.h"
-#include "plugins/providers/azure/inspect/telemetry.h"
+#include "plugins/common/cloud/lower/lowering.h"
+#include "plugins/providers/azure/inspect/inspect.h"
 #include "plugins/providers/azure/lower/lower.h"
 
 #define MINUTE_S 60

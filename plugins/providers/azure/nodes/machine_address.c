@@ -1,5 +1,5 @@
-/* machine_address.c - gives a machine its public address, or takes it away, see machine_address.h */
-#include "plugins/providers/azure/nodes/machine_address.h"
+/* machine_address.c - gives a machine its public address, or takes it away, see machines.h */
+#include "plugins/providers/azure/nodes/machines.h"
 
 #include <string.h>
 

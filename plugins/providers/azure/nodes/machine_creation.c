@@ -3,7 +3,7 @@
  *
  * A machine whose address must be known beforehand has an interface on record. The interface and the public address of
  * other machines are created and deleted together with them. Many such machines are created by one request
- * (objects/together.h).
+ * (objects/objects.h).
  */
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
@@ -11,11 +11,10 @@
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "plugins/providers/azure/nodes/machine_identity.h"
 #include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/nodes/user_data.h"
-#include "plugins/providers/azure/objects/together.h"
-#include "plugins/providers/azure/prepare/disks.h"
+#include "plugins/providers/azure/objects/objects.h"
+#include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 
 #define INTERFACE_VERSION "2020-11-01"
@@ -50,7 +49,7 @@ static int add_disks(const struct object *object, json_object *properties)
 }
 
 /* An interface, and a public address if one is wanted, that are created and deleted with the machine. A reserved
- * address is attached later (machine_address.h). */
+ * address is attached later (machines.h). */
 static int add_own_interface(const struct objects *objects, const struct object *object, json_object *network)
 {
     json_object *inputs = object->inputs;

@@ -1,12 +1,12 @@
-/* machine_disks.c - changes size, type and speed of a machine's disks, see machine_disks.h */
-#include "plugins/providers/azure/nodes/machine_disks.h"
+/* machine_disks.c - changes size, type and speed of a machine's disks, see machines.h */
+#include "plugins/providers/azure/nodes/machines.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/nodes/user_data.h"
 #include "plugins/providers/azure/objects/looks.h"
-#include "plugins/providers/azure/prepare/disks.h"
+#include "plugins/providers/azure/prepare/prepare.h"
 
 /* One disk of a machine. All is borrowed. */
 struct disk {

@@ -1,12 +1,12 @@
-/* machine_identity.c - a machine's managed identities, see machine_identity.h */
-#include "plugins/providers/azure/nodes/machine_identity.h"
+/* machine_identity.c - a machine's managed identities, see machines.h */
+#include "plugins/providers/azure/nodes/machines.h"
 
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "plugins/common/cloud/api/formats.h"
 
 #define USERS "userAssignedIdentities"
 

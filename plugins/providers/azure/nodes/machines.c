@@ -6,12 +6,9 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "plugins/providers/azure/nodes/machine_address.h"
-#include "plugins/providers/azure/nodes/machine_disks.h"
-#include "plugins/providers/azure/nodes/machine_identity.h"
 #include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/nodes/user_data.h"
-#include "plugins/providers/azure/objects/view.h"
+#include "plugins/providers/azure/objects/looks.h"
 #include "sdk/kit/plugin.h"
 
 #define POLL_MS 4000

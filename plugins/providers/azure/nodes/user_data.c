@@ -4,8 +4,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/providers/azure/inspect/telemetry.h"
-#include "sdk/kit/machine/fence.h"
+#include "plugins/providers/azure/inspect/inspect.h"
+#include "sdk/kit/machine/accounts.h"
 
 /* Azure takes 65,536 bytes of base64 (learn.microsoft.com/azure/virtual-machines/user-data). */
 #define BYTES_MAX 49152

@@ -6,7 +6,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/azure/api/failure.h"
-#include "plugins/providers/azure/objects/view.h"
 #include "sdk/kit/plugin.h"
 
 #define HTTP_OK 200

@@ -12,7 +12,7 @@
 #define AZURE_OBJECTS_H
 
 #include "plugins/common/cloud/objects/successors.h"
-#include "plugins/providers/azure/api/id.h"
+#include "plugins/providers/azure/api/service.h"
 #include "plugins/providers/azure/azure.h"
 
 #define TAG_DEPLOYMENT "memories-deployment"
@@ -20,13 +20,13 @@
 #define TAG_TOKEN "memories-token"
 /* A fingerprint of the machine's last user data. */
 #define TAG_RUNS "memories-runs"
-/* The name of the reserved address that a machine was created for (nodes/machine_address.h). */
+/* The name of the reserved address that a machine was created for (nodes/machines.h). */
 #define TAG_ADDRESS "memories-address"
 /* A fingerprint of the ssh keys that user data have put in place of those that a machine was created with. */
 #define TAG_KEYS "memories-ssh-keys"
 /* Of a disk that outlives its machine: the node's name. */
 #define TAG_DATA_OF "memories-data-of"
-/* A fingerprint of the user-assigned identity that a machine was given (nodes/machine_identity.h). */
+/* A fingerprint of the user-assigned identity that a machine was given (nodes/machines.h). */
 #define TAG_IDENTITY "memories-identity"
 
 /* The provider that a batch is of. */
@@ -45,7 +45,7 @@ struct kind {
     const char *removal;  /* a parameter of the deleting request, "force"; or NULL */
     bool is_global;       /* it has no region */
     bool is_detailed;     /* other kinds need its content, see told_by */
-    bool has_status;      /* it has an instance view, which its list lacks (view.h) */
+    bool has_status;      /* it has an instance view, which its list lacks (looks.h) */
     /* The body of the creating request, without location and tags. It is also that of a change, unless there is
      * update_all. NULL: it has nothing else. */
     int (*fill)(const struct objects *objects, const struct object *object, json_object *body);
@@ -130,5 +130,25 @@ int32_t object_change(struct objects *objects, struct object *object, const char
 /* The same for a step of the object's change that changes another object, which has this kind and id. */
 int32_t object_change_part(struct objects *objects, struct object *object, const char *method, const struct kind *kind,
                            const char *id, json_object *body);
+
+/* ---- together.c: creates many objects of a kind by one request: a deployment of Azure's, whose template has them
+ * all ---- */
+
+struct together {
+    size_t least; /* fewer objects are created one by one */
+    size_t most;  /* in one template: Azure takes 800 resources, and 4 MB */
+    /* Whether an object with these inputs may be in a template. NULL: each may. */
+    bool (*admits)(json_object *inputs);
+    /* The object's property "userData", which has secrets. Failures are reported. NULL: the kind has none. */
+    int32_t (*render)(const struct objects *objects, const struct object *object, const char **data);
+    take_fn *take;
+};
+
+/* Answers for the objects that it creates, and leaves the others to the caller. */
+int32_t objects_create_together(struct objects *objects, const struct together *together);
+
+/* Adds the requests that create the operations' objects. action: that for one of them. 0, or MEMORIES_NO_MEMORY. */
+int together_count_calls(const struct together *together, json_object *operations, const char *action,
+                         json_object *calls);
 
 #endif

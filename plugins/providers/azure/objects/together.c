@@ -1,11 +1,11 @@
-/* together.c - creates many objects of a kind by one request, see together.h */
-#include "plugins/providers/azure/objects/together.h"
+/* together.c - creates many objects of a kind by one request, see objects.h */
+#include "plugins/providers/azure/objects/objects.h"
 
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 

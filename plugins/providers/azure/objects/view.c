@@ -1,10 +1,9 @@
-/* view.c - the objects in a resource group, see view.h */
-#include "plugins/providers/azure/objects/view.h"
+/* view.c - the objects in a resource group, see looks.h */
+#include "plugins/providers/azure/objects/looks.h"
 
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/azure/objects/looks.h"
 #include "sdk/kit/plugin.h"
 
 /* There is a list of all objects in a group, but it has only a few of their members. Parts of other objects are only

@@ -5,7 +5,7 @@
  * reserved address. They keep it when the key is turned off, because any other address would cost the same.
  */
 #include "common/base/json.h"
-#include "plugins/providers/azure/nodes/machine_address.h"
+#include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 

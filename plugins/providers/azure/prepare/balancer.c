@@ -1,7 +1,7 @@
 /* balancer.c - checks what a load balancer is asked for, and chooses the address of an internal one */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/prepare/balancers.h"
+#include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 
 #define WHERE "config.network.load_balancer"

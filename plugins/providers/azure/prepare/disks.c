@@ -1,11 +1,10 @@
-/* disks.c - Azure's types of managed disks, and how an existing one can change, see disks.h */
-#include "plugins/providers/azure/prepare/disks.h"
+/* disks.c - Azure's types of managed disks, and how an existing one can change, see prepare.h */
+#include "plugins/providers/azure/prepare/prepare.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "plugins/providers/azure/prepare/prepare.h"
 
 /* A disk of a convertible type grows past this size only while it is detached. */
 #define ATTACHED_GROWTH_MAX_GB 4096

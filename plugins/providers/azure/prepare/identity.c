@@ -1,6 +1,6 @@
 /* identity.c - checks that the credentials may assign `managed_identity`, before any machine is changed for it */
 #include "common/base/json.h"
-#include "plugins/providers/azure/inspect/doctor.h"
+#include "plugins/providers/azure/inspect/inspect.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 
 #define ASSIGN_ACTION "Microsoft.ManagedIdentity/userAssignedIdentities/assign/action"

@@ -13,7 +13,6 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/prepare/machine.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "plugins/providers/azure/prepare/disks.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 

@@ -2,7 +2,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/prepare/ranges.h"
-#include "plugins/common/cloud/prepare/subnets.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 

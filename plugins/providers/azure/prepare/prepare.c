@@ -7,9 +7,8 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/cloud/prepare/operators.h"
+#include "plugins/common/cloud/prepare/preparation.h"
 #include "plugins/providers/azure/objects/objects.h"
-#include "plugins/providers/azure/prepare/disks.h"
 #include "sdk/kit/plugin.h"
 
 #define RESOURCES_VERSION "2022-09-01"

@@ -21,8 +21,8 @@
 #ifndef AZURE_PREPARE_H
 #define AZURE_PREPARE_H
 
+#include "plugins/common/cloud/prepare/disks.h"
 #include "plugins/common/cloud/prepare/preparation.h"
-#include "plugins/common/cloud/prepare/question.h"
 #include "plugins/common/cloud/prepare/quota.h"
 #include "plugins/providers/azure/azure.h"
 
@@ -116,5 +116,20 @@ int32_t addresses_choose(struct preparation *preparation);
 /* The same file: a new node with a static public address gets a fixed private one, and so an interface that is created
  * before it. Only such an interface has the public address when the machine boots. */
 int32_t addresses_demand_interfaces(struct preparation *preparation);
+
+/* ---- disks.c: Azure's types of managed disks. ---- */
+
+extern const struct disk_types azure_disks;
+
+/* Whether Azure converts a disk of this type to another one: to each of these, and to PremiumV2_LRS. False for NULL. */
+bool azure_disk_is_convertible(const char *type);
+/* Whether the type needs a size of machine with premium storage. False for NULL. */
+bool azure_disk_is_premium(const char *type);
+/* The type of a disk that Azure has shown. Borrowed; NULL: there is no disk. */
+const char *azure_disk_type_of(json_object *seen);
+
+/* A step of the preflight, after the zones: refuses changes that Azure can't make to a data disk, and chooses
+ * "converted" for one that becomes a PremiumV2_LRS in place. */
+int32_t disks_check_changes(struct preparation *preparation);
 
 #endif

@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "plugins/providers/azure/prepare/disks.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 

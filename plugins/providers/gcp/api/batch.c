@@ -1,10 +1,10 @@
-/* batch.c - many changes of Compute Engine in one request, see batch.h */
-#include "plugins/providers/gcp/api/batch.h"
+/* batch.c - many changes of Compute Engine in one request, see request.h */
+#include "plugins/providers/gcp/api/request.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 
 #define BATCH_LEAST 2
 #define BATCH_MOST 1000

@@ -1,5 +1,5 @@
-/* failure.c - what Google says went wrong, in the words of the ABI, see failure.h */
-#include "plugins/providers/gcp/api/failure.h"
+/* failure.c - what Google says went wrong, in the words of the ABI, see request.h */
+#include "plugins/providers/gcp/api/request.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -3,8 +3,7 @@
 
 #include <string.h>
 
-#include "plugins/common/cloud/api/digest.h"
-#include "plugins/providers/gcp/api/failure.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "sdk/kit/plugin.h"
 
 /* An operation's `wait` answers after two minutes at the latest. */

@@ -2,7 +2,7 @@
 #ifndef GCP_SERVICE_H
 #define GCP_SERVICE_H
 
-#include "plugins/providers/gcp/credentials/settings.h"
+#include "plugins/providers/gcp/credentials/credentials.h"
 
 enum gcp_service {
     GCP_COMPUTE, /* the first, which a request goes to that names none */

@@ -4,10 +4,10 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/api/reason.h"
-#include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/bucket/bucket.h"
-#include "plugins/providers/gcp/api/failure.h"
+#include "plugins/providers/gcp/api/request.h"
 #include "plugins/providers/gcp/gcp.h"
 
 /* "Resume Incomplete": the answer to each part but the last. */

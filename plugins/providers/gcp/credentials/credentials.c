@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "plugins/common/cloud/credentials/file.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 #include "sdk/kit/plugin.h"
 

@@ -1,8 +1,8 @@
 /* gcloud.c - the token of the account that gcloud itself works with (gcloud auth login) */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/rfc3339.h"
-#include "plugins/common/cloud/credentials/command.h"
+#include "plugins/common/cloud/api/formats.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/gcp/credentials/sources.h"
 #include "sdk/kit/plugin.h"
 

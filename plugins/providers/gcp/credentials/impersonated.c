@@ -4,9 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/gcp/api/service.h"
-#include "plugins/providers/gcp/credentials/oauth.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "plugins/providers/gcp/credentials/url.h"
 #include "sdk/kit/plugin.h"
 
 /* Google's own libraries take none within another. */

@@ -6,7 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/header.h"
+#include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
 #define FLAVOR "Metadata-Flavor: Google"

@@ -1,15 +1,15 @@
-/* oauth.c - asking for access tokens, see oauth.h */
-#include "plugins/providers/gcp/credentials/oauth.h"
+/* oauth.c - asking for access tokens, see sources.h */
+#include "plugins/providers/gcp/credentials/sources.h"
 
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/api/reason.h"
-#include "plugins/common/cloud/api/rfc3339.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/providers/gcp/api/failure.h"
-#include "sdk/kit/header.h"
+#include "plugins/providers/gcp/api/request.h"
+#include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
 #define TIMEOUT_MS 30000

@@ -5,10 +5,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/jwt.h"
-#include "plugins/providers/gcp/credentials/oauth.h"
+#include "plugins/common/cloud/credentials/token.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "plugins/providers/gcp/credentials/url.h"
 #include "sdk/kit/plugin.h"
 
 #define TOKEN_URL "https://oauth2.googleapis.com/token"

@@ -1,5 +1,5 @@
-/* settings.c - what Google's tools are told by the environment and by gcloud's configuration, see settings.h */
-#include "plugins/providers/gcp/credentials/settings.h"
+/* settings.c - what Google's tools are told by the environment and by gcloud's configuration, see credentials.h */
+#include "plugins/providers/gcp/credentials/credentials.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -8,7 +8,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/gcp/credentials/url.h"
+#include "plugins/providers/gcp/credentials/sources.h"
 #include "sdk/kit/plugin.h"
 
 /* ---- Files ---- */

@@ -6,7 +6,6 @@
 #include "plugins/common/cloud/api/url.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "plugins/providers/gcp/credentials/url.h"
 #include "sdk/kit/plugin.h"
 
 #define TIMEOUT_MS 3000

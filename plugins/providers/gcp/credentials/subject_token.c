@@ -4,11 +4,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/common/cloud/credentials/command.h"
-#include "plugins/common/cloud/credentials/file.h"
-#include "plugins/providers/gcp/credentials/oauth.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "plugins/providers/gcp/credentials/url.h"
 #include "sdk/kit/plugin.h"
 #include "sdk/kit/quote.h"
 

@@ -1,5 +1,5 @@
-/* url.c - which places may be told a secret, or asked for one, see url.h */
-#include "plugins/providers/gcp/credentials/url.h"
+/* url.c - which places may be told a secret, or asked for one, see sources.h */
+#include "plugins/providers/gcp/credentials/sources.h"
 
 #include <string.h>
 #include <strings.h>

@@ -2,9 +2,7 @@
 #include <string.h>
 
 #include "common/base/json.h"
-#include "plugins/providers/gcp/credentials/oauth.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "plugins/providers/gcp/credentials/url.h"
 #include "sdk/kit/plugin.h"
 
 #define LOGIN_HINT "log in again: gcloud auth application-default login"

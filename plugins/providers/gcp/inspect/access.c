@@ -1,9 +1,9 @@
-/* access.c - what a project lets us do: services that are off, permissions that are missing; see doctor.h */
+/* access.c - what a project lets us do: services that are off, permissions that are missing; see inspect.h */
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/gcp/inspect/doctor.h"
+#include "plugins/providers/gcp/inspect/inspect.h"
 
 /* docs/providers/gcp-role.json, a custom role as gcloud takes it */
 extern const char gcp_role[];

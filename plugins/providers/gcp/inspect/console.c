@@ -1,6 +1,6 @@
 /* console.c - the last megabyte of an instance's first serial port, by instances.getSerialPortOutput */
 #include "common/base/json.h"
-#include "plugins/providers/gcp/inspect/telemetry.h"
+#include "plugins/providers/gcp/inspect/inspect.h"
 
 int32_t gcp_read_console(void *client, struct memories_call *call, json_object *outputs, struct console *console)
 {

@@ -1,5 +1,5 @@
-/* doctor.c - who we are to Google from here, and where it is: settings, endpoints, credentials; see doctor.h */
-#include "plugins/providers/gcp/inspect/doctor.h"
+/* doctor.c - who we are to Google from here, and where it is: settings, endpoints, credentials; see inspect.h */
+#include "plugins/providers/gcp/inspect/inspect.h"
 
 #include <unistd.h>
 

@@ -1,12 +1,12 @@
-/* logs.c - what the nodes' services have written, out of Cloud Logging, see telemetry.h */
+/* logs.c - what the nodes' services have written, out of Cloud Logging, see inspect.h */
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/inspect/follow.h"
-#include "plugins/providers/gcp/inspect/telemetry.h"
-#include "plugins/providers/gcp/nodes/agent.h"
+#include "plugins/providers/gcp/inspect/inspect.h"
+#include "plugins/providers/gcp/nodes/user_data.h"
 
 /* Agents send what was written after some seconds. */
 #define LATE_MS 30000

@@ -1,5 +1,5 @@
 /*
- * metrics.c - the four metrics, out of Cloud Monitoring, see telemetry.h
+ * metrics.c - the four metrics, out of Cloud Monitoring, see inspect.h
  *
  * Google itself measures processors, disks and network, and the memory of E2 machines; that of others is measured by
  * the Ops Agent, where one runs. A request is about one of Google's metrics, for some nodes.
@@ -8,9 +8,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/inspect/series.h"
-#include "plugins/providers/gcp/inspect/telemetry.h"
+#include "plugins/providers/gcp/inspect/inspect.h"
 
 #define STEP_LEAST_S 60
 /* A filter has 2,048 characters at most, and an id takes 22 of them. */

@@ -1,12 +1,11 @@
-/* disk.c - the data disk that outlives a node's instance, and changes of any disk; see disk.h */
-#include "plugins/providers/gcp/kinds/disk.h"
+/* disk.c - the data disk that outlives a node's instance, and changes of any disk; see kinds.h */
+#include "plugins/providers/gcp/kinds/kinds.h"
 
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/providers/gcp/kinds/kinds.h"
 
 static const struct {
     const char *input, *member;

@@ -1,6 +1,6 @@
 /* logs.c - where the nodes' logs are kept: a bucket of Cloud Logging, and a sink that leads there */
 #include "common/base/json.h"
-#include "plugins/providers/gcp/inspect/telemetry.h"
+#include "plugins/providers/gcp/inspect/inspect.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "sdk/kit/plugin.h"

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/providers/gcp/lower/lower.h"
 
 #define CHECK_KEY BALANCER_KEY "/check"

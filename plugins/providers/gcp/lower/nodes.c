@@ -2,9 +2,9 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/prepare/logins.h"
 #include "plugins/providers/gcp/lower/lower.h"
-#include "plugins/providers/gcp/nodes/redirect.h"
+#include "plugins/providers/gcp/nodes/user_data.h"
 #include "plugins/providers/gcp/objects/marks.h"
-#include "plugins/providers/gcp/prepare/disks.h"
+#include "plugins/providers/gcp/prepare/prepare.h"
 
 /* "USER:KEY" of each line, as Google's metadata has it. */
 static const char *ssh_keys(const struct lowering *lowering)

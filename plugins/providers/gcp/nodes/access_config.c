@@ -1,11 +1,10 @@
-/* access_config.c - the public address of an instance, see access_config.h */
-#include "plugins/providers/gcp/nodes/access_config.h"
+/* access_config.c - the public address of an instance, see instance.h */
+#include "plugins/providers/gcp/nodes/instance.h"
 
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/api/url.h"
 #include "plugins/providers/gcp/gcp.h"
-#include "plugins/providers/gcp/nodes/metadata.h"
 
 #define STATIC_ADDRESS_KEY "memories-static-address"
 #define PUBLIC_KEY "memories-public-ip"

@@ -1,5 +1,5 @@
-/* agent.c - Google's Ops Agent on the nodes, see agent.h */
-#include "plugins/providers/gcp/nodes/agent.h"
+/* agent.c - Google's Ops Agent on the nodes, see user_data.h */
+#include "plugins/providers/gcp/nodes/user_data.h"
 
 #include <stdio.h>
 

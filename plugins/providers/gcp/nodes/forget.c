@@ -6,7 +6,7 @@
  */
 #include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/providers/gcp/nodes/metadata.h"
+#include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 #include "plugins/providers/gcp/objects/looks.h"
 

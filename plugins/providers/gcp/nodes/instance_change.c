@@ -4,10 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/gcp/nodes/access_config.h"
 #include "plugins/providers/gcp/nodes/instance.h"
-#include "plugins/providers/gcp/nodes/metadata.h"
-#include "plugins/providers/gcp/nodes/ssh_keys.h"
 
 /* Among the outputs of an update, until the disks have been found to be as wanted. Other looks leave them alone. */
 #define DISKS_DUE "disks_due"

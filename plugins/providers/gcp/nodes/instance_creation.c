@@ -11,7 +11,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/providers/gcp/api/failure.h"
+#include "plugins/providers/gcp/api/request.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/objects/marks.h"
 

@@ -5,11 +5,8 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/providers/gcp/kinds/disk.h"
-#include "plugins/providers/gcp/nodes/access_config.h"
+#include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/nodes/instance.h"
-#include "plugins/providers/gcp/nodes/metadata.h"
-#include "plugins/providers/gcp/nodes/ssh_keys.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 
 const char *instance_zonal_name(struct memories_call *call, const char *zone, const char *collection, const char *name)

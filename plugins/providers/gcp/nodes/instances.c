@@ -4,9 +4,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/providers/gcp/nodes/access_config.h"
 #include "plugins/providers/gcp/nodes/instance.h"
-#include "plugins/providers/gcp/nodes/metadata.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 
 /* The pause between polls while a node starts or stops. */

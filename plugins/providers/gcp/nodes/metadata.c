@@ -1,5 +1,5 @@
-/* metadata.c - an instance's metadata, see metadata.h */
-#include "plugins/providers/gcp/nodes/metadata.h"
+/* metadata.c - an instance's metadata, see instance.h */
+#include "plugins/providers/gcp/nodes/instance.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

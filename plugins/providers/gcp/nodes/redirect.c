@@ -1,10 +1,10 @@
 /*
- * redirect.c - how a node takes what a load balancer passes on to it, see redirect.h
+ * redirect.c - how a node takes what a load balancer passes on to it, see user_data.h
  *
  * A node restarts when its user data change. So they name neither the balancer's address nor its ports: one rule shifts
  * all ports the way in which gateways choose theirs, and the input lists only the exceptions.
  */
-#include "plugins/providers/gcp/nodes/redirect.h"
+#include "plugins/providers/gcp/nodes/user_data.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

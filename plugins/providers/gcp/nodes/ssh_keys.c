@@ -1,10 +1,9 @@
-/* ssh_keys.c - who may log in to an instance by SSH, see ssh_keys.h */
-#include "plugins/providers/gcp/nodes/ssh_keys.h"
+/* ssh_keys.c - who may log in to an instance by SSH, see instance.h */
+#include "plugins/providers/gcp/nodes/instance.h"
 
 #include <string.h>
 
 #include "common/base/json.h"
-#include "plugins/providers/gcp/nodes/metadata.h"
 
 /* As Google's agent on the node reads them. */
 #define KEYS_KEY "ssh-keys"

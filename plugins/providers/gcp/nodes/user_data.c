@@ -7,8 +7,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/providers/gcp/nodes/agent.h"
-#include "plugins/providers/gcp/nodes/redirect.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "sdk/kit/machine/setup.h"
 

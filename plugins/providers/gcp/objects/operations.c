@@ -1,7 +1,7 @@
 /* operations.c - how a batch waits for Google's operations, and requests deletions, see looks.h */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/gcp/api/failure.h"
+#include "plugins/providers/gcp/api/request.h"
 #include "plugins/providers/gcp/objects/looks.h"
 
 /* The pause before the deletion of an object that was still in use is tried again. */

@@ -2,8 +2,7 @@
 #include <string.h>
 
 #include "common/base/json.h"
-#include "plugins/common/cloud/prepare/balancers.h"
-#include "plugins/common/cloud/prepare/subnets.h"
+#include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 
 /* Two failed checks take up to 13 s (kinds/balancer.c). The rest is for the news to reach all of Google's routers. */

@@ -1,16 +1,14 @@
-/* disks.c - disks that Google Cloud has, see disks.h */
-#include "plugins/providers/gcp/prepare/disks.h"
+/* disks.c - disks that Google Cloud has, see prepare.h */
+#include "plugins/providers/gcp/prepare/prepare.h"
 
 #include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/gcp/kinds/disk.h"
+#include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/objects/marks.h"
-#include "plugins/providers/gcp/prepare/machine_series.h"
-#include "plugins/providers/gcp/prepare/prepare.h"
 
 /* cloud.google.com/compute/docs/disks: persistent disks, hyperdisks */
 static const struct disk_type types[] = {

@@ -1,5 +1,5 @@
-/* gpus.c - accelerators, see gpus.h */
-#include "plugins/providers/gcp/prepare/gpus.h"
+/* gpus.c - accelerators, see prepare.h */
+#include "plugins/providers/gcp/prepare/prepare.h"
 
 #include <string.h>
 

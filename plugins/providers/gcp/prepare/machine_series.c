@@ -1,5 +1,5 @@
-/* machine_series.c - what follows from the series of a machine type, see machine_series.h */
-#include "plugins/providers/gcp/prepare/machine_series.h"
+/* machine_series.c - what follows from the series of a machine type, see prepare.h */
+#include "plugins/providers/gcp/prepare/prepare.h"
 
 #include <string.h>
 

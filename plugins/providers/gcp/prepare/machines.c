@@ -2,7 +2,7 @@
  * machines.c - a machine type for each node, held against what Google Cloud has
  *
  * A type that is named is checked against the hardware; without one the default is taken, or the cheapest that will do.
- * GPUs are part of some types, and others are attached to machines of the series N1 (gpus.h).
+ * GPUs are part of some types, and others are attached to machines of the series N1 (prepare.h).
  */
 #include <string.h>
 
@@ -11,9 +11,6 @@
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/machine.h"
 #include "plugins/providers/gcp/objects/objects.h"
-#include "plugins/providers/gcp/prepare/disks.h"
-#include "plugins/providers/gcp/prepare/gpus.h"
-#include "plugins/providers/gcp/prepare/machine_series.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 

@@ -6,7 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/providers/gcp/kinds/disk.h"
+#include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 

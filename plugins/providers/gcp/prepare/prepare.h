@@ -24,10 +24,15 @@
 #ifndef GCP_PREPARE_H
 #define GCP_PREPARE_H
 
-#include "plugins/common/cloud/prepare/balancers.h"
+#include <json-c/json.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "plugins/common/cloud/prepare/disks.h"
 #include "plugins/common/cloud/prepare/preparation.h"
-#include "plugins/common/cloud/prepare/question.h"
 #include "plugins/common/cloud/prepare/quota.h"
+#include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/providers/gcp/gcp.h"
 
 #define REGION_HINT "choose one of those that this prints: gcloud compute regions list"
@@ -92,5 +97,51 @@ const char *balancer_earlier_address(const struct preparation *preparation);
 int32_t network_choose(struct preparation *preparation);
 /* The key of a node's static address, in the call's memory; NULL: it gets none. */
 const char *network_address_key(struct preparation *preparation, const struct demand *demand);
+
+/* ---- disks.c: disks that Google Cloud has: persistent disks and hyperdisks ---- */
+
+extern const struct disk_types gcp_disks;
+
+/* disks_of for a node whose disks have the type `usual` (NULL: pd-balanced) unless one of Google's is configured. */
+json_object *gcp_disks_of(json_object *node, const char *usual, int64_t least_root_gb);
+
+/* The same for the preflight: "data" is the disk that outlives the machine, if the node has one. */
+json_object *gcp_disks_for(const struct demand *demand, const char *usual);
+
+/* A step of the preflight. Choices of earlier versions lack "disks": they get the sizes that the instances tell. */
+int32_t gcp_disks_learn_earlier(struct preparation *preparation);
+
+/* A part of the preflight: records "disk_type" and "disks" in a node's choice, and checks that its machine type takes
+ * its disks, and that Google can change them. */
+int32_t gcp_disks_choose(struct preparation *preparation, const struct demand *demand, json_object *choice);
+
+/* ---- gpus.c: accelerators of Google Cloud: some are part of a machine type, others are attached to a machine ---- */
+
+struct gpu {
+    const char *name; /* of the accelerator type */
+    double memory_mib;
+    bool is_attached;  /* to machines of the series N1 */
+    const char *quota; /* how many of them a region may have */
+};
+
+/* NULL: not known. */
+const struct gpu *gpu_find(const char *name);
+
+/* The accelerator that a machine of this type needs for a spec's hardware.gpu (`wanted`, or NULL), and how many of it.
+ * NULL: none. */
+const struct gpu *gpu_to_attach(const char *machine_type, json_object *wanted, int64_t *count);
+
+/* ---- machine_series.c: what follows from the series of a machine type ("n2" of n2-standard-4), and no API
+ * tells ---- */
+
+/* False only where Google is known to refuse the pair. */
+bool series_takes_disk(const char *machine_type, const char *disk_type);
+/* The type of disks for which none is configured. */
+const char *series_usual_disk(const char *machine_type);
+/* Lower for the series that cost less and that new projects have quota for; SERIES_SPECIAL for all others. */
+#define SERIES_SPECIAL 100
+size_t series_rank(const char *machine_type);
+/* Whether its processors count against the quota CPUS. Other series have quotas of their own. */
+bool series_shares_quota(const char *machine_type);
 
 #endif

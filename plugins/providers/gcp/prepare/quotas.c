@@ -5,9 +5,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/gcp/lower/lower.h"
-#include "plugins/providers/gcp/prepare/disks.h"
-#include "plugins/providers/gcp/prepare/gpus.h"
-#include "plugins/providers/gcp/prepare/machine_series.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 

@@ -8,11 +8,9 @@
 
 #include "common/base/json.h"
 #include "plugins/providers/local/balancer/configuration.h"
-#include "plugins/providers/local/balancer/control.h"
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/port.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"

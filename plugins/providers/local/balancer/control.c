@@ -1,5 +1,6 @@
-/* control.c - talks to the balancer's HAProxy, see control.h; the commands are those of HAProxy's management.txt */
-#include "plugins/providers/local/balancer/control.h"
+/* control.c - talks to the balancer's HAProxy, see configuration.h; the commands are those of HAProxy's management.txt
+ */
+#include "plugins/providers/local/balancer/configuration.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -10,7 +11,6 @@
 #include "common/base/json.h"
 #include "common/product/haproxy_cli.h"
 #include "plugins/providers/local/balancer/balancer.h"
-#include "plugins/providers/local/balancer/configuration.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/base.h"
 

@@ -1,5 +1,5 @@
-/* plan.c - chooses the balancer's addresses, and turns it into resources; see plan.h */
-#include "plugins/providers/local/balancer/plan.h"
+/* plan.c - chooses the balancer's addresses, and turns it into resources; see resources.h */
+#include "plugins/providers/local/balancer/resources.h"
 
 #include <netinet/in.h>
 #include <stdio.h>
@@ -11,9 +11,9 @@
 #include "common/product/gateway.h"
 #include "plugins/providers/local/balancer/balancer.h"
 #include "plugins/providers/local/balancer/configuration.h"
-#include "plugins/providers/local/notes.h"
 #include "plugins/providers/local/port.h"
-#include "plugins/providers/local/rootless/relay.h"
+#include "plugins/providers/local/prepare.h"
+#include "plugins/providers/local/rootless/holder.h"
 
 #define WHERE "config.network.load_balancer"
 

@@ -42,4 +42,13 @@ void node_detach(void);
 /* Writes to a file in place, for /proc and cgroups. */
 int node_write_file(int directory, const char *path, const char *content);
 
+/* ---- search_path.c: the search path for a node's programs: the provider checks them, the supervisor starts
+ * them ---- */
+
+/* Where Debian keeps system programs; a user's PATH often lacks the sbin directories. */
+#define NODE_SYSTEM_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
+/* That directory, the absolute ones of PATH, and NODE_SYSTEM_PATH, each once. The caller's (free); NULL: no memory. */
+char *node_search_path(void);
+
 #endif

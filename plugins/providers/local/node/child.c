@@ -1,5 +1,5 @@
-/* child.c - finds and starts the programs of a node, see child.h */
-#include "plugins/providers/local/node/child.h"
+/* child.c - finds and starts the programs of a node, see service.h */
+#include "plugins/providers/local/node/service.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -13,7 +13,6 @@
 #include "common/base/io.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/search_path.h"
 
 int32_t child_setup_init(struct child_setup *setup, const struct node_definition *definition, int directory,
                          const char *path, struct problem *error)

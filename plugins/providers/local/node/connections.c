@@ -1,5 +1,5 @@
 /* connections.c - network traffic of a node that shares the machine's network */
-#include "plugins/providers/local/node/connections.h"
+#include "plugins/providers/local/node/monitoring.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

@@ -1,5 +1,5 @@
-/* enter.c - runs a program beside the services of a node, see enter.h */
-#include "plugins/providers/local/node/enter.h"
+/* enter.c - runs a program beside the services of a node, see service.h */
+#include "plugins/providers/local/node/service.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,10 +17,9 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/local/node/child.h"
+#include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/definition.h"
 #include "plugins/providers/local/node/process.h"
-#include "plugins/providers/local/node/search_path.h"
 
 #define NOT_RUN 127
 #define STATUS_TIMEOUT_MS 5000

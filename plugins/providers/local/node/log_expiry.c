@@ -1,5 +1,5 @@
-/* log_expiry.c - deletes the text of logs that is older than some time, see log_expiry.h */
-#include "plugins/providers/local/node/log_expiry.h"
+/* log_expiry.c - deletes the text of logs that is older than some time, see log_file.h */
+#include "plugins/providers/local/node/log_file.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -12,7 +12,7 @@
 
 #include "common/base/fnv.h"
 #include "common/base/io.h"
-#include "plugins/providers/local/log_times.h"
+#include "plugins/providers/local/line_times.h"
 #include "plugins/providers/local/node/base.h"
 
 /* A service may have laid a link or a FIFO where a log is to be. */

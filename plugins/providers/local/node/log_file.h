@@ -5,8 +5,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/types.h>
 
-#include "plugins/providers/local/log_times.h"
+#include "plugins/providers/local/line_times.h"
 
 struct log_file {
     int directory;  /* borrowed */
@@ -32,5 +33,17 @@ void log_file_write(struct log_file *log, const char *bytes, size_t count);
 /* One line, behind the time: "2026-02-25T12:34:56.789Z text". */
 void log_file_printf(struct log_file *log, const char *format, ...) __attribute__((format(printf, 2, 3)));
 void log_file_close(struct log_file *log);
+
+/* ---- log_expiry.c: deletes the text of logs that is older than some time ----
+ *
+ * A rotated file goes when all of it is that old. Of others the old beginning becomes a hole, which reads as NULs. So
+ * no offset changes, and whoever appends to the file meanwhile loses nothing. */
+
+/* path: a directory of logs, below `parent` (or AT_FDCWD). Any process may call this at any time. Of logs without times
+ * (line_times.h) it notes how long they are, so these expire as exactly as it is called often. */
+void log_expire(int parent, const char *path, int64_t keep_ms, int64_t now_ms);
+
+/* Where the text of a log begins, behind what has expired. */
+off_t log_text_begin(int fd);
 
 #endif

@@ -1,5 +1,5 @@
-/* machine.c - the file system of a node that is a machine, see machine.h */
-#include "plugins/providers/local/node/machine.h"
+/* machine.c - the file system of a node that is a machine, see namespace.h */
+#include "plugins/providers/local/node/namespace.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -8,7 +8,6 @@
 #include <sys/stat.h>
 
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/namespace.h"
 
 /* Directories of the node, and where the machine has them: as sdk/kit/machine/cloud_config.h says, and for
  * config as cloud-init's data source NoCloud does. */

@@ -20,12 +20,10 @@
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/definition.h"
-#include "plugins/providers/local/node/enter.h"
-#include "plugins/providers/local/node/machine.h"
 #include "plugins/providers/local/node/namespace.h"
 #include "plugins/providers/local/node/record.h"
+#include "plugins/providers/local/node/service.h"
 #include "plugins/providers/local/node/supervisor.h"
-#include "plugins/providers/local/node/sweep.h"
 #include "plugins/providers/local/rootless/holder.h"
 
 #define SWEEP_MS 10000

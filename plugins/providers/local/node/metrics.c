@@ -1,5 +1,5 @@
-/* metrics.c - measures a node and writes the samples, see metrics.h */
-#include "plugins/providers/local/node/metrics.h"
+/* metrics.c - measures a node and writes the samples, see monitoring.h */
+#include "plugins/providers/local/node/monitoring.h"
 
 #include <fcntl.h>
 #include <inttypes.h>

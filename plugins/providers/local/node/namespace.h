@@ -28,4 +28,14 @@ int32_t namespace_mount_run(int directory, const char *path, struct problem *err
 int32_t namespaces_furnish(const struct node_definition *definition, const struct cgroups *groups, int directory,
                            const char *path, json_object *notes, struct problem *error);
 
+/* ---- machine.c: the file system of a node that is a machine ----
+ *
+ * The node's only service is systemd-nspawn, which boots the machine from NODE_MACHINE_ROOT. That is the root file
+ * system that node.json names, with a layer over it for the machine's own files. Three directories of the node are
+ * mounted in it: data and log at their places on a cloud's machine, and config as the files for cloud-init. */
+
+/* Mounts all this, in process 1 of the node. `directory` is the node's, `path` its path. */
+int32_t machine_furnish(const struct node_definition *definition, int directory, const char *path,
+                        struct problem *error);
+
 #endif

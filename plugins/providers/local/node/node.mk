@@ -5,11 +5,8 @@ local_node_client_sources = \
 	plugins/providers/local/node/cgroup.c \
 	plugins/providers/local/node/cgroup.h \
 	plugins/providers/local/node/commands.c \
-	plugins/providers/local/node/commands.h \
 	plugins/providers/local/node/hosts.c \
-	plugins/providers/local/node/hosts.h \
 	plugins/providers/local/node/log_expiry.c \
-	plugins/providers/local/node/log_expiry.h \
 	plugins/providers/local/node/node_client.c \
 	plugins/providers/local/node/node_client.h \
 	plugins/providers/local/node/node_samples.c \
@@ -19,7 +16,6 @@ local_node_client_sources = \
 	plugins/providers/local/node/record.c \
 	plugins/providers/local/node/record.h \
 	plugins/providers/local/node/sweep.c \
-	plugins/providers/local/node/sweep.h \
 	plugins/providers/local/problem.c \
 	plugins/providers/local/problem.h \
 	plugins/providers/local/rootless/holder.c \
@@ -30,23 +26,17 @@ plugins_providers_local_node_memories_node_SOURCES = $(local_node_client_sources
 	plugins/providers/local/node/accounts.c \
 	plugins/providers/local/node/accounts.h \
 	plugins/providers/local/node/child.c \
-	plugins/providers/local/node/child.h \
 	plugins/providers/local/node/connections.c \
-	plugins/providers/local/node/connections.h \
 	plugins/providers/local/node/control.c \
 	plugins/providers/local/node/control.h \
 	plugins/providers/local/node/definition.c \
 	plugins/providers/local/node/definition.h \
 	plugins/providers/local/node/enter.c \
-	plugins/providers/local/node/enter.h \
 	plugins/providers/local/node/log_file.c \
 	plugins/providers/local/node/log_file.h \
-	plugins/providers/local/log_times.h \
 	plugins/providers/local/node/machine.c \
-	plugins/providers/local/node/machine.h \
 	plugins/providers/local/node/main.c \
 	plugins/providers/local/node/metrics.c \
-	plugins/providers/local/node/metrics.h \
 	plugins/providers/local/node/monitoring.c \
 	plugins/providers/local/node/monitoring.h \
 	plugins/providers/local/node/namespace.c \
@@ -54,7 +44,6 @@ plugins_providers_local_node_memories_node_SOURCES = $(local_node_client_sources
 	plugins/providers/local/node/processes.c \
 	plugins/providers/local/node/processes.h \
 	plugins/providers/local/node/search_path.c \
-	plugins/providers/local/node/search_path.h \
 	plugins/providers/local/node/service.c \
 	plugins/providers/local/node/service.h \
 	plugins/providers/local/node/supervisor.c \

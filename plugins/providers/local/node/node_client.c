@@ -12,9 +12,9 @@
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
+#include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/process.h"
 #include "plugins/providers/local/node/record.h"
-#include "plugins/providers/local/node/sweep.h"
 
 #define SWEEP_TIMEOUT_MS 10000
 #define KILL_TIMEOUT_MS 10000

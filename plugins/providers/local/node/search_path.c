@@ -1,9 +1,9 @@
 /*
- * search_path.c - the search path for a node's programs, see search_path.h
+ * search_path.c - the search path for a node's programs, see base.h
  *
  * PATH is for programs in a home directory. A set-id program ignores it.
  */
-#include "plugins/providers/local/node/search_path.h"
+#include "plugins/providers/local/node/base.h"
 
 #include <stdbool.h>
 #include <stdlib.h>

@@ -16,15 +16,11 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/child.h"
-#include "plugins/providers/local/node/commands.h"
 #include "plugins/providers/local/node/control.h"
-#include "plugins/providers/local/node/log_expiry.h"
-#include "plugins/providers/local/node/metrics.h"
+#include "plugins/providers/local/node/log_file.h"
 #include "plugins/providers/local/node/monitoring.h"
 #include "plugins/providers/local/node/processes.h"
 #include "plugins/providers/local/node/record.h"
-#include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/node/service.h"
 
 #define COMMAND_STOP_MS 2000
@@ -38,7 +34,7 @@ enum commands_state {
     COMMANDS_FAILED,
 };
 
-/* The commands that have not run yet (commands.h) run before the services. */
+/* The commands that have not run yet (supervisor.h) run before the services. */
 struct commands {
     enum commands_state state;
     size_t next;        /* index of the running one */

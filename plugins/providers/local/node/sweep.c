@@ -1,5 +1,5 @@
-/* sweep.c - removes the processes and cgroups that remain after a supervisor was killed, see sweep.h */
-#include "plugins/providers/local/node/sweep.h"
+/* sweep.c - removes the processes and cgroups that remain after a supervisor was killed, see cgroup.h */
+#include "plugins/providers/local/node/cgroup.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -12,7 +12,6 @@
 #include "common/base/clock.h"
 #include "common/base/entries.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/process.h"
 #include "plugins/providers/local/node/record.h"
 

@@ -27,8 +27,7 @@
 #include "plugins/providers/local/node/namespace.h"
 #include "plugins/providers/local/node/record.h"
 #include "plugins/providers/local/rootless/holder.h"
-#include "plugins/providers/local/rootless/relay.h"
-#include "plugins/providers/local/rootless/userns.h"
+#include "plugins/providers/local/rootless/subid.h"
 
 static int complain(const struct problem *error)
 {

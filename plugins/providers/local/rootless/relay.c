@@ -1,5 +1,5 @@
-/* relay.c - forwards connections from this machine to the nodes of a network without root, see relay.h */
-#include "plugins/providers/local/rootless/relay.h"
+/* relay.c - forwards connections from this machine to the nodes of a network without root, see holder.h */
+#include "plugins/providers/local/rootless/holder.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

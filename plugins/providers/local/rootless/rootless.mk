@@ -5,10 +5,8 @@ plugins_providers_local_rootless_memories_rootless_SOURCES = $(local_node_client
 	plugins/providers/local/node/namespace.h \
 	plugins/providers/local/rootless/main.c \
 	plugins/providers/local/rootless/relay.c \
-	plugins/providers/local/rootless/relay.h \
 	plugins/providers/local/rootless/subid.c \
 	plugins/providers/local/rootless/subid.h \
-	plugins/providers/local/rootless/userns.c \
-	plugins/providers/local/rootless/userns.h
+	plugins/providers/local/rootless/userns.c
 plugins_providers_local_rootless_memories_rootless_CFLAGS = $(plugin_cflags)
 plugins_providers_local_rootless_memories_rootless_LDADD = common/base/libbase.la $(JSON_C_LIBS)

@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <sys/types.h>
 
+#include "plugins/providers/local/node/node_client.h"
+
 /* Container images may use the ids 0 to 65535; 0 is the user. */
 #define SUBID_COUNT 65536
 
@@ -21,5 +23,15 @@ bool subid_find(FILE *lines, const char *name, uid_t uid, struct subid_range *ra
 
 /* The same from a file, which may be missing. */
 bool subid_read(const char *path, const char *name, uid_t uid, struct subid_range *range);
+
+/* ---- userns.c: creates a user namespace in which an ordinary user is root ---- */
+
+/*
+ * Forks. In the child, which is root in a user namespace of its own with 65,536 ids, returns 0 once the parent has
+ * called userns_release; in the parent returns its pid, or -1 with the reason in `error`. When the parent dies before,
+ * the child ends.
+ */
+pid_t userns_fork(int *go, struct problem *error);
+int userns_release(int go);
 
 #endif

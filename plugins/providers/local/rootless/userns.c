@@ -5,7 +5,7 @@
  * ids that /etc/subuid and /etc/subgid give to the user. They have to run outside of the new namespace, so the
  * parent starts them.
  */
-#include "plugins/providers/local/rootless/userns.h"
+#include "plugins/providers/local/rootless/subid.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -19,7 +19,6 @@
 #include <unistd.h>
 
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/rootless/subid.h"
 
 extern char **environ;
 

@@ -1,17 +1,17 @@
 /*
- * compact.c - copies etcd's database without its history, see compact.h
+ * compact.c - copies etcd's database without its history, see download.h
  *
  * The bucket "key" has each change under its revision, with a 't' behind that for a deletion (mvcc/kvstore.go). Only
  * the last change of each key is copied, unless it is a deletion. Leases, users and other buckets stay as they are.
  */
-#include "plugins/topologies/consensus/snapshot/compact.h"
+#include "plugins/topologies/consensus/snapshot/download.h"
 
 #include <endian.h>
 #include <errno.h>
 #include <openssl/sha.h>
 #include <string.h>
 
-#include "sdk/kit/etcd/protobuf.h"
+#include "sdk/kit/etcd/grpc.h"
 
 #define SCHEDULED_KEY "scheduledCompactRev"
 #define KEY_FIELD 1 /* of mvccpb.KeyValue */

@@ -16,8 +16,6 @@
 #include "common/base/base64.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/topologies/consensus/snapshot/compact.h"
-#include "plugins/topologies/consensus/snapshot/spool.h"
 #include "sdk/kit/etcd/grpc.h"
 #include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"

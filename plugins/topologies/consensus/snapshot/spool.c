@@ -1,5 +1,5 @@
-/* spool.c - an encrypted temporary file, see spool.h */
-#include "plugins/topologies/consensus/snapshot/spool.h"
+/* spool.c - an encrypted temporary file, see download.h */
+#include "plugins/topologies/consensus/snapshot/download.h"
 
 #include <endian.h>
 #include <errno.h>

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "agent/base/clock.h"
-#include "agent/duties/condition.h"
+#include "agent/duties/duties.h"
 #include "common/base/cleanup.h"
 
 /* A look each minute: x is trouble. After ">" the clock jumps a day forward, after "<" back. The verdicts are T for

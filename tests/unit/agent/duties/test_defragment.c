@@ -2,7 +2,7 @@
 #include <check.h>
 
 #include "agent/base/clock.h"
-#include "agent/duties/defragment.h"
+#include "agent/duties/duties.h"
 #include "common/base/cleanup.h"
 
 #define NOW_MS INT64_C(1772000000000)

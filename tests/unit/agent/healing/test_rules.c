@@ -10,7 +10,7 @@
 #include <string.h>
 
 #include "agent/base/clock.h"
-#include "agent/healing/words.h"
+#include "agent/healing/rules.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 

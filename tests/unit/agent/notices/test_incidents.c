@@ -6,9 +6,7 @@
 #include <string.h>
 
 #include "agent/notices/incidents.h"
-#include "agent/notices/ledger.h"
 #include "agent/notices/notice.h"
-#include "agent/notices/outbox.h"
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/json.h"

@@ -2,7 +2,6 @@
 #include <check.h>
 #include <string.h>
 
-#include "agent/notices/mime.h"
 #include "agent/notices/notice.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -1,7 +1,7 @@
 /* test_pool.c - visits find their connections again, and contexts that a rush has needed go */
 #include <check.h>
 
-#include "agent/schedule/pool.h"
+#include "agent/schedule/jobs.h"
 
 static struct pool pool;
 

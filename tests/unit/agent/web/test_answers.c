@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "agent/base/clock.h"
-#include "agent/web/answers.h"
+#include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 
 #define ASKERS 8

@@ -3,7 +3,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "agent/web/log_lines.h"
+#include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 
 static struct log_writer open_writer(void)

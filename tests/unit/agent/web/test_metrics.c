@@ -3,8 +3,7 @@
 #include <string.h>
 
 #include "agent/base/text.h"
-#include "agent/web/metrics.h"
-#include "agent/web/overview.h"
+#include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 

@@ -13,7 +13,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/true_clock.h"
-#include "core/http/date.h"
 #include "core/http/http.h"
 #include "operations/pki/pki.h"
 #include "tests/unit/core/http/http_server.h"

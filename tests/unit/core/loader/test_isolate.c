@@ -13,7 +13,6 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/loader/call.h"
-#include "core/loader/channel.h"
 #include "core/loader/isolate_wire.h"
 #include "core/loader/open.h"
 

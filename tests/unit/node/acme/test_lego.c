@@ -4,8 +4,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
-#include "common/service/program/scratch.h"
-#include "node/acme/lego.h"
+#include "common/service/program/daemon.h"
+#include "node/acme/renewer.h"
 
 #define AT "2027/01/15 08:00:00 "
 #define ERROR(status, type) "acme: error: " status " :: urn:ietf:params:acme:error:" type " :: "

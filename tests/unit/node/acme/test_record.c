@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "node/acme/certificate_store.h"
-#include "node/acme/peer_report.h"
+#include "node/acme/peers.h"
+#include "node/acme/record.h"
 
 #define DAY INT64_C(86400)
 #define T0 INT64_C(1800000000)

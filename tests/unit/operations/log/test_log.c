@@ -7,7 +7,7 @@
 #include "common/base/json.h"
 #include "core/base/cleanup.h"
 #include "operations/log/envelope.h"
-#include "operations/log/files.h"
+#include "operations/log/log.h"
 #include "operations/log/record.h"
 #include "tests/unit/operations/log/fake_place.h"
 

@@ -9,8 +9,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
+#include "operations/pki/certificate.h"
 #include "operations/pki/pki.h"
-#include "operations/pki/revocation.h"
 
 static char *directory;
 static struct secrets *secrets;

@@ -14,7 +14,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/store/database.h"
-#include "core/store/files.h"
+#include "core/store/replica.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/data/data_check.h"
 #include "operations/record/find.h"

@@ -4,7 +4,7 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/converge/entrances.h"
+#include "operations/converge/run.h"
 #include "operations/status/report.h"
 
 #define NOW_MS 1000000

@@ -7,7 +7,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "server/api/api.h"
-#include "server/main/routes.h"
+#include "server/main/serve.h"
 
 extern const char openapi_document[]; /* built in by openapi.c */
 

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "server/embedding/model.h"
+#include "server/embedding/filler.h"
 
 static const char list[] = "{\"data\":[{\"id\":\"large\",\"use\":\"chat\"},7,"
                            "{\"vectors\":\"a@2\",\"use\":\"embeddings\",\"id\":\"small\"},"

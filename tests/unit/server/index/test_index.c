@@ -3,7 +3,7 @@
 #include <stdatomic.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/segment/checksum.h"
+#include "server/index/segment/processor.h"
 #include "tests/unit/server/index/world.h"
 
 static void restart(size_t changes_meanwhile)

@@ -12,7 +12,7 @@
 #include "common/base/io.h"
 #include "server/index/segment/folder.h"
 #include "server/index/segment/section.h"
-#include "server/store/manifests.h"
+#include "server/store/inside.h"
 #include "tests/unit/server/index/world.h"
 
 #define WRAP(function) __typeof__(function) __real_##function, __wrap_##function

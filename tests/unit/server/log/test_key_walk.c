@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "server/log/key_walk.h"
+#include "server/log/etcd.h"
 
 #define KEYS 20000
 #define PAGE_KEYS 20

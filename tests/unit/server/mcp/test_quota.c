@@ -1,5 +1,5 @@
 /* test_quota.c - the deadline of a batch; its rates are tested with the gateway */
-#include "server/mcp/quota.h"
+#include "server/mcp/tools.h"
 #include "tests/unit/common/service/fixture.h"
 
 START_TEST(no_call_but_the_first_begins_after_the_deadline)

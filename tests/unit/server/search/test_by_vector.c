@@ -3,13 +3,12 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "server/index/builder.h"
+#include "server/index/refresh.h"
 #include "server/index/snapshot.h"
 #include "server/index/vectors/clusters.h"
-#include "server/search/baseline.h"
 #include "server/search/by_both.h"
+#include "server/search/by_vector.h"
 #include "server/search/context.h"
-#include "server/search/probe.h"
 #include "tests/unit/server/search/support.h"
 
 #define NOTES_MAX 7000

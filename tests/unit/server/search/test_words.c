@@ -3,7 +3,7 @@
 
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
-#include "server/index/text/dictionary.h"
+#include "server/index/text/postings.h"
 #include "server/words/dates.h"
 #include "server/words/terms.h"
 #include "tests/unit/server/search/support.h"

@@ -2,7 +2,7 @@
 #ifndef TESTS_UNIT_SERVER_SEARCH_TEXT_JUDGE_H
 #define TESTS_UNIT_SERVER_SEARCH_TEXT_JUDGE_H
 
-#include "server/index/text/dictionary.h"
+#include "server/index/text/postings.h"
 #include "server/search/view.h"
 #include "server/words/terms.h"
 

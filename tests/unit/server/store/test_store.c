@@ -2,7 +2,7 @@
 #include <sched.h>
 #include <stdatomic.h>
 
-#include "server/store/writer.h"
+#include "server/store/private.h"
 #include "tests/unit/server/store/fixture.h"
 
 static const struct checkpoint beginning;

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "common/service/http/service.h"
-#include "common/service/support/local_socket.h"
+#include "common/service/support/endpoint.h"
 
 #define TIMEOUT_MS 3600000
 #define END " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"

@@ -13,7 +13,7 @@
 #include "core/loader/call.h"
 #include "core/loader/open.h"
 #include "operations/pki/pki.h"
-#include "operations/tools/decorators/trace.h"
+#include "operations/tools/decorators/decorators.h"
 
 /* ---- What is secret ---------------------------------------------------------------------------------------------- */
 

@@ -7,7 +7,7 @@
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/http/observer.h"
+#include "core/http/http.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
 #include "operations/context/context.h"

@@ -13,7 +13,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/digest.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
 #include "sdk/kit/text.h"
 #include "tests/unit/support/fake_host.h"

@@ -7,8 +7,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/rfc3339.h"
-#include "plugins/common/cloud/credentials/command.h"
+#include "plugins/common/cloud/api/formats.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "tests/unit/support/fake_host.h"
 

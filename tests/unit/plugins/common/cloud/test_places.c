@@ -12,7 +12,6 @@
 #include "plugins/common/cloud/prepare/disks.h"
 #include "plugins/common/cloud/prepare/machine.h"
 #include "plugins/common/cloud/prepare/ranges.h"
-#include "plugins/common/cloud/prepare/subnets.h"
 #include "tests/unit/support/fake_host.h"
 
 static struct memories_call *call;

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "plugins/providers/aws/api/xml.h"
+#include "plugins/providers/aws/api/request.h"
 
 void aws_set_up(void)
 {

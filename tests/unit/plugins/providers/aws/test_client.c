@@ -7,8 +7,7 @@
 #include "common/base/json.h"
 #include "plugins/providers/aws/api/client.h"
 #include "plugins/providers/aws/api/failure.h"
-#include "plugins/providers/aws/api/query.h"
-#include "plugins/providers/aws/api/xml.h"
+#include "plugins/providers/aws/api/request.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
 
 #define EC2 "https://ec2.us-west-2.amazonaws.com/"

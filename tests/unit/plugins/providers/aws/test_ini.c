@@ -10,7 +10,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/ini.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
 
 static const char *const files[] = {

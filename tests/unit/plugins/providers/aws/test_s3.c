@@ -4,7 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/bucket/files.h"
+#include "plugins/common/cloud/bucket/exchange.h"
 #include "plugins/providers/aws/aws.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
 

@@ -4,7 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/ini.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/aws/api/service.h"
 #include "tests/unit/plugins/providers/aws/aws_fixture.h"
 

@@ -10,7 +10,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/jwt.h"
+#include "plugins/common/cloud/credentials/token.h"
 #include "plugins/providers/azure/credentials/sources.h"
 #include "tests/unit/plugins/providers/azure/azure_fixture.h"
 

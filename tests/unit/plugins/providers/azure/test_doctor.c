@@ -4,7 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/azure/inspect/doctor.h"
+#include "plugins/providers/azure/inspect/inspect.h"
 #include "tests/unit/plugins/providers/azure/azure_fixture.h"
 
 #define PROVIDERS AZURE_ARM AZURE_S "/providers/"

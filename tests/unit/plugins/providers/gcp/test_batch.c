@@ -5,7 +5,7 @@
 
 #include "common/base/json.h"
 #include "plugins/providers/gcp/api/client.h"
-#include "plugins/providers/gcp/api/failure.h"
+#include "plugins/providers/gcp/api/request.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
 
 #define COUNT 10

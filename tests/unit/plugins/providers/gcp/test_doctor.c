@@ -4,7 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/gcp/inspect/doctor.h"
+#include "plugins/providers/gcp/inspect/inspect.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
 
 #define USER "https://www.googleapis.com/oauth2/v2/userinfo"

@@ -4,7 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/gcp/api/failure.h"
+#include "plugins/providers/gcp/api/request.h"
 #include "plugins/providers/gcp/kinds/kinds.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
 

@@ -13,10 +13,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/ini.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/gcp/api/request.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "plugins/providers/gcp/credentials/url.h"
 #include "sdk/kit/text.h"
 #include "tests/unit/plugins/providers/gcp/curl_url.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"

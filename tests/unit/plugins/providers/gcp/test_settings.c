@@ -5,7 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "plugins/providers/gcp/api/service.h"
-#include "plugins/providers/gcp/credentials/url.h"
+#include "plugins/providers/gcp/credentials/sources.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
 
 static struct gcp_settings settings;

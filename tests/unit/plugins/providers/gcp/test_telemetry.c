@@ -4,7 +4,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/providers/gcp/inspect/telemetry.h"
+#include "plugins/providers/gcp/inspect/inspect.h"
 #include "sdk/kit/text.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
 

@@ -21,7 +21,7 @@
 #include "operations/bootstrap/shipment.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/fabric.h"
-#include "plugins/providers/local/notes.h"
+#include "plugins/providers/local/prepare.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"
 
 extern const char schema_resources[];

@@ -23,7 +23,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "plugins/providers/local/rootless.h"
-#include "plugins/providers/local/rootless/relay.h"
+#include "plugins/providers/local/rootless/holder.h"
 #include "plugins/providers/local/rootless/subid.h"
 #include "tests/unit/plugins/providers/local/local_fixture.h"
 

@@ -5,7 +5,6 @@
 
 #include "common/base/cleanup.h"
 #include "plugins/providers/ssh/firewall.h"
-#include "plugins/providers/ssh/rules.h"
 #include "plugins/providers/ssh/sites.h"
 #include "tests/unit/support/fake_host.h"
 

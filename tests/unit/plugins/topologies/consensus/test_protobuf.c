@@ -7,7 +7,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "sdk/kit/etcd/protobuf.h"
+#include "sdk/kit/etcd/grpc.h"
 
 #define SEEDS 2000
 

@@ -7,8 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "plugins/topologies/consensus/snapshot/compact.h"
-#include "plugins/topologies/consensus/snapshot/spool.h"
+#include "plugins/topologies/consensus/snapshot/download.h"
 
 #define SEED 20261229u
 #define KEYS 4000

@@ -2,7 +2,6 @@
 #include <stdio.h>
 
 #include "server/worker/fetch/reach.h"
-#include "server/worker/fetch/url.h"
 #include "tests/unit/common/service/fixture.h"
 
 #define ROUNDS 20000

@@ -7,8 +7,8 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
-#include "common/service/program/scratch.h"
-#include "server/worker/main/confinement.h"
+#include "common/service/program/daemon.h"
+#include "server/worker/main/serve.h"
 
 static struct scratch top;
 static struct problem problem;

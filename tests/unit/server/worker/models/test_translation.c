@@ -1,5 +1,5 @@
 /* test_translation.c - what clients get of the replies of an endpoint, however these are cut or damaged */
-#include "server/worker/models/translation.h"
+#include "server/worker/models/call.h"
 #include "tests/unit/common/service/fixture.h"
 
 #define KEY "sk-1/2+34567"

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
-#include "server/worker/stac/calibration.h"
-#include "server/worker/stac/links.h"
+#include "server/worker/stac/assets.h"
+#include "server/worker/stac/item.h"
 #include "tests/unit/support/shared.h"
 
 #define BASE "https://catalogue.test/v1/"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "server/worker/stac/cache.h"
+#include "server/worker/stac/catalogue.h"
 
 #define KIB 1024
 

@@ -4,7 +4,6 @@
 
 #include "common/service/json/json_reader.h"
 #include "server/worker/vector/fields.h"
-#include "server/worker/vector/number.h"
 #include "server/worker/vector/walk.h"
 #include "tests/unit/common/service/fixture.h"
 

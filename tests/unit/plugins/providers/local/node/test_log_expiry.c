@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 
 #include "common/base/io.h"
-#include "plugins/providers/local/log_times.h"
+#include "plugins/providers/local/line_times.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/log_expiry.h"
+#include "plugins/providers/local/node/log_file.h"
 #include "tests/unit/plugins/providers/local/node/node_fixture.h"
 
 #define DAY_S 86400

@@ -15,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "plugins/providers/local/log_times.h"
+#include "plugins/providers/local/line_times.h"
 #include "plugins/providers/local/node/record.h"
 #include "tests/unit/plugins/providers/local/node/node_fixture.h"
 
