@@ -9,11 +9,15 @@
 
 #include <pthread.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
+#include <strings.h>
 #include <sys/resource.h>
 
 #include "common/base/array.h"
 #include "common/base/condition.h"
+#include "common/base/http_date.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
@@ -344,4 +348,25 @@ void http_responses_free(struct http_responses *responses)
     }
     free(responses->items);
     *responses = (struct http_responses){ 0 };
+}
+
+/* ---- The time in the answers of services ---- */
+
+static bool is_proved(const char *url)
+{
+    static const char *const beginnings[] = { "http://127.0.0.1", "http://localhost", "http://[::1]" };
+    if (!strncasecmp(url, "https://", strlen("https://")))
+        return true;
+    for (size_t i = 0; i < ARRAY_COUNT(beginnings); i++) {
+        size_t length = strlen(beginnings[i]);
+        if (!strncasecmp(url, beginnings[i], length) && strchr(":/", url[length]))
+            return true;
+    }
+    return false;
+}
+
+int64_t http_date_ms(const struct memories_http_request *request, const struct memories_http_response *response)
+{
+    const char *date = response->error_code ? NULL : text_find_header(response->headers, "date");
+    return date && !text_find_header(response->headers, "age") && is_proved(request->url) ? http_date_parse(date) : 0;
 }

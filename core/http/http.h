@@ -85,7 +85,7 @@ void http_set_observer(struct http_client *client, struct http_observer *observe
 /* NULL if it has none, and for NULL. */
 struct http_observer *http_observer(const struct http_client *client);
 
-/* ---- date.c: the time in the answers of services ---- */
+/* ---- The time in the answers of services ---- */
 
 /* The Date of an answer (RFC 9110, 6.6.1) in ms since 1970. 0 if the answer has none, comes from a cache, or comes from
  * a server that has not proved its identity by TLS. Only this machine is believed without TLS. */

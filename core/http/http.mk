@@ -1,6 +1,5 @@
 core_sources += \
 	%D%/curl.c %D%/curl.h \
-	%D%/date.c \
 	%D%/http.c %D%/http.h \
 	%D%/route.c \
 	%D%/sockets.c \

@@ -7,7 +7,6 @@ ingress_sources += %D%/control.h
 ingress_sources += %D%/entry.c
 ingress_sources += %D%/generation.c
 ingress_sources += %D%/generation.h
-ingress_sources += %D%/health.c
 ingress_sources += %D%/ingress.c
 ingress_sources += %D%/ingress.h
 ingress_sources += %D%/log.h

@@ -31,10 +31,4 @@ void status_publish(struct status *status, const struct report *report);
 /* Returns false, and keeps the former list, while a certificate has come that is not in force yet. */
 bool status_publish_certificates(struct status *status, const struct settings *settings);
 
-/* ---- health.c: makes the workload's health check on its node, at the port that serves; the caller judges the
- * result ---- */
-
-/* Checks once, and writes the JSON object of docs/gateway.md. `host` is for the header of that name. */
-void health_check_run(const struct health_check *check, const char *host, struct buffer *result);
-
 #endif

@@ -1,8 +1,6 @@
 /* blueprint.c - from a configuration to resources */
 #include "operations/blueprint/blueprint.h"
 
-#include <string.h>
-
 #include "common/base/clock.h"
 #include "common/base/json_walk.h"
 #include "common/base/text.h"

@@ -1,9 +1,7 @@
 operations_sources += \
 	%D%/care_change.c \
 	%D%/change.c %D%/change.h \
-	%D%/dns.c \
 	%D%/last_good.c %D%/last_good.h \
-	%D%/member_list.c \
 	%D%/membership.c %D%/membership.h \
 	%D%/named_addresses.c %D%/named_addresses.h \
 	%D%/passwords.c %D%/passwords.h \

@@ -29,7 +29,7 @@ json_object *membership_after(struct session *session, const struct update *upda
 /* Whether the same nodes have joined, each beside the same others. */
 bool membership_has_same_joined(json_object *membership, json_object *other);
 
-/* ---- member_list.c: which nodes a cluster counts as its members: after an unfinished change, not all that are on
+/* ---- Which nodes a cluster counts as its members: after an unfinished change, not all that are on
  * record ---- */
 
 /* Asks the topology if nodes join on the way to `spec`, and fails if none can now. Changes nothing. *listed: the names,

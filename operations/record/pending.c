@@ -1,8 +1,6 @@
 /* pending.c - the work that a deployment's record has pending, see pending.h */
 #include "operations/record/pending.h"
 
-#include <string.h>
-
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"

@@ -12,7 +12,7 @@
 #define NODE_TIMEOUT_MS 2000
 #define NODE_RESPONSE_BYTES_MAX (1u << 20)
 
-/* ---- header.c: the headers of a response ---- */
+/* ---- The headers of a response ---- */
 
 /* The server's clock, in milliseconds since 1970; 0: it tells none. */
 int64_t header_date_ms(const struct memories_http_response *response);

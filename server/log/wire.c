@@ -8,8 +8,10 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/utf8.h"
 #include "server/log/log.h"
 #include "server/notes/members.h"
@@ -330,4 +332,21 @@ int wire_read_transaction(const char *lines, size_t length, struct batch *batch,
         at += line_bytes + 1;
     }
     return batch->count ? 0 : problem_invalid(problem, NULL, "expected one line of JSON for each change, found none");
+}
+
+/* ---- Changes that are collected ---- */
+
+void batch_clear(struct batch *batch)
+{
+    free(batch->changes);
+    arena_clear(&batch->arena);
+    *batch = (struct batch){ 0 };
+}
+
+int batch_add(struct batch *batch, const struct change *change, struct problem *problem)
+{
+    if (!ARRAY_RESERVE(batch->changes, batch->capacity, batch->count + 1))
+        return problem_no_memory(problem);
+    batch->changes[batch->count++] = *change;
+    return 0;
 }

@@ -4,7 +4,7 @@
 
 #include "server/store/store.h"
 
-/* ---- batch.c: changes that are collected, to be applied together ---- */
+/* ---- Changes that are collected, to be applied together ---- */
 
 /* All zero is an empty one. */
 struct batch {

@@ -29,7 +29,7 @@ language_set languages_by_letters(struct key word);
 /* English words, each with the forms that no stemmer leads back to it: "go/went/gone buy/bought". */
 extern const char irregular_words[];
 
-/* ---- lexicon.c: looks up the words that languages.c lists ---- */
+/* ---- Looks up the words that languages.c lists ---- */
 
 struct lexeme {
     struct key word;

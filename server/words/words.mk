@@ -1,2 +1,2 @@
 server_sources += %D%/dates.c %D%/dates.h %D%/folding.c %D%/key.h %D%/languages.c %D%/languages.h \
-	%D%/lexicon.c %D%/scanner.c %D%/scanner.h %D%/terms.c %D%/terms.h
+	%D%/scanner.c %D%/scanner.h %D%/terms.c %D%/terms.h

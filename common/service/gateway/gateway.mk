@@ -1,4 +1,3 @@
-service_sources += %D%/closing.c
 service_sources += %D%/configuration.c
 service_sources += %D%/configuration.h
 service_sources += %D%/files.c
@@ -7,6 +6,5 @@ service_sources += %D%/gateway.c
 service_sources += %D%/gateway.h
 service_sources += %D%/haproxy.c
 service_sources += %D%/haproxy.h
-service_sources += %D%/messages.c
 service_sources += %D%/policy.c
 service_sources += %D%/refuser.c

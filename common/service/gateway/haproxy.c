@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -11,6 +12,7 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -217,4 +219,70 @@ int haproxy_count_end(const struct haproxy *haproxy, unsigned *short_lives, stru
 {
     *short_lives = clock_monotonic_ms() - haproxy->started_ms < SHORT_LIFE_MS ? *short_lives + 1 : 0;
     return *short_lives < SHORT_LIVES_MAX ? 0 : FAIL(problem, "the gateway ends again and again: %s", problem->message);
+}
+
+#define PATIENCE_MS 3000
+#define BACKLOG_POLL_MS 1
+
+/* The answer's status is 200 while there are clients: see write_closing in configuration.c. */
+bool closing_has_clients(const char *directory)
+{
+    static const char request[] = "GET / HTTP/1.0\r\n\r\n";
+    char answer[256] = "";
+    AUTO_FD int fd = -1;
+    if (local_socket_connect(directory, CLOSING_SOCKET, &fd, &(struct problem){ 0 }) ||
+        send(fd, request, strlen(request), MSG_NOSIGNAL) <= 0)
+        return false;
+    if (poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, PATIENCE_MS) <= 0)
+        return true; /* it is busy */
+    return recv(fd, answer, sizeof answer - 1, 0) > 0 && strstr(answer, " 200 ");
+}
+
+void closing_refuse_clients(int listener)
+{
+    if (listener < 0)
+        return;
+    struct pollfd backlog = { .fd = listener, .events = POLLIN };
+    for (int64_t end_ms = clock_monotonic_ms() + PATIENCE_MS;
+         poll(&backlog, 1, 0) > 0 && clock_monotonic_ms() < end_ms;)
+        poll(NULL, 0, BACKLOG_POLL_MS);
+    shutdown(listener, SHUT_RDWR);
+}
+
+/* ---- Passes HAProxy's messages on ---- */
+
+void *messages_pass_on(void *context)
+{
+    struct messages *messages = context;
+    char piece[PIPE_BUF];
+    for (ssize_t count; (count = TEMP_FAILURE_RETRY(read(messages->from, piece, sizeof piece))) > 0;)
+        if (!messages->are_dropped)
+            fwrite(piece, 1, (size_t)count, stderr);
+    return NULL;
+}
+
+int messages_open(struct messages *messages, void *(*reader)(void *messages), struct problem *problem)
+{
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC))
+        return FAIL(problem, "can't open a pipe: %m");
+    messages->from = ends[0];
+    messages->to = ends[1];
+    messages->is_open = !(errno = pthread_create(&messages->thread, NULL, reader, messages));
+    if (messages->is_open)
+        return 0;
+    FAIL(problem, "can't start a thread: %m");
+    close(messages->from);
+    close(messages->to);
+    return problem->status;
+}
+
+void messages_close(struct messages *messages)
+{
+    if (!messages->is_open)
+        return;
+    close(messages->to);
+    pthread_join(messages->thread, NULL);
+    close(messages->from);
+    messages->is_open = false;
 }

@@ -46,7 +46,7 @@ void haproxy_kill(struct haproxy *haproxy);
 /* For a process that has ended by itself: fails if too many in a row have had a short life. */
 int haproxy_count_end(const struct haproxy *haproxy, unsigned *short_lives, struct problem *problem);
 
-/* ---- messages.c: a pipe for what HAProxy writes, and a thread that reads it ---- */
+/* ---- A pipe for what HAProxy writes, and a thread that reads it ---- */
 
 /* At first all zero. */
 struct messages {
@@ -66,7 +66,7 @@ void *messages_pass_on(void *messages);
 /* Waits for the last one, so HAProxy must have ended. */
 void messages_close(struct messages *messages);
 
-/* ---- closing.c: lets the gateway's clients leave before a stop, so that none is cut off ---- */
+/* ---- Lets the gateway's clients leave before a stop, so that none is cut off ---- */
 
 /* HAProxy's own soft stop would not do: it also closes the sockets between its frontends, and the tunnels. */
 #define CLOSING_SOCKET "closing.sock"

@@ -1,9 +1,7 @@
 service_sources += %D%/admission.c
 service_sources += %D%/answer.c
 service_sources += %D%/body.c
-service_sources += %D%/bulk_format.c
 service_sources += %D%/deadlines.c
-service_sources += %D%/error.c
 service_sources += %D%/exchange.h
 service_sources += %D%/reply.c
 service_sources += %D%/reply.h

@@ -48,3 +48,65 @@ struct tally *request_tally(const struct request *request)
 {
     return &request->exchange->service->tally;
 }
+
+/* ---- The media types of bulk bodies ---- */
+
+static bool begins_with_type(const char *header, const char *type)
+{
+    return header && strcspn(header, ",; \t") == strlen(type) && !strncasecmp(header, type, strlen(type));
+}
+
+bool bulk_find_format(const char *header, enum bulk_format *format)
+{
+    static const struct {
+        const char *name;
+        enum bulk_format format;
+    } types[] = {
+        { "application/x-ndjson", BULK_JSON_LINES },
+        { "application/ndjson", BULK_JSON_LINES },
+        { "application/jsonl", BULK_JSON_LINES },
+        { "application/geo+json", BULK_GEOJSON },
+        { "text/csv", BULK_CSV },
+        { "text/tab-separated-values", BULK_CSV },
+        { "application/csv", BULK_CSV },
+        { "application/vnd.ms-excel", BULK_CSV }, /* what browsers on Windows say of a .csv */
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(types); i++) {
+        if (begins_with_type(header, types[i].name)) {
+            *format = types[i].format;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool bulk_is_possible(const char *header)
+{
+    enum bulk_format format;
+    return bulk_find_format(header, &format) || begins_with_type(header, "application/json");
+}
+
+/* ---- A problem as the body of an answer ---- */
+
+static const char *type_of(int status)
+{
+    switch (status) {
+    case 401:
+        return "authentication_error";
+    case 403:
+        return "permission_error";
+    case 429:
+        return "rate_limit_error";
+    default:
+        return status < 500 ? "invalid_request_error" : "server_error";
+    }
+}
+
+void error_write(struct buffer *buffer, const struct problem *problem)
+{
+    buffer_printf(buffer, "{\"error\":{\"type\":\"%s\",\"code\":", type_of(problem->status));
+    buffer_add_string(buffer, problem->code);
+    buffer_add_member(buffer, ",\"message\":", problem->message);
+    buffer_add_member(buffer, ",\"param\":", *problem->where ? problem->where : NULL);
+    buffer_add(buffer, "}}");
+}

@@ -87,16 +87,16 @@ struct route {
     const char *path; /* may end in "*", which stands for one or more further characters */
     enum right right;
     int (*answer)(struct request *request);
-    bool is_bulk;      /* a body of bulk_format.c may have up to BULK_BYTES_MAX */
+    bool is_bulk;      /* a body of a bulk format may have up to BULK_BYTES_MAX */
     bool is_abortable; /* it runs for long, so a gateway tells it when its client closes the connection */
 };
 
-/* ---- error.c: a problem as the body of an answer, in the shape of OpenAI's API ---- */
+/* ---- A problem as the body of an answer, in the shape of OpenAI's API ---- */
 
 /* Adds {"error": {"type", "code", "message", "param"}}. */
 void error_write(struct buffer *buffer, const struct problem *problem);
 
-/* ---- bulk_format.c: the media types in which a body may be as large as BULK_BYTES_MAX ---- */
+/* ---- The media types in which a body may be as large as BULK_BYTES_MAX ---- */
 
 enum bulk_format {
     BULK_JSON_LINES, /* notes and arrays of them, with any white space between */

@@ -1,7 +1,6 @@
 # What the providers of clouds share. Apart from libcommon, since nothing else needs OpenSSL and zlib.
 noinst_LTLIBRARIES += plugins/common/cloud/libcloud.la
 plugins_common_cloud_libcloud_la_SOURCES = \
-	plugins/common/cloud/enter.c \
 	plugins/common/cloud/names.c \
 	plugins/common/cloud/names.h \
 	plugins/common/cloud/slots.c \
@@ -28,7 +27,6 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/credentials/aws_sign.c \
 	plugins/common/cloud/credentials/aws_sign.h \
 	plugins/common/cloud/credentials/command.c \
-	plugins/common/cloud/credentials/file.c \
 	plugins/common/cloud/credentials/ini.c \
 	plugins/common/cloud/credentials/jwt.c \
 	plugins/common/cloud/credentials/setting.c \
@@ -48,7 +46,6 @@ plugins_common_cloud_libcloud_la_SOURCES = \
 	plugins/common/cloud/kinds/kinds.h \
 	plugins/common/cloud/lower/lowering.c \
 	plugins/common/cloud/lower/lowering.h \
-	plugins/common/cloud/lower/monitoring.c \
 	plugins/common/cloud/lower/resources.c \
 	plugins/common/cloud/lower/resources.h \
 	plugins/common/cloud/nodes/user_data.c \

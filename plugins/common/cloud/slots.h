@@ -48,7 +48,7 @@ int32_t batch_power(void *instance, struct memories_call *call, const struct mem
 int32_t batch_forget(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
                      size_t count);
 
-/* ---- enter.c: the slot `enter` of clouds: programs are run on a node by the system's ssh ---- */
+/* ---- The slot `enter` of clouds: programs are run on a node by the system's ssh ---- */
 
 /* user: whose key the configuration names, for deployments without a login key of their own; NULL: as ssh's own
  * configuration says. The program runs as root, in the directory of the node's services. */

@@ -104,7 +104,4 @@ const char *aws_region_of_zone(struct memories_call *call, const char *zone);
 /* Reports a zone in place of a region, and what to write instead. */
 int32_t aws_check_region(struct memories_call *call, const char *region);
 
-/* inspect/console.c; its client is a struct aws_client. */
-console_reader aws_read_console;
-
 #endif

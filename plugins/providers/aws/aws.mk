@@ -26,7 +26,6 @@ plugins_providers_aws_libaws_la_SOURCES = \
 	plugins/providers/aws/credentials/sources.h \
 	plugins/providers/aws/credentials/sso.c \
 	plugins/providers/aws/credentials/sts.c \
-	plugins/providers/aws/inspect/console.c \
 	plugins/providers/aws/inspect/discover.c \
 	plugins/providers/aws/inspect/discover.h \
 	plugins/providers/aws/inspect/discover_balancer.c \

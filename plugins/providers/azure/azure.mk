@@ -27,7 +27,6 @@ plugins_providers_azure_libazure_la_SOURCES = \
 	plugins/providers/azure/credentials/settings.h \
 	plugins/providers/azure/credentials/sources.h \
 	plugins/providers/azure/inspect/access.c \
-	plugins/providers/azure/inspect/console.c \
 	plugins/providers/azure/inspect/discover.c \
 	plugins/providers/azure/inspect/doctor.c \
 	plugins/providers/azure/inspect/inspect.h \

@@ -29,7 +29,6 @@ plugins_providers_gcp_libgcp_la_SOURCES = \
 	plugins/providers/gcp/credentials/url.c \
 	plugins/providers/gcp/credentials/user.c \
 	plugins/providers/gcp/inspect/access.c \
-	plugins/providers/gcp/inspect/console.c \
 	plugins/providers/gcp/inspect/discover.c \
 	plugins/providers/gcp/inspect/doctor.c \
 	plugins/providers/gcp/inspect/inspect.h \

@@ -3,7 +3,6 @@
  *
  * The engines are asked only if the specs leave a question open. Where they do not answer, the specs decide.
  */
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

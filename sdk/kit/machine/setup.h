@@ -52,7 +52,7 @@ const char *setup_service_variables(struct memories_call *call, const struct lay
  * Ubuntu runs it after each automatic update, on all nodes of a cluster at about the same time. NULL: no memory. */
 const char *setup_service_exemptions(struct memories_call *call, const struct layout *layout, json_object *services);
 
-/* ---- enter.c: what root runs on a node for a request of the slot `enter` ---- */
+/* ---- What root runs on a node for a request of the slot `enter` ---- */
 
 /* Adds the words to an array. Non-zero: no memory. */
 int setup_enter(struct memories_call *call, const struct layout *layout, json_object *request, json_object *words);

@@ -60,7 +60,7 @@ uint64_t segment_terms(const struct segment *segment, const uint64_t *slots);
  * another, it reads only the sections with an item for each slot, and the fingerprints in any order. */
 void columns_merge(const struct source *sources, size_t count, struct segment_summary *summary, struct sink *sink);
 
-/* ---- stamps.c: which embedding a segment has of each note, so that a later one is noticed ---- */
+/* ---- Which embedding a segment has of each note, so that a later one is noticed ---- */
 
 /* SECTION_STAMPS has one for each note with an embedding, by ascending slot. */
 struct stamp {

@@ -2,7 +2,6 @@
 #include "server/worker/main/serve.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"

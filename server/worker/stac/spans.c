@@ -4,6 +4,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "server/worker/vector/fields.h"
+
 static struct json_reader reader_of(struct json_span value)
 {
     return value.bytes ? json_reader_of(value.bytes, value.length) : json_reader_of("null", strlen("null"));
@@ -99,4 +101,22 @@ bool span_text(struct json_span value, size_t bytes_max, struct arena *arena, co
     if (!json_reader_string(&reader, &string) || string.length > bytes_max)
         return true;
     return (*text = json_span_text(string, arena, NULL)) != NULL;
+}
+
+void numbers_add(struct buffer *buffer, const double *numbers, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        buffer_add(buffer, i ? "," : "");
+        if (isfinite(numbers[i]))
+            number_add(buffer, numbers[i]);
+        else
+            buffer_add(buffer, "null");
+    }
+}
+
+void box_add_member(struct buffer *buffer, const struct box *box)
+{
+    buffer_add(buffer, ",\"bbox\":[");
+    numbers_add(buffer, (double[]){ box->west, box->south, box->east, box->north }, 4);
+    buffer_add(buffer, "]");
 }

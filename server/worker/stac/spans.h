@@ -42,7 +42,7 @@ struct word span_name(struct json_span name);
 /* A string of up to so many bytes; otherwise *text is NULL. False if memory runs out. */
 bool span_text(struct json_span value, size_t bytes_max, struct arena *arena, const char **text);
 
-/* ---- numbers.c: writes lists of numbers as JSON ---- */
+/* ---- Writes lists of numbers as JSON ---- */
 
 /* With commas between them; NAN as null. */
 void numbers_add(struct buffer *buffer, const double *numbers, size_t count);

@@ -11,7 +11,6 @@ worker_gdal_sources += %D%/item.c
 worker_gdal_sources += %D%/item.h
 worker_gdal_sources += %D%/links.c
 worker_gdal_sources += %D%/listing.c
-worker_gdal_sources += %D%/numbers.c
 worker_gdal_sources += %D%/page.c
 worker_gdal_sources += %D%/presets.c
 worker_gdal_sources += %D%/query.c

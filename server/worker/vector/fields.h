@@ -52,7 +52,7 @@ void fields_add_properties(struct buffer *buffer, const struct fields *fields, c
 /* Adds the line, with its end, that a feature has if its field has the value that a client has written so. */
 int field_parse_value(const struct field *field, const char *text, struct buffer *line, struct problem *problem);
 
-/* ---- number.c: numbers as the JSON of features has them ---- */
+/* ---- Numbers as the JSON of features has them ---- */
 
 /* Adds a finite number with few digits that read back as the same one. */
 void number_add(struct buffer *buffer, double value);

@@ -9,7 +9,6 @@ worker_gdal_sources += %D%/layer.c
 worker_gdal_sources += %D%/layer.h
 worker_gdal_sources += %D%/map.c
 worker_gdal_sources += %D%/map.h
-worker_gdal_sources += %D%/number.c
 worker_gdal_sources += %D%/projection.c
 worker_gdal_sources += %D%/shape.c
 worker_gdal_sources += %D%/vector.c

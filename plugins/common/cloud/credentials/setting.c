@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/encoding.h"
+#include "common/base/fs.h"
 #include "common/base/json.h"
 #include "common/base/path.h"
 #include "sdk/kit/plugin.h"
@@ -101,4 +103,18 @@ const char *doctor_add_region(struct doctor *doctor, json_object *config, struct
     else
         doctor_add(doctor, "region", "warning", "none is given: a configuration has to name one", hint);
     return region.text;
+}
+
+int file_read(const char *path, char **text)
+{
+    size_t count;
+    *text = NULL;
+    AUTO_FREE char *bytes = fs_read(AT_FDCWD, path, FILE_BYTES_MAX, &count);
+    if (!bytes)
+        return errno;
+    AUTO_FREE char *read = encoding_read_lines(bytes, &count);
+    if (!read || strlen(read) != count)
+        return read ? EILSEQ : ENOMEM;
+    *text = STEAL(read);
+    return 0;
 }

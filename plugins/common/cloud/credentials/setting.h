@@ -41,7 +41,7 @@ int32_t setting_read_ini(struct memories_call *call, const char *tool, const cha
  * region, or NULL. */
 const char *doctor_add_region(struct doctor *doctor, json_object *config, struct setting otherwise, const char *hint);
 
-/* ---- file.c: reads the small files of settings and credentials ---- */
+/* ---- Reads the small files of settings and credentials ---- */
 
 #define FILE_BYTES_MAX (1u << 20)
 

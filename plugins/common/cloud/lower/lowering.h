@@ -60,7 +60,7 @@ typedef void lowering_member_fn(struct lowering *lowering, json_object *inputs, 
 void lowering_add_members(struct lowering *lowering, const char *type, lowering_member_fn *complete);
 bool lowering_is_member(const struct lowering *lowering, const struct placed_node *node);
 
-/* ---- monitoring.c: what a spec asks of a cloud's services for metrics, alerts and logs ---- */
+/* ---- What a spec asks of a cloud's services for metrics, alerts and logs ---- */
 
 /* Borrowed; NULL: there are none, or monitoring is off. */
 json_object *monitoring_alerts(json_object *spec);

@@ -1,8 +1,6 @@
 /* subnets.c - subnets of a region, and the places of nodes in them, see ranges.h */
 #include "plugins/common/cloud/prepare/ranges.h"
 
-#include <string.h>
-
 #include "common/base/json.h"
 
 static size_t hosts_kept(const struct preparation *preparation)

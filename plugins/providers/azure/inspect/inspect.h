@@ -35,8 +35,6 @@ int32_t azure_metrics(struct azure_client *client, struct memories_call *call, c
 #define AZURE_WORKSPACE "azure.workspace"
 #define AZURE_LOG_FACILITY "local6"
 int32_t azure_logs(struct azure_client *client, struct memories_call *call, const char *request);
-/* console.c; its client is a struct azure_client. */
-console_reader azure_read_console;
 
 /* The configuration of rsyslog on a node, for /etc/rsyslog.d. With it rsyslog reads the logs of the services
  * ([{"name"}], of the bootstrap) and hands them to the agent, but does not write them to the system's log. NULL: no

@@ -27,7 +27,5 @@ int32_t gcp_metrics(struct gcp_client *client, struct memories_call *call, const
 /* The slot `logs`. The bucket is the resource of this type; its output "path" is projects/P/locations/L/buckets/B. */
 #define GCP_LOG_BUCKET "gcp.log_bucket"
 int32_t gcp_logs(struct gcp_client *client, struct memories_call *call, const char *request);
-/* console.c; its client is a struct gcp_client. */
-console_reader gcp_read_console;
 
 #endif

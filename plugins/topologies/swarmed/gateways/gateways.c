@@ -4,12 +4,11 @@
  * It has a task on each node with LABEL_GATEWAY. A task that is told to end drains first (docs/gateway.md), so Docker's
  * own ways to end one lose no request.
  */
-#include <string.h>
 
+#include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/sites.h"
 

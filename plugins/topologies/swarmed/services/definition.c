@@ -1,6 +1,4 @@
 /* definition.c - a service of the spec in Docker's words */
-#include <string.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
