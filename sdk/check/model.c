@@ -17,9 +17,9 @@ bool model_same_machine(json_object *one, json_object *other)
 
 struct object *model_node(struct rehearsal *rehearsal, size_t number)
 {
-    for (size_t i = 0; i < rehearsal->count; i++)
-        if (rehearsal->objects[i].is_node && !number--)
-            return &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object)
+        if (object->is_node && !number--)
+            return object;
     return NULL;
 }
 

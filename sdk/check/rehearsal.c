@@ -232,8 +232,8 @@ static void clear_plan(struct rehearsal *rehearsal)
 {
     secrets_free(STEAL(rehearsal->secrets));
     rehearsal->check->environment.secrets = NULL;
-    for (size_t i = 0; i < rehearsal->count; i++)
-        object_clear(&rehearsal->objects[i]);
+    array_each(rehearsal->objects, rehearsal->count, object)
+        object_clear(object);
     free(STEAL(rehearsal->objects));
     rehearsal->count = rehearsal->levels = 0;
     json_object_put(STEAL(rehearsal->planned));
@@ -264,8 +264,8 @@ void rehearsal_end(struct rehearsal *rehearsal)
     bool failed_before = check->failed, gone = true;
     if (rehearsal->made)
         gone = rehearsal->is_open && rehearsal_destroy(rehearsal);
-    for (size_t i = 0; rehearsal->made && gone && i < rehearsal->count; i++)
-        gone = rehearsal->objects[i].state == MEMORIES_STATE_ABSENT;
+    array_each_while(rehearsal->objects, rehearsal->count, object, rehearsal->made && gone)
+        gone = object->state == MEMORIES_STATE_ABSENT;
     if (rehearsal->made && gone && !(check->failed && !failed_before))
         check_report(check->report, "{\"removed\":\"%s\"}", rehearsal->deployment);
     if (rehearsal->is_open)

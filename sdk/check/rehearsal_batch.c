@@ -38,9 +38,9 @@ bool rehearsal_can(const struct rehearsal *rehearsal, const struct object *objec
 static json_object *outputs_of(const char *key, void *user_data)
 {
     struct rehearsal *rehearsal = user_data;
-    for (size_t i = 0; i < rehearsal->count; i++)
-        if (!strcmp(rehearsal->objects[i].key, key))
-            return rehearsal->objects[i].outputs;
+    array_each(rehearsal->objects, rehearsal->count, object)
+        if (!strcmp(object->key, key))
+            return object->outputs;
     return NULL;
 }
 

@@ -150,9 +150,9 @@ static bool is_better_source(const struct cluster *cluster, const struct member 
 /* Of lost data that no answer shows. The others may have founded the cluster again, with its id. */
 static const struct member *find_mute_survivor(const struct cluster *cluster)
 {
-    for (size_t i = 0; json_get_bool(data_record(cluster), "lost", false) && i < cluster->count; i++)
-        if (cluster->members[i].is_mute && !strcmp(cluster->members[i].state, "ready"))
-            return &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, json_get_bool(data_record(cluster), "lost", false))
+        if (member->is_mute && !strcmp(member->state, "ready"))
+            return member;
     return NULL;
 }
 

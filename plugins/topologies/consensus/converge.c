@@ -139,12 +139,12 @@ static int32_t done(const struct cluster *cluster, const struct server_findings 
     json_object *result = json_set_new_object(document, "result");
     failed |= json_set_string(result, "leader_node", cluster->leader->name);
     json_object *followers = json_set_new_array(result, "follower_nodes");
-    for (size_t i = 0; i < cluster->count; i++)
-        if (&cluster->members[i] != cluster->leader)
-            failed |= json_add_string(followers, cluster->members[i].name);
+    array_each(cluster->members, cluster->count, member)
+        if (member != cluster->leader)
+            failed |= json_add_string(followers, member->name);
     json_object *endpoints = json_set_new_array(result, "endpoints");
-    for (size_t i = 0; i < cluster->count; i++)
-        failed |= json_add_string(endpoints, cluster->members[i].url);
+    array_each(cluster->members, cluster->count, member)
+        failed |= json_add_string(endpoints, member->url);
     return plugin_result(cluster->call, failed ? NULL : STEAL(document));
 }
 

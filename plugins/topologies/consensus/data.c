@@ -35,9 +35,9 @@ bool data_are_damaged(const struct cluster *cluster, const struct member *member
 
 static const struct member *find_current(const struct cluster *cluster)
 {
-    for (size_t i = 0; i < cluster->count; i++)
-        if (cluster->members[i].is_current)
-            return &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
+        if (member->is_current)
+            return member;
     return NULL;
 }
 
@@ -46,9 +46,9 @@ static const struct member *find_current(const struct cluster *cluster)
 static const struct member *find_witness(const struct cluster *cluster)
 {
     const struct member *witness = find_current(cluster);
-    for (size_t i = 0; !witness && data_record(cluster) && i < cluster->count; i++)
-        if (cluster->members[i].answered && !lineage_has_recorded_id(cluster, &cluster->members[i]))
-            witness = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, !witness && data_record(cluster))
+        if (member->answered && !lineage_has_recorded_id(cluster, member))
+            witness = member;
     return witness;
 }
 
@@ -94,8 +94,8 @@ bool data_are_lost(const struct cluster *cluster)
 {
     if (json_get_bool(data_record(cluster), "lost", false))
         return !has_recorded_data(cluster, data_find_best(cluster));
-    for (size_t i = 0; i < cluster->count; i++)
-        if (has_recorded_data(cluster, &cluster->members[i]))
+    array_each(cluster->members, cluster->count, member)
+        if (has_recorded_data(cluster, member))
             return false;
     return data_record(cluster) && find_current(cluster);
 }
@@ -143,7 +143,7 @@ int32_t data_report(struct cluster *cluster, json_object *document)
         return code;
     json_object *copies = json_set_new_array(json_set_new_object(json_set_new_object(document, "data"), SET), "copies");
     int failed = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        failed |= add_copy(copies, &cluster->members[i]);
+    array_each(cluster->members, cluster->count, member)
+        failed |= add_copy(copies, member);
     return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
 }

@@ -110,9 +110,9 @@ static bool has_had_turn(const struct defragmentation *state, const struct membe
 
 static const struct member *find_next(const struct cluster *cluster, const struct defragmentation *state)
 {
-    for (size_t i = 0; i < cluster->count; i++)
-        if (&cluster->members[i] != cluster->leader && !has_had_turn(state, &cluster->members[i]))
-            return &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
+        if (member != cluster->leader && !has_had_turn(state, member))
+            return member;
     return has_had_turn(state, cluster->leader) ? NULL : cluster->leader;
 }
 

@@ -150,9 +150,9 @@ static const struct member *find_speaker(const struct cluster *cluster)
 {
     if (cluster->spokesman && cluster->spokesman->is_current)
         return cluster->spokesman;
-    for (size_t i = 0; i < cluster->count; i++)
-        if (cluster->members[i].is_current && !cluster->members[i].learner)
-            return &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
+        if (member->is_current && !member->learner)
+            return member;
     return NULL;
 }
 

@@ -25,17 +25,17 @@ static bool seems_behind(const struct cluster *cluster, const struct member *mem
 static void name_alarms(struct cluster *cluster)
 {
     const char *text = alarm_text(cluster, ALARM_CORRUPT);
-    for (size_t i = 0; i < cluster->count; i++)
-        if (!cluster->members[i].healthy && alarm_is_known_to(&cluster->members[i], ALARM_CORRUPT, NULL))
-            cluster->members[i].problem = text;
+    array_each(cluster->members, cluster->count, member)
+        if (!member->healthy && alarm_is_known_to(member, ALARM_CORRUPT, NULL))
+            member->problem = text;
 }
 
 int32_t consensus_ask(struct cluster *cluster)
 {
     int32_t code = cluster_ask(cluster);
-    for (size_t i = 0; !code && i < cluster->count; i++)
-        if (seems_behind(cluster, &cluster->members[i]))
-            code = cluster_ask_again(cluster, &cluster->members[i]);
+    array_each_while(cluster->members, cluster->count, member, !code)
+        if (seems_behind(cluster, member))
+            code = cluster_ask_again(cluster, member);
     if (code)
         return code;
     name_alarms(cluster);

@@ -173,8 +173,8 @@ static int32_t check_disks(struct purge *purge)
     if (recall(purge, "paddings"))
         return MEMORIES_OK;
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && !problem && i < cluster->count; i++)
-        code = space_check_disk(cluster, &cluster->members[i], 2 * LOG_FILE_BYTES, &problem);
+    array_each_while(cluster->members, cluster->count, member, !code && !problem)
+        code = space_check_disk(cluster, member, 2 * LOG_FILE_BYTES, &problem);
     return problem ? refuse(cluster, MEMORIES_CONFLICT, "free some disk space there, and try again", problem) : code;
 }
 

@@ -28,9 +28,8 @@
 static const char *list_members(const struct cluster *cluster)
 {
     const char *list = "";
-    for (size_t i = 0; list && i < cluster->count; i++)
-        list = plugin_format(cluster->call, "%s%s%s=%s", list, *list ? "," : "", cluster->members[i].name,
-                             cluster->members[i].peer_url);
+    array_each_while(cluster->members, cluster->count, member, list)
+        list = plugin_format(cluster->call, "%s%s%s=%s", list, *list ? "," : "", member->name, member->peer_url);
     return list;
 }
 

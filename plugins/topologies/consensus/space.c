@@ -63,9 +63,9 @@ bool space_has_notes(const struct cluster *cluster)
 uint64_t space_used_bytes(const struct cluster *cluster)
 {
     uint64_t most = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        if (cluster->members[i].db_used_bytes > most)
-            most = cluster->members[i].db_used_bytes;
+    array_each(cluster->members, cluster->count, member)
+        if (member->db_used_bytes > most)
+            most = member->db_used_bytes;
     return most;
 }
 
@@ -100,8 +100,8 @@ static bool has_few_data(const struct cluster *cluster, const struct member *mem
 
 bool space_is_mostly_free(const struct cluster *cluster)
 {
-    for (size_t i = 0; i < cluster->count; i++)
-        if (cluster->members[i].answered && has_few_data(cluster, &cluster->members[i]))
+    array_each(cluster->members, cluster->count, member)
+        if (member->answered && has_few_data(cluster, member))
             return true;
     return false;
 }
@@ -170,9 +170,9 @@ const char *alarm_text(struct cluster *cluster, enum alarm alarm)
     if (!alarm_find(cluster, alarm, &id))
         return NULL;
     const char *name = plugin_format(cluster->call, "member %" PRIx64, id);
-    for (size_t i = 0; i < cluster->count; i++)
-        if (cluster->members[i].answered && cluster->members[i].id == id)
-            name = cluster->members[i].name;
+    array_each(cluster->members, cluster->count, member)
+        if (member->answered && member->id == id)
+            name = member->name;
     const char *meaning =
         alarm == ALARM_NOSPACE
             ? plugin_format(

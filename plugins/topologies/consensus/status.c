@@ -53,16 +53,16 @@ static int add_member(json_object *list, const struct cluster *cluster, const st
 static size_t voters(const struct cluster *cluster)
 {
     size_t count = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        count += !cluster->members[i].learner;
+    array_each(cluster->members, cluster->count, member)
+        count += !member->learner;
     return count;
 }
 
 static size_t answering_voters(const struct cluster *cluster)
 {
     size_t count = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        count += cluster->members[i].answered && !cluster->members[i].learner;
+    array_each(cluster->members, cluster->count, member)
+        count += member->answered && !member->learner;
     return count;
 }
 

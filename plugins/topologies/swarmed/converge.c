@@ -27,9 +27,9 @@ static int add_names(struct swarm *swarm, json_object *result, const char *key, 
 {
     json_object *names = json_set_new_array(result, key);
     int failed = names ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].role && !strcmp(swarm->nodes[i].role, role))
-            failed |= json_add_string(names, swarm->nodes[i].name);
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->role && !strcmp(node->role, role))
+            failed |= json_add_string(names, node->name);
     return failed;
 }
 
@@ -143,8 +143,8 @@ static int32_t await_holders(struct swarm *swarm)
         return plugin_no_memory(swarm->call);
     bool is_needed = !copies_are_told(swarm);
     json_each_member(places, volume, nodes) {
-        for (size_t i = 0; i < swarm->count; i++)
-            is_needed |= !swarm->nodes[i].swarm_state && json_get(nodes, swarm->nodes[i].name);
+        array_each(swarm->nodes, swarm->count, node)
+            is_needed |= !node->swarm_state && json_get(nodes, node->name);
     }
     return is_needed ? form_await_engines(swarm) : MEMORIES_OK;
 }

@@ -181,9 +181,9 @@ static const char *first_address(json_object *services)
 
 static const char *leader_of(const struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].listed && listed_is_leader(swarm->nodes[i].listed))
-            return swarm->nodes[i].name;
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->listed && listed_is_leader(node->listed))
+            return node->name;
     return NULL;
 }
 
@@ -191,9 +191,9 @@ static const char *leader_of(const struct swarm *swarm)
 static int add_environment(struct swarm *swarm, json_object *document)
 {
     const struct swarm_node *manager = swarm->manager;
-    for (size_t i = 0; !manager && i < swarm->count; i++)
-        if (swarm->nodes[i].connect && swarm_wants_manager(&swarm->nodes[i]))
-            manager = &swarm->nodes[i];
+    array_each_while(swarm->nodes, swarm->count, node, !manager)
+        if (node->connect && swarm_wants_manager(node))
+            manager = node;
     if (!manager)
         return 0;
     const char *host = swarm_format(swarm, "tcp://%%{%s}%s", manager->name, strrchr(manager->connect, ':'));
@@ -240,8 +240,8 @@ static int warn_of_versions(struct swarm *swarm, json_object *document)
 /* Of the first such node: the others have the same image, as a rule. */
 static int warn_of_names(struct swarm *swarm, json_object *document)
 {
-    for (size_t i = 0; i < swarm->count; i++) {
-        const char *problem = swarm_name_problem(swarm, &swarm->nodes[i]);
+    array_each(swarm->nodes, swarm->count, node) {
+        const char *problem = swarm_name_problem(swarm, node);
         if (problem)
             return json_add_string(json_ensure_array(document, "warnings"), problem);
     }
@@ -279,8 +279,8 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
     failed |= json_set_int(document, "worker_count", (int64_t)count.workers);
     failed |= json_set_string(document, "address", first_address(services));
     json_object *members = json_set_new_array(document, "members");
-    for (size_t i = 0; i < swarm->count; i++)
-        failed |= add_member(swarm, members, &swarm->nodes[i]);
+    array_each(swarm->nodes, swarm->count, node)
+        failed |= add_member(swarm, members, node);
     failed |= json_set(document, "services", json_ref(services));
     if (!swarm->services_listed && count.stopped < swarm->count)
         failed |= json_set_bool(document, "services_unknown", true);

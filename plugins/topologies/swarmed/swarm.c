@@ -100,9 +100,8 @@ struct managers swarm_count_managers(const struct swarm *swarm)
 
 bool swarm_is_absent(const struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].swarm_state ? strcmp(swarm->nodes[i].swarm_state, "inactive") != 0
-                                        : !strcmp(swarm->nodes[i].state, "ready"))
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->swarm_state ? strcmp(node->swarm_state, "inactive") != 0 : !strcmp(node->state, "ready"))
             return false;
     return true;
 }
@@ -253,8 +252,8 @@ int32_t swarm_open(struct swarm *swarm, struct memories_call *call, const char *
 
 void swarm_close(struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++)
-        json_object_put(swarm->nodes[i].info);
+    array_each(swarm->nodes, swarm->count, node)
+        json_object_put(node->info);
     json_object_put(swarm->nodes_listed);
     json_object_put(swarm->positions);
     json_object_put(swarm->stopped);

@@ -67,9 +67,8 @@ static void check_nodes_lowered(struct check *check, struct rehearsal *rehearsal
     json_each(json_get_array(check->subject->spec, "nodes"), node) {
         const char *name = json_get_string(node, "name");
         size_t count = 0;
-        for (size_t n = 0; n < rehearsal->count; n++)
-            count += rehearsal->objects[n].is_node && rehearsal->objects[n].node &&
-                     !strcmp(rehearsal->objects[n].node, name);
+        array_each(rehearsal->objects, rehearsal->count, object)
+            count += object->is_node && object->node && !strcmp(object->node, name);
         if (count != 1)
             check_fail(check, "lower", "each node is one resource whose type has is_node, with `node` its name",
                        "node %s became %zu resources of a node's type", name, count);

@@ -71,8 +71,8 @@ void case_create(struct check *check)
 static json_object *remember(struct rehearsal *rehearsal)
 {
     AUTO_JSON json_object *all = json_object_new_object();
-    for (size_t i = 0; i < rehearsal->count; i++)
-        if (json_set(all, rehearsal->objects[i].key, json_copy(rehearsal->objects[i].outputs)))
+    array_each(rehearsal->objects, rehearsal->count, object)
+        if (json_set(all, object->key, json_copy(object->outputs)))
             return NULL;
     return STEAL(all);
 }
@@ -101,8 +101,8 @@ static void compare_remembered(struct rehearsal *rehearsal, json_object *before,
 
 static void forget_outputs(struct rehearsal *rehearsal)
 {
-    for (size_t i = 0; i < rehearsal->count; i++)
-        json_object_put(STEAL(rehearsal->objects[i].outputs));
+    array_each(rehearsal->objects, rehearsal->count, object)
+        json_object_put(STEAL(object->outputs));
 }
 
 static void count_objects(struct rehearsal *rehearsal, const char *when)
@@ -210,8 +210,8 @@ static bool read_back(struct rehearsal *rehearsal, uint32_t state)
 
 static bool any_power(const struct rehearsal *rehearsal)
 {
-    for (size_t i = 0; i < rehearsal->count; i++)
-        if (rehearsal->objects[i].power)
+    array_each(rehearsal->objects, rehearsal->count, object)
+        if (object->power)
             return true;
     return false;
 }

@@ -16,8 +16,8 @@ enum { CLOCK_SKEW_MS = 30000 };
 
 static bool is_node_name(const struct rehearsal *rehearsal, const char *name)
 {
-    for (size_t i = 0; name && i < rehearsal->count; i++)
-        if (rehearsal->objects[i].node && !strcmp(rehearsal->objects[i].node, name))
+    array_each_while(rehearsal->objects, rehearsal->count, object, name)
+        if (object->node && !strcmp(object->node, name))
             return true;
     return false;
 }

@@ -34,8 +34,8 @@ bool alarm_is_known_to(const struct member *member, enum alarm alarm, uint64_t *
 
 bool alarm_find(const struct cluster *cluster, enum alarm alarm, uint64_t *raised_by)
 {
-    for (size_t i = 0; i < cluster->count; i++)
-        if (alarm_is_known_to(&cluster->members[i], alarm, raised_by))
+    array_each(cluster->members, cluster->count, member)
+        if (alarm_is_known_to(member, alarm, raised_by))
             return true;
     return false;
 }

@@ -22,9 +22,9 @@
 uint32_t cluster_transfer_ms(const struct cluster *cluster)
 {
     uint64_t bytes = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        if (cluster->members[i].db_size_bytes > bytes)
-            bytes = cluster->members[i].db_size_bytes;
+    array_each(cluster->members, cluster->count, member)
+        if (member->db_size_bytes > bytes)
+            bytes = member->db_size_bytes;
     uint64_t ms = bytes / TRANSFER_BYTES_PER_MS / 1000 * 1000;
     return ms < TRANSFER_MAX_MS ? (uint32_t)ms : TRANSFER_MAX_MS;
 }
@@ -173,8 +173,8 @@ int32_t cluster_tell_listed(struct cluster *cluster)
     AUTO_JSON json_object *answer = response && response->status == 200 ? json_tokener_parse(response->body) : NULL;
     json_object *list = json_get_array(answer, "members");
     json_object *names = list ? json_set_new_array(document, "listed") : NULL;
-    for (size_t i = 0; list && i < cluster->count; i++)
-        if (cluster_find_listed(list, &cluster->members[i]) && json_add_string(names, cluster->members[i].name))
+    array_each_while(cluster->members, cluster->count, member, list)
+        if (cluster_find_listed(list, member) && json_add_string(names, member->name))
             return plugin_no_memory(cluster->call);
     return plugin_result(cluster->call, STEAL(document));
 }

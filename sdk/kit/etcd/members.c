@@ -206,8 +206,8 @@ int32_t cluster_ask_again(struct cluster *cluster, struct member *member)
 
 void cluster_release(struct cluster *cluster)
 {
-    for (size_t i = 0; i < cluster->count; i++)
-        json_object_put(cluster->members[i].status);
+    array_each(cluster->members, cluster->count, member)
+        json_object_put(member->status);
     json_object_put(cluster->request);
 }
 
@@ -223,17 +223,17 @@ const struct member *cluster_find_member(const struct cluster *cluster, const ch
 
 bool cluster_is_stopped(const struct cluster *cluster)
 {
-    for (size_t i = 0; i < cluster->count; i++)
-        if (strcmp(cluster->members[i].state, "stopped"))
+    array_each(cluster->members, cluster->count, member)
+        if (strcmp(member->state, "stopped"))
             return false;
     return true;
 }
 
 const struct member *cluster_find_sick(const struct cluster *cluster)
 {
-    for (size_t i = 0; i < cluster->count; i++)
-        if (!cluster->members[i].healthy)
-            return &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
+        if (!member->healthy)
+            return member;
     return NULL;
 }
 
@@ -257,8 +257,8 @@ static bool is_gone(const struct member *member)
 bool cluster_has_lost_majority(const struct cluster *cluster)
 {
     size_t left = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        left += !is_gone(&cluster->members[i]);
+    array_each(cluster->members, cluster->count, member)
+        left += !is_gone(member);
     return !cluster->spokesman && left <= cluster->count / 2;
 }
 
@@ -275,8 +275,8 @@ const char *cluster_way_out(struct cluster *cluster)
 {
     const char *id = cluster->deployment;
     bool has_machines = true;
-    for (size_t i = 0; i < cluster->count; i++)
-        has_machines &= can_ask(&cluster->members[i]);
+    array_each(cluster->members, cluster->count, member)
+        has_machines &= can_ask(member);
     const char *in_place = has_machines ? plugin_format(cluster->call, "`memories restore %s FILE` or ", id) : "";
     return cluster_keep(cluster, plugin_format(cluster->call,
                                                "save what is left with `memories backup %s FILE`, and make a new "
@@ -289,8 +289,8 @@ static bool is_peer(const struct cluster *cluster, json_object *entry)
 {
     json_object *urls = json_get_array(entry, "peerURLs");
     const char *url = json_count(urls) ? json_string_at(urls, 0) : "";
-    for (size_t i = 0; i < cluster->count; i++)
-        if (cluster->members[i].peer_url && !strcmp(cluster->members[i].peer_url, url))
+    array_each(cluster->members, cluster->count, member)
+        if (member->peer_url && !strcmp(member->peer_url, url))
             return true;
     return false;
 }

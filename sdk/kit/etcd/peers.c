@@ -32,8 +32,8 @@ static bool is_silent(const struct member *member)
 
 static bool has_silent(const struct cluster *cluster)
 {
-    for (size_t i = 0; i < cluster->count; i++)
-        if (is_silent(&cluster->members[i]))
+    array_each(cluster->members, cluster->count, member)
+        if (is_silent(member))
             return true;
     return false;
 }
@@ -91,11 +91,10 @@ int32_t cluster_ask_peers(struct cluster *cluster)
         return plugin_no_memory(cluster->call);
     questions[count++] =
         (struct question){ .member = cluster->spokesman, .path = "/v3/cluster/member/list", .body = "{}" };
-    for (size_t i = 0; i < cluster->count; i++)
-        if (cluster->members[i].healthy)
-            questions[count++] = (struct question){ .member = &cluster->members[i],
-                                                    .path = "/metrics",
-                                                    .max_response_bytes = METRICS_BYTES_MAX };
+    array_each(cluster->members, cluster->count, member)
+        if (member->healthy)
+            questions[count++] =
+                (struct question){ .member = member, .path = "/metrics", .max_response_bytes = METRICS_BYTES_MAX };
     int32_t code = cluster_send(cluster, questions, count, responses);
     if (code || responses[0]->status != 200)
         return code;

@@ -32,9 +32,8 @@ static size_t deciding(const struct release *release, bool only_staying)
 {
     const struct cluster *cluster = release->cluster;
     size_t count = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        count += can_decide(cluster, &cluster->members[i]) &&
-                 !(only_staying && json_has_string(release->leaving, cluster->members[i].name));
+    array_each(cluster->members, cluster->count, member)
+        count += can_decide(cluster, member) && !(only_staying && json_has_string(release->leaving, member->name));
     return count;
 }
 
@@ -128,9 +127,9 @@ static int32_t take_step(struct release *release)
         wait_on(release, cluster->spokesman->name, response);
         return MEMORIES_OK;
     }
-    for (size_t i = 0; !code && !release->waiting && i < cluster->count; i++)
-        if (json_has_string(release->leaving, cluster->members[i].name))
-            code = remove_member(release, &cluster->members[i], list);
+    array_each_while(cluster->members, cluster->count, member, !code && !release->waiting)
+        if (json_has_string(release->leaving, member->name))
+            code = remove_member(release, member, list);
     return code;
 }
 

@@ -87,10 +87,10 @@ int32_t objects_parse(struct objects *objects, struct cloud *cloud, struct memor
 void objects_clear(struct objects *objects)
 {
     json_object_put(objects->guess);
-    for (size_t i = 0; objects->items && i < objects->count; i++) {
-        json_object_put(objects->items[i].inputs);
-        json_object_put(objects->items[i].outputs);
-        json_object_put(objects->items[i].seen);
+    array_each_while(objects->items, objects->count, object, objects->items) {
+        json_object_put(object->inputs);
+        json_object_put(object->outputs);
+        json_object_put(object->seen);
     }
 }
 

@@ -31,8 +31,8 @@ int32_t objects_spare_successors(struct objects *objects)
     static const struct errand get = { compose_get, take_get, NULL };
     const struct machine_lookup *lookup = objects->cloud->ops->machines;
     bool has_machines = false;
-    for (size_t i = 0; i < objects->count; i++)
-        has_machines |= recorded_id(&objects->items[i]) != NULL;
+    array_each(objects->items, objects->count, object)
+        has_machines |= recorded_id(object) != NULL;
     if (!lookup || !has_machines)
         return MEMORIES_OK;
     AUTO_JSON json_object *listed = json_object_new_object(); /* {id: the machine} */
@@ -44,8 +44,8 @@ int32_t objects_spare_successors(struct objects *objects)
             code = plugin_no_memory(objects->call);
     }
     rest_lists_clear(&list, 1);
-    for (size_t i = 0; i < objects->count; i++)
-        if (recorded_id(&objects->items[i]))
-            objects->items[i].seen = json_ref(json_get(listed, recorded_id(&objects->items[i])));
+    array_each(objects->items, objects->count, object)
+        if (recorded_id(object))
+            object->seen = json_ref(json_get(listed, recorded_id(object)));
     return code ? code : objects_run_errand(objects, &get);
 }

@@ -194,8 +194,8 @@ static void choose_disk(struct preparation *preparation, struct demand *demand, 
 int32_t disks_choose(struct preparation *preparation)
 {
     bool by_default = gives_disks(preparation);
-    for (size_t i = 0; i < preparation->count; i++)
-        choose_disk(preparation, &preparation->demands[i], by_default);
+    array_each(preparation->demands, preparation->count, demand)
+        choose_disk(preparation, demand, by_default);
     if (by_default)
         preparation->failed |= json_set_bool(preparation->choices, "data_disks", true);
     return disks_check(preparation);

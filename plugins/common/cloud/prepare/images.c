@@ -31,17 +31,16 @@ static bool keeps_image(const struct preparation *preparation, const struct dema
 
 bool image_is_needed(const struct preparation *preparation, const char *architecture, bool to_be_made)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (text_equals(preparation->demands[i].architecture, architecture) &&
-            !(to_be_made && keeps_image(preparation, &preparation->demands[i])))
+    array_each(preparation->demands, preparation->count, demand)
+        if (text_equals(demand->architecture, architecture) && !(to_be_made && keeps_image(preparation, demand)))
             return true;
     return false;
 }
 
 bool image_is_missed(const struct preparation *preparation, json_object *image)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (image_is_withdrawn(preparation->cloud, preparation->demands[i].name, image_name(preparation, image)))
+    array_each(preparation->demands, preparation->count, demand)
+        if (image_is_withdrawn(preparation->cloud, demand->name, image_name(preparation, image)))
             return true;
     return false;
 }

@@ -188,10 +188,10 @@ int32_t quota_hint(struct preparation *preparation, quota_test *fits, quota_type
     struct reduction reduction = { .preparation = preparation, .fits = fits, .roles = roles, .kept = kept };
     if (!roles || !kept || !otherwise)
         return plugin_no_memory(preparation->call);
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct role *role = role_of(&reduction, &preparation->demands[i]);
+    array_each(preparation->demands, preparation->count, demand) {
+        struct role *role = role_of(&reduction, demand);
         role->asked++;
-        role->existing += preparation->demands[i].earlier != NULL;
+        role->existing += demand->earlier != NULL;
     }
     struct buffer text = plugin_buffer(preparation->call);
     const char *fewer = advise_fewer(&reduction), *type = NULL;

@@ -149,8 +149,8 @@ json_object *addresses_taken(struct preparation *preparation)
 {
     AUTO_JSON json_object *taken = json_object_new_object();
     int failed = !taken;
-    for (size_t i = 0; !failed && i < preparation->count; i++) {
-        const char *address = address_of_earlier(&preparation->demands[i]);
+    array_each_while(preparation->demands, preparation->count, demand, !failed) {
+        const char *address = address_of_earlier(demand);
         failed = address ? json_set_bool(taken, address, true) : 0;
     }
     return failed ? NULL : STEAL(taken);

@@ -11,16 +11,16 @@ size_t preparation_zones_in_use(const struct preparation *preparation, const cha
 {
     size_t count = 0;
     bool any_lost = place_any_is_refused(preparation->cloud);
-    for (size_t i = 0; !any_lost && i < preparation->count; i++) {
-        const char *zone = json_get_string(preparation->demands[i].earlier, "zone");
+    array_each_while(preparation->demands, preparation->count, demand, !any_lost) {
+        const char *zone = json_get_string(demand->earlier, "zone");
         if (!zone || text_is_among(zone, zones, count))
             continue;
         if (count == ZONES_USED)
             return 0;
         zones[count++] = zone;
     }
-    for (size_t i = 0; i < preparation->count; i++)
-        if (preparation->demands[i].zone && !text_is_among(preparation->demands[i].zone, zones, count))
+    array_each(preparation->demands, preparation->count, demand)
+        if (demand->zone && !text_is_among(demand->zone, zones, count))
             return 0;
     return count == ZONES_USED ? count : 0;
 }

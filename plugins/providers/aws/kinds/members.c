@@ -149,8 +149,8 @@ static int add_requests(const struct objects *objects, json_object *groups, addr
         AUTO_JSON json_object *parameters = json_object_new_object();
         json_object *targets = json_set_new_array(parameters, "Targets");
         failed |= json_set_string(parameters, "TargetGroupArn", group);
-        for (size_t k = 0; k < objects->count; k++) {
-            const char *address = objects->items[k].answered ? NULL : address_for(objects, &objects->items[k], group);
+        array_each(objects->items, objects->count, object) {
+            const char *address = object->answered ? NULL : address_for(objects, object, group);
             if (address)
                 failed |= json_set_string(json_add_new_object(targets), "Id", address);
         }
@@ -222,29 +222,29 @@ static int32_t take_step(struct objects *objects, const struct step *step)
 static int32_t members_register(struct objects *objects)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < objects->count; i++)
-        code = note_address(objects, &objects->items[i], json_get_string(objects->items[i].inputs, "address"));
+    array_each_while(objects->items, objects->count, object, !code)
+        code = note_address(objects, object, json_get_string(object->inputs, "address"));
     if (!code)
         code = take_step(objects, &departure);
     if (!code)
         code = take_step(objects, &registration);
-    for (size_t i = 0; !code && i < objects->count; i++)
-        if (!objects->items[i].answered)
-            object_answer_new(objects, &objects->items[i], MEMORIES_STATE_READY,
-                              outputs_of(objects->items[i].inputs, HEALTH_INITIAL, NULL), 0);
+    array_each_while(objects->items, objects->count, object, !code)
+        if (!object->answered)
+            object_answer_new(objects, object, MEMORIES_STATE_READY, outputs_of(object->inputs, HEALTH_INITIAL, NULL),
+                              0);
     return code;
 }
 
 static int32_t members_deregister(struct objects *objects)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < objects->count; i++)
-        code = note_address(objects, &objects->items[i], NULL);
+    array_each_while(objects->items, objects->count, object, !code)
+        code = note_address(objects, object, NULL);
     if (!code)
         code = take_step(objects, &deregistration);
-    for (size_t i = 0; !code && i < objects->count; i++)
-        if (!objects->items[i].answered)
-            object_answer(objects, &objects->items[i], MEMORIES_STATE_ABSENT, NULL, 0);
+    array_each_while(objects->items, objects->count, object, !code)
+        if (!object->answered)
+            object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
     return code;
 }
 

@@ -149,9 +149,9 @@ int32_t instances_act(struct objects *objects, const struct instance_action *act
     AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     if (!chosen)
         return plugin_no_memory(objects->call);
-    for (size_t i = 0; i < objects->count; i++)
-        if (action->applies(&objects->items[i]))
-            chosen[count++] = &objects->items[i];
+    array_each(objects->items, objects->count, object)
+        if (action->applies(object))
+            chosen[count++] = object;
     int32_t code =
         count ? instances_ask_present(objects, action->name, chosen, &count, action->take_gone, &reply) : MEMORIES_OK;
     qsort(chosen, count, sizeof *chosen, compare_zones);

@@ -171,9 +171,9 @@ static int32_t switch_monitoring(struct objects *objects, bool on)
     size_t count = 0;
     if (!chosen)
         return plugin_no_memory(objects->call);
-    for (size_t i = 0; i < objects->count; i++)
-        if (has_other_monitoring(&objects->items[i], on))
-            chosen[count++] = &objects->items[i];
+    array_each(objects->items, objects->count, object)
+        if (has_other_monitoring(object, on))
+            chosen[count++] = object;
     int32_t code = count ? instances_ask_present(objects, action, chosen, &count, take_lost, &reply) : MEMORIES_OK;
     if (!code)
         take_monitoring(objects, on, chosen, count, &reply.error);
@@ -194,8 +194,8 @@ static void warn_of_detached_disk(const struct objects *objects, const struct ob
 
 static int32_t instance_update(struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++)
-        warn_of_detached_disk(objects, &objects->items[i]);
+    array_each(objects->items, objects->count, object)
+        warn_of_detached_disk(objects, object);
     int32_t code = switch_monitoring(objects, true);
     if (!code)
         code = switch_monitoring(objects, false);

@@ -130,9 +130,9 @@ void launches_forget(struct aws *aws, const char *node)
 
 void launches_settle(struct objects *objects, bool removed)
 {
-    for (size_t i = 0; i < objects->count; i++)
-        if (objects->items[i].kind == &kind_instance && (removed || objects->items[i].operation->outputs))
-            launches_forget(aws_of(objects), object_node(&objects->items[i]));
+    array_each(objects->items, objects->count, object)
+        if (object->kind == &kind_instance && (removed || object->operation->outputs))
+            launches_forget(aws_of(objects), object_node(object));
 }
 
 /* The recorded launch of this attempt to create the node, or NULL. *index: the node's position in it. */

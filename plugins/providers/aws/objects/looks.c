@@ -40,10 +40,10 @@ static int32_t add_each(const struct objects *objects, struct snapshot *snapshot
 {
     AUTO_JSON json_object *names = json_object_new_array();
     int failed = !names;
-    for (size_t i = 0; i < objects->count; i++)
-        if (objects->items[i].kind == kind)
-            failed |= json_add_missing(names, json_get_array(objects->items[i].inputs, kind->listed_by_each)) |
-                      json_add_missing(names, json_get_array(objects->items[i].outputs, kind->listed_by_each));
+    array_each(objects->items, objects->count, object)
+        if (object->kind == kind)
+            failed |= json_add_missing(names, json_get_array(object->inputs, kind->listed_by_each)) |
+                      json_add_missing(names, json_get_array(object->outputs, kind->listed_by_each));
     return failed ? plugin_no_memory(objects->call)
                   : snapshot_add_each(snapshot, aws_of(objects), objects->region, kind->list, names);
 }

@@ -62,8 +62,8 @@ static bool is_to_be_made(const struct preparation *preparation, const struct de
 
 static bool is_withdrawn(const struct preparation *preparation, json_object *choice)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (lacks(preparation, &preparation->demands[i], choice))
+    array_each(preparation->demands, preparation->count, demand)
+        if (lacks(preparation, demand, choice))
             return true;
     return false;
 }
@@ -78,8 +78,8 @@ static bool must_ask(const struct preparation *preparation)
     bool any_new = false, known = false, withdrawn = false;
     if (!images)
         return true;
-    for (size_t i = 0; i < preparation->count; i++)
-        any_new |= is_to_be_made(preparation, &preparation->demands[i]);
+    array_each(preparation->demands, preparation->count, demand)
+        any_new |= is_to_be_made(preparation, demand);
     json_each_member(images, architecture, choice) {
         known |= asked && !strcmp(id_of(choice), asked);
         withdrawn |= is_withdrawn(preparation, choice);

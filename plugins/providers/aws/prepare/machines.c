@@ -37,9 +37,9 @@ static int ask_named(struct preparation *preparation)
 {
     AUTO_JSON json_object *names = json_object_new_array();
     int failed = 0;
-    for (size_t i = 0; i < preparation->count; i++)
-        if (preparation->demands[i].type && !json_has_string(names, preparation->demands[i].type))
-            failed |= json_add_string(names, preparation->demands[i].type);
+    array_each(preparation->demands, preparation->count, demand)
+        if (demand->type && !json_has_string(names, demand->type))
+            failed |= json_add_string(names, demand->type);
     if (!json_count(names))
         return failed | !names;
     json_object *types = json_object_new_object();
@@ -59,9 +59,9 @@ static int ask_candidates(struct preparation *preparation, bool from_one)
     bool any = false;
     for (size_t s = 0; s < ARRAY_COUNT(sizes); s++) {
         bool wanted = false;
-        for (size_t i = 0; i < preparation->count; i++) {
-            struct processor_range range = hardware_processors(preparation->demands[i].hardware, GB_PER_PROCESSOR_MAX);
-            wanted |= !preparation->demands[i].type && (from_one || sizes[s] >= range.least) && sizes[s] <= range.most;
+        array_each(preparation->demands, preparation->count, demand) {
+            struct processor_range range = hardware_processors(demand->hardware, GB_PER_PROCESSOR_MAX);
+            wanted |= !demand->type && (from_one || sizes[s] >= range.least) && sizes[s] <= range.most;
         }
         any |= wanted;
         failed |= wanted ? json_add_string(values, plugin_format(preparation->call, "%lld", (long long)sizes[s])) : 0;
@@ -86,8 +86,8 @@ bool machine_is_new(const struct demand *demand)
 int machines_ask(struct preparation *preparation)
 {
     bool any_new = false;
-    for (size_t i = 0; i < preparation->count; i++)
-        any_new |= machine_is_new(&preparation->demands[i]);
+    array_each(preparation->demands, preparation->count, demand)
+        any_new |= machine_is_new(demand);
     return ask_named(preparation) | ask_candidates(preparation, false) |
            (any_new ? quotas_ask_running(questions_of(preparation)) | plan_ask(preparation) : 0);
 }
@@ -258,10 +258,10 @@ static int32_t replace_default(struct preparation *preparation)
     bool any = false;
     if (plan_allows(preparation, machine_type(preparation, usual)))
         return MEMORIES_OK;
-    for (size_t i = 0; i < preparation->count; i++) {
-        if (preparation->demands[i].type != usual) /* the very same text: nobody has named it */
+    array_each(preparation->demands, preparation->count, demand) {
+        if (demand->type != usual) /* the very same text: nobody has named it */
             continue;
-        preparation->demands[i].type = NULL;
+        demand->type = NULL;
         any = true;
     }
     if (any && ask_candidates(preparation, false))
@@ -309,8 +309,8 @@ int32_t machines_find_smaller(struct preparation *preparation, quota_test *fits,
     *type = NULL;
     if (!quota_may_change_type(preparation))
         return MEMORIES_OK;
-    for (size_t i = 0; i < preparation->count; i++)
-        preparation->demands[i].type = preparation->demands[i].chosen_type = NULL;
+    array_each(preparation->demands, preparation->count, demand)
+        demand->type = demand->chosen_type = NULL;
     if (ask_candidates(preparation, true))
         return plugin_no_memory(preparation->call);
     int32_t code =

@@ -97,8 +97,8 @@ static bool is_denied(const struct questions *questions, enum aws_question quest
 
 static bool gives_data_disk(const struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (preparation->demands[i].has_data_disk && !json_get(preparation->demands[i].earlier, "data_disk"))
+    array_each(preparation->demands, preparation->count, demand)
+        if (demand->has_data_disk && !json_get(demand->earlier, "data_disk"))
             return true;
     return false;
 }
@@ -106,8 +106,8 @@ static bool gives_data_disk(const struct preparation *preparation)
 int permissions_ask(struct preparation *preparation)
 {
     bool volumes = gives_data_disk(preparation);
-    for (size_t i = 0; !volumes && i < preparation->count; i++)
-        volumes = changes_volumes(preparation, &preparation->demands[i]);
+    array_each_while(preparation->demands, preparation->count, demand, !volumes)
+        volumes = changes_volumes(preparation, demand);
     /* The actions for profiles have no dry run. */
     return (volumes ? permissions_ask_volumes(questions_of(preparation)) : 0) |
            (changes_profile(preparation)

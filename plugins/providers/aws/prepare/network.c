@@ -51,9 +51,9 @@ static int32_t add_nat_range(struct preparation *preparation, struct ranges *ran
 static void judge_publicness(struct preparation *preparation, struct ranges *ranges)
 {
     for (size_t i = 0; i < ranges->count; i++)
-        for (size_t k = 0; k < preparation->count; k++)
-            if (json_says(preparation->demands[k].node, "subnet", ranges->items[i].name) &&
-                !json_get_bool(preparation->demands[k].node, "public_ip", false))
+        array_each(preparation->demands, preparation->count, demand)
+            if (json_says(demand->node, "subnet", ranges->items[i].name) &&
+                !json_get_bool(demand->node, "public_ip", false))
                 ranges->items[i].is_public = false;
 }
 
@@ -188,11 +188,10 @@ static void choose_subnet_bits(struct preparation *preparation, struct range *ra
 {
     AUTO_JSON json_object *nodes = json_object_new_object(); /* how many in each subnet */
     size_t most = 0;
-    for (size_t i = 0; i < preparation->count; i++) {
-        if (!json_says(preparation->demands[i].node, "subnet", range->name))
+    array_each(preparation->demands, preparation->count, demand) {
+        if (!json_says(demand->node, "subnet", range->name))
             continue;
-        const char *key = subnet_key(preparation, range->name, preparation->demands[i].chosen_zone,
-                                     !preparation->demands[i].has_address);
+        const char *key = subnet_key(preparation, range->name, demand->chosen_zone, !demand->has_address);
         int64_t count = key ? json_get_int(nodes, key, 0) + 1 : 0;
         preparation->failed |= key ? json_set_int(nodes, key, count) : MEMORIES_NO_MEMORY;
         most = (size_t)count > most ? (size_t)count : most;
@@ -283,12 +282,11 @@ static int32_t cut_range(struct preparation *preparation, const struct ranges *r
     if (!range->subnet_bits)
         choose_subnet_bits(preparation, range);
     bool used = false;
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        if (!json_says(preparation->demands[i].node, "subnet", range->name))
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
+        if (!json_says(demand->node, "subnet", range->name))
             continue;
         used = true;
-        code = add_subnet(preparation, ranges, range, preparation->demands[i].chosen_zone,
-                          !preparation->demands[i].has_address);
+        code = add_subnet(preparation, ranges, range, demand->chosen_zone, !demand->has_address);
     }
     if (!code && !used && preparation->count)
         code = add_subnet(preparation, ranges, range, preparation->demands[0].chosen_zone, false);
@@ -306,8 +304,8 @@ static void choose_nat_address(struct preparation *preparation)
     char text[BLOCK_TEXT_BYTES];
     struct block block;
     bool beside_nodes = false;
-    for (size_t i = 0; subnet && i < preparation->count; i++)
-        beside_nodes |= json_says(preparation->demands[i].node, "subnet", json_get_string(subnet, "name"));
+    array_each_while(preparation->demands, preparation->count, demand, subnet)
+        beside_nodes |= json_says(demand->node, "subnet", json_get_string(subnet, "name"));
     bool is_new = !find_kind(earlier, true) || !find_kind(earlier, false);
     if (!address && is_new && beside_nodes && !is_pool(subnet) && find_kind(subnets, false) &&
         json_get_bool(spec_network(preparation), "nat", false) &&
@@ -471,7 +469,7 @@ int32_t network_choose(struct preparation *preparation)
         choose_nat_address(preparation);
     json_object *nodes = code ? NULL : json_set_new_object(preparation->choices, "nodes");
     AUTO_JSON json_object *taken = all_taken(preparation);
-    for (size_t i = 0; !code && i < preparation->count; i++)
-        code = add_node(preparation, nodes, &preparation->demands[i], taken);
+    array_each_while(preparation->demands, preparation->count, demand, !code)
+        code = add_node(preparation, nodes, demand, taken);
     return code ? code : ranges_check_room(preparation);
 }

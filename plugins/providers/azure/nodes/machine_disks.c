@@ -196,14 +196,14 @@ int32_t machine_prepare_disks(struct objects *objects)
 {
     struct view view = { 0 };
     bool wanted[KINDS_COUNT] = { false };
-    for (size_t i = 0; i < objects->count; i++)
-        wanted[kind_index(&kind_disk)] |= takes_over_disk(&objects->items[i]);
+    array_each(objects->items, objects->count, object)
+        wanted[kind_index(&kind_disk)] |= takes_over_disk(object);
     if (!wanted[kind_index(&kind_disk)])
         return MEMORIES_OK;
     int32_t code = view_open(&view, azure_of(objects), objects->call, objects->home, wanted, VIEW_COMPARE);
-    for (size_t i = 0; !code && i < objects->count; i++)
-        if (takes_over_disk(&objects->items[i]))
-            code = convert_free_disk(objects, &objects->items[i], &view);
+    array_each_while(objects->items, objects->count, object, !code)
+        if (takes_over_disk(object))
+            code = convert_free_disk(objects, object, &view);
     view_clear(&view);
     return code;
 }

@@ -50,8 +50,8 @@ int32_t objects_see(struct objects *objects, const struct kind *kind)
     bool wanted[KINDS_COUNT] = { false };
     wanted[kind_index(kind)] = true;
     int32_t code = view_open(&view, azure_of(objects), objects->call, objects->home, wanted, VIEW_COMPARE);
-    for (size_t i = 0; i < objects->count; i++)
-        objects->items[i].seen = json_ref(view_find(&view, kind, json_get_string(objects->items[i].outputs, "id")));
+    array_each(objects->items, objects->count, object)
+        object->seen = json_ref(view_find(&view, kind, json_get_string(object->outputs, "id")));
     view_clear(&view);
     return code;
 }
@@ -239,8 +239,8 @@ static int32_t look_at_rest(struct objects *objects)
 static int32_t read_all(struct objects *objects, bool is_first_step)
 {
     int32_t code = objects_run_errand(objects, &(struct errand){ compose_wait, take_wait, poll_of });
-    for (size_t i = 0; is_first_step && i < objects->count; i++)
-        objects->items[i].error.code = MEMORIES_OK;
+    array_each_while(objects->items, objects->count, object, is_first_step)
+        object->error.code = MEMORIES_OK;
     if (!code)
         answer_ended(objects);
     return code ? code : look_at_rest(objects);

@@ -107,9 +107,9 @@ int32_t objects_create_together(struct objects *objects, const struct together *
     struct object **members = plugin_allocate(objects->call, objects->count * sizeof(struct object *));
     size_t count = 0;
     int32_t code = members ? MEMORIES_OK : plugin_no_memory(objects->call);
-    for (size_t i = 0; !code && i < objects->count; i++)
-        if (!objects->items[i].answered && is_admitted(together, objects->items[i].inputs))
-            members[count++] = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code)
+        if (!object->answered && is_admitted(together, object->inputs))
+            members[count++] = object;
     for (size_t at = 0; !code && count >= together->least && at < count; at += together->most) {
         size_t left = count - at;
         code = deploy(objects,

@@ -34,9 +34,8 @@ static int32_t check_ports(struct preparation *preparation)
 static bool has_private_members(const struct preparation *preparation)
 {
     json_object *members = json_get_array(balancers_asked(preparation), "nodes");
-    for (size_t i = 0; i < preparation->count; i++)
-        if (!json_get_bool(preparation->demands[i].node, "public_ip", false) &&
-            json_has_string(members, preparation->demands[i].name))
+    array_each(preparation->demands, preparation->count, demand)
+        if (!json_get_bool(demand->node, "public_ip", false) && json_has_string(members, demand->name))
             return true;
     return false;
 }

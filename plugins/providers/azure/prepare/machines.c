@@ -92,8 +92,8 @@ bool size_is_default(json_object *size)
 
 static bool makes_any(const struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (!preparation->demands[i].earlier)
+    array_each(preparation->demands, preparation->count, demand)
+        if (!demand->earlier)
             return true;
     return false;
 }

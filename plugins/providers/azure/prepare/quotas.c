@@ -135,8 +135,8 @@ static bool creates_nat(const struct preparation *preparation)
 {
     if (preparation->earlier || json_get(preparation->cloud->config, "subnet_id"))
         return false;
-    for (size_t i = 0; i < preparation->count; i++)
-        if (!json_get_bool(preparation->demands[i].node, "public_ip", false))
+    array_each(preparation->demands, preparation->count, demand)
+        if (!json_get_bool(demand->node, "public_ip", false))
             return json_get_bool(json_get_object(preparation->spec, "network"), "nat", false);
     return false;
 }
@@ -144,8 +144,8 @@ static bool creates_nat(const struct preparation *preparation)
 static size_t count_new_addresses(const struct preparation *preparation)
 {
     size_t count = (size_t)creates_nat(preparation) + balancer_needs_new_address(preparation);
-    for (size_t i = 0; i < preparation->count; i++)
-        count += !preparation->demands[i].earlier && json_get_bool(preparation->demands[i].node, "public_ip", false);
+    array_each(preparation->demands, preparation->count, demand)
+        count += !demand->earlier && json_get_bool(demand->node, "public_ip", false);
     return count;
 }
 
@@ -188,9 +188,9 @@ static struct shortage find_shortage(struct preparation *preparation)
 {
     const struct azure_preparation *own = azure_preparing(preparation);
     AUTO_JSON json_object *needed = json_object_new_object();
-    for (size_t i = 0; i < preparation->count; i++) {
-        add_node(preparation, &preparation->demands[i], needed);
-        add_new_disks(preparation, &preparation->demands[i], needed);
+    array_each(preparation->demands, preparation->count, demand) {
+        add_node(preparation, demand, needed);
+        add_new_disks(preparation, demand, needed);
     }
     for (size_t i = 0; i < ARRAY_COUNT(address_quotas); i++)
         preparation->failed |= add(needed, address_quotas[i], (double)count_new_addresses(preparation));
@@ -208,8 +208,8 @@ static struct shortage find_shortage(struct preparation *preparation)
 
 static bool fits(struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (missing_controller(preparation, &preparation->demands[i]))
+    array_each(preparation->demands, preparation->count, demand)
+        if (missing_controller(preparation, demand))
             return false;
     return !find_shortage(preparation).usage && !preparation->failed;
 }
@@ -223,9 +223,9 @@ static int32_t find_size(struct preparation *preparation, quota_test *test, cons
 int32_t quotas_check(struct preparation *preparation)
 {
     int32_t code = ask_network_usages(preparation);
-    for (size_t i = 0; !code && i < preparation->count; i++)
-        if (is_resized(&preparation->demands[i]))
-            code = check_resize(preparation, &preparation->demands[i]);
+    array_each_while(preparation->demands, preparation->count, demand, !code)
+        if (is_resized(demand))
+            code = check_resize(preparation, demand);
     if (code)
         return code;
     struct shortage shortage = find_shortage(preparation);

@@ -68,10 +68,10 @@ static int32_t list_members(struct objects *objects, listing_fn *take)
     struct rest_list *lists = plugin_allocate(objects->call, objects->count * sizeof *lists);
     size_t count = 0;
     int32_t code = lists ? objects_group(objects, group_of) : plugin_no_memory(objects->call);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        if (!objects->items[i].is_first)
+    array_each_while(objects->items, objects->count, object, !code) {
+        if (!object->is_first)
             continue;
-        const char *group = group_of(objects, &objects->items[i]);
+        const char *group = group_of(objects, object);
         lists[count++] =
             (struct rest_list){ .request = compute_action(objects->call, group, "listNetworkEndpoints", NULL),
                                 .member = "items" };

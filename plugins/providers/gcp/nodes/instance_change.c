@@ -180,8 +180,8 @@ int32_t instance_advance(struct objects *objects, struct object *object, json_ob
 
 int32_t instance_update(struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++)
-        if (objects->items[i].outputs && json_set_bool(objects->items[i].outputs, DISKS_DUE, true))
+    array_each(objects->items, objects->count, object)
+        if (object->outputs && json_set_bool(object->outputs, DISKS_DUE, true))
             return plugin_no_memory(objects->call);
     return objects_update_in_steps(objects);
 }

@@ -171,8 +171,8 @@ int32_t instance_create(struct objects *objects)
     size_t count = 0;
     if (!groups)
         return plugin_no_memory(objects->call);
-    for (size_t i = 0; i < objects->count; i++)
-        join(groups, &count, &objects->items[i]);
+    array_each(objects->items, objects->count, object)
+        join(groups, &count, object);
     size_t described = describe(objects, groups, count);
     int32_t code = create_groups(objects, groups, described);
     groups_clear(groups, count);

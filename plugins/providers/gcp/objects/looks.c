@@ -198,8 +198,8 @@ int32_t objects_read(struct objects *objects)
         code = answer_referred(objects, referred);
     if (!code)
         code = objects_look_for(objects, has_witness);
-    for (size_t i = 0; !code && i < objects->count; i++)
-        if (!objects->items[i].answered)
-            code = answer_look(objects, &objects->items[i]);
+    array_each_while(objects->items, objects->count, object, !code)
+        if (!object->answered)
+            code = answer_look(objects, object);
     return code;
 }

@@ -47,10 +47,10 @@ static int complete_recorded(const struct objects *objects, struct object *objec
 int32_t objects_open(struct objects *objects)
 {
     int32_t code = objects->home ? MEMORIES_OK : guess_home(objects);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        if (object_was_shown(&objects->items[i]))
-            object_note_seen(objects, &objects->items[i]);
-        if (complete_recorded(objects, &objects->items[i]))
+    array_each_while(objects->items, objects->count, object, !code) {
+        if (object_was_shown(object))
+            object_note_seen(objects, object);
+        if (complete_recorded(objects, object))
             code = plugin_no_memory(objects->call);
     }
     return code;
@@ -345,9 +345,9 @@ void object_take_change(struct objects *objects, struct object *object, const st
  */
 int32_t objects_update_in_steps(struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++)
-        if (json_get(objects->items[i].outputs, "path"))
-            json_object_object_del(objects->items[i].outputs, "operation");
+    array_each(objects->items, objects->count, object)
+        if (json_get(object->outputs, "path"))
+            json_object_object_del(object->outputs, "operation");
     return objects_read(objects);
 }
 

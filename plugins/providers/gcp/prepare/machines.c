@@ -98,10 +98,10 @@ static const char *named_types(struct preparation *preparation)
 static const char *processors_wanted(struct preparation *preparation)
 {
     int64_t least = 0, most = 0;
-    for (size_t i = 0; i < preparation->count; i++) {
-        if (preparation->demands[i].type)
+    array_each(preparation->demands, preparation->count, demand) {
+        if (demand->type)
             continue;
-        struct processor_range range = hardware_processors(preparation->demands[i].hardware, GB_PER_PROCESSOR_MAX);
+        struct processor_range range = hardware_processors(demand->hardware, GB_PER_PROCESSOR_MAX);
         least = !least || range.least < least ? range.least : least;
         most = range.most > most ? range.most : most;
     }
@@ -112,9 +112,9 @@ static const char *processors_wanted(struct preparation *preparation)
 
 static bool wants_gpu(const struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (json_get_int(json_get_object(preparation->demands[i].hardware, "gpu"), "count", 1) &&
-            json_get_object(preparation->demands[i].hardware, "gpu"))
+    array_each(preparation->demands, preparation->count, demand)
+        if (json_get_int(json_get_object(demand->hardware, "gpu"), "count", 1) &&
+            json_get_object(demand->hardware, "gpu"))
             return true;
     return false;
 }

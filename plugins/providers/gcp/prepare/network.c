@@ -53,8 +53,8 @@ static int32_t ask_mtu(struct preparation *preparation, const char *network)
 
 static bool needs_addresses(const struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (preparation->demands[i].has_address && !address_of_earlier(&preparation->demands[i]))
+    array_each(preparation->demands, preparation->count, demand)
+        if (demand->has_address && !address_of_earlier(demand))
             return true;
     return balancers_is_internal(preparation) && !balancer_earlier_address(preparation);
 }
@@ -324,8 +324,8 @@ int32_t network_choose(struct preparation *preparation)
     preparation->failed |= take_neighbours(preparation, taken);
     if (balancer_earlier_address(preparation))
         preparation->failed |= json_set_bool(taken, balancer_earlier_address(preparation), true);
-    for (size_t i = 0; !code && !preparation->failed && i < preparation->count; i++)
-        code = add_node(preparation, nodes, &preparation->demands[i], taken);
+    array_each_while(preparation->demands, preparation->count, demand, !code && !preparation->failed)
+        code = add_node(preparation, nodes, demand, taken);
     if (!code && !preparation->failed)
         code = balancer_choose(preparation, taken);
     return code || preparation->failed ? code : ranges_check_room(preparation);

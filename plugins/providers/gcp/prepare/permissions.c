@@ -27,8 +27,8 @@ static void ask_for_disks(struct preparation *preparation, struct question *ques
 
 size_t permissions_ask_ahead(struct preparation *preparation, struct question *questions)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        if (gets_data_disk(&preparation->demands[i])) {
+    array_each(preparation->demands, preparation->count, demand) {
+        if (gets_data_disk(demand)) {
             ask_for_disks(preparation, questions);
             return 1;
         }

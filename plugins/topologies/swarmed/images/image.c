@@ -273,12 +273,12 @@ static int32_t find_holder(struct swarm *swarm, const char *id, const struct swa
     const char *path = swarm_format(swarm, "/images/%s/json", id);
     int32_t code = MEMORIES_OK;
     *holder = NULL;
-    for (size_t i = 0; !code && !*holder && i < swarm->count; i++) {
-        if (!swarm->nodes[i].info)
+    array_each_while(swarm->nodes, swarm->count, node, !code && !*holder) {
+        if (!node->info)
             continue;
         const struct memories_http_response *response;
-        code = swarm_send(swarm, swarm_request(swarm, &swarm->nodes[i], "GET", path, NULL), &response);
-        *holder = !code && response->status == 200 ? &swarm->nodes[i] : NULL;
+        code = swarm_send(swarm, swarm_request(swarm, node, "GET", path, NULL), &response);
+        *holder = !code && response->status == 200 ? node : NULL;
     }
     return code;
 }

@@ -51,8 +51,8 @@ static int32_t check_engine(struct swarm *swarm, const struct swarm_node *node)
 
 static bool is_in_swarm(const struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++)
-        if (is_state(&swarm->nodes[i], "active"))
+    array_each(swarm->nodes, swarm->count, node)
+        if (is_state(node, "active"))
             return true;
     return false;
 }
@@ -127,12 +127,12 @@ int32_t form_await_engines(struct swarm *swarm)
 /* Only when every engine says that it is in no swarm: one that does not answer could hold the swarm's state. */
 static const struct swarm_node *first_manager(const struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++)
-        if (stays(&swarm->nodes[i]) && !is_state(&swarm->nodes[i], "inactive"))
+    array_each(swarm->nodes, swarm->count, node)
+        if (stays(node) && !is_state(node, "inactive"))
             return NULL;
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm_wants_manager(&swarm->nodes[i]))
-            return &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node)
+        if (swarm_wants_manager(node))
+            return node;
     return NULL;
 }
 
@@ -307,13 +307,13 @@ int32_t form_join(struct swarm *swarm)
         return plugin_no_memory(swarm->call);
     size_t count = choose_joiners(swarm, joiners), wanted = 0, in_swarm = 0;
     const struct swarm_node *missing = NULL;
-    for (size_t i = 0; i < swarm->count; i++) {
-        bool is_in = is_state(&swarm->nodes[i], "active");
-        if (!stays(&swarm->nodes[i]))
+    array_each(swarm->nodes, swarm->count, node) {
+        bool is_in = is_state(node, "active");
+        if (!stays(node))
             continue;
         wanted++;
         in_swarm += is_in;
-        missing = missing || is_in ? missing : &swarm->nodes[i];
+        missing = missing || is_in ? missing : node;
     }
     if (!missing)
         return MEMORIES_OK;

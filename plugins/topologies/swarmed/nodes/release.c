@@ -407,8 +407,8 @@ static bool has_majority(const struct swarm *swarm)
     size_t members = 0, answering = 0;
     for (size_t i = 0; i < json_count(swarm->nodes_listed); i++)
         members += listed_is_member(json_at(swarm->nodes_listed, i));
-    for (size_t i = 0; i < swarm->count; i++)
-        answering += swarm->nodes[i].is_manager && listed_is_member(swarm->nodes[i].listed);
+    array_each(swarm->nodes, swarm->count, node)
+        answering += node->is_manager && listed_is_member(node->listed);
     return answering > members / 2;
 }
 

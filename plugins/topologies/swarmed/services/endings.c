@@ -52,9 +52,9 @@ int services_count_endings(struct swarm *swarm, json_object *services)
     const char *path = swarm_format(swarm, "/events?since=1&until=%lld.%03d&filters=%s", (long long)(until_ms / 1000),
                                     (int)(until_ms % 1000), ONLY_ENDINGS);
     struct batch batch = { .swarm = swarm };
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].info)
-            batch_ask(&batch, &swarm->nodes[i], "GET", path);
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->info)
+            batch_ask(&batch, node, "GET", path);
     int failed = batch_send(&batch);
     for (size_t i = 0; !failed && i < batch.count; i++)
         failed = batch.responses[i]->status == 200 ? count_endings(failing, batch.responses[i]->body) : 0;

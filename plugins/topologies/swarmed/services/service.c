@@ -250,9 +250,9 @@ static int32_t load_everywhere(struct swarm *swarm)
     size_t count = 0;
     if (!nodes)
         return plugin_no_memory(swarm->call);
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].role && swarm->nodes[i].swarm_state)
-            nodes[count++] = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->role && node->swarm_state)
+            nodes[count++] = node;
     return images_load(swarm, nodes, count);
 }
 

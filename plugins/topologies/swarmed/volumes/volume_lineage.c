@@ -43,9 +43,9 @@ static int32_t find_places(struct swarm *swarm, struct places *places)
     if (!places->items)
         return plugin_no_memory(swarm->call);
     json_object_object_foreach(places->found, volume, nodes)
-        for (size_t i = 0; i < swarm->count; i++)
-            if (json_get(nodes, swarm->nodes[i].name))
-                places->items[places->count++] = (struct volume_place){ &swarm->nodes[i], volume };
+        array_each(swarm->nodes, swarm->count, node)
+            if (json_get(nodes, node->name))
+                places->items[places->count++] = (struct volume_place){ node, volume };
     return MEMORIES_OK;
 }
 
