@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/param.h>
 
 #include "agent/base/clock.h"
 #include "agent/base/log.h"
@@ -162,11 +163,6 @@ static void deliver(const char *route, json_object *delivery)
 
 /* ---- The thread ---- */
 
-static int64_t earlier(int64_t one_ms, int64_t other_ms)
-{
-    return one_ms < other_ms ? one_ms : other_ms;
-}
-
 /* Begins what is due. Returns when more is, unless there is news or a courier ends. */
 static int64_t begin_deliveries(void)
 {
@@ -182,7 +178,7 @@ static int64_t begin_deliveries(void)
         if (!json_get(deliveries, failing_route))
             json_object_object_del(post.failing, failing_route);
         else if (due_ms > now_ms)
-            next_ms = earlier(next_ms, due_ms);
+            next_ms = MIN(next_ms, due_ms);
     }
     if (!json_get(deliveries, ROUTE_EVENTS))
         remarks_rest(&post.remarks);
@@ -201,7 +197,7 @@ static bool await(int64_t until_ms)
     }
     int64_t end_ms = post.end_ms, now_ms = clock_monotonic_ms();
     bool is_done = is_idle && end_ms != NEVER; /* unless there is news */
-    int64_t wait_ms = is_done ? 0 : earlier(earlier(until_ms, end_ms) - now_ms, INT32_MAX);
+    int64_t wait_ms = is_done ? 0 : MIN(MIN(until_ms, end_ms) - now_ms, INT32_MAX);
     post.woken_ms = NEVER;
     int ready = poll(waits, ARRAY_COUNT(waits), wait_ms > 0 ? (int)wait_ms : 0);
     post.woken_ms = clock_monotonic_ms();

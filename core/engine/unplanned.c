@@ -60,8 +60,7 @@ bool engine_may_run(const struct engine *engine, json_object *resource)
 /* A doubt about a stop or start is what the failed run has left: that call is not repeated. */
 static bool is_to_switch(const struct engine *engine, json_object *resource, bool stopped)
 {
-    const char *node = json_get_string(resource, "node");
-    if (node && json_get(engine->except.nodes, node))
+    if (json_get(engine->except.nodes, json_get_string(resource, "node")))
         return false;
     if (stopped)
         return engine_may_run(engine, resource) && !resource_in_doubt(resource, OPERATION_STOP);

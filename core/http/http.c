@@ -317,8 +317,8 @@ int http_connect(struct http_client *client, struct http_router *router, json_ob
                  const atomic_int *cancel, struct http_responses *responses, memories_error **error)
 {
     size_t count = json_count(endpoints);
-    struct memories_http_request *requests = calloc(count + 1, sizeof *requests);
-    const struct memories_http_request **pointers = calloc(count + 1, sizeof *pointers);
+    AUTO_FREE struct memories_http_request *requests = calloc(count + 1, sizeof *requests);
+    AUTO_FREE const struct memories_http_request **pointers = calloc(count + 1, sizeof *pointers);
     int failed = !requests || !pointers;
     *responses = (struct http_responses){ 0 };
     for (size_t i = 0; !failed && i < count; i++) {
@@ -332,8 +332,6 @@ int http_connect(struct http_client *client, struct http_router *router, json_ob
                  : send_all(&(struct sending){ client, router, NULL, cancel, true }, pointers, count, responses, error);
     for (size_t i = 0; requests && i < count; i++)
         free((void *)(uintptr_t)requests[i].url);
-    free(requests);
-    free(pointers);
     return failed;
 }
 

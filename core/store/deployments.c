@@ -249,10 +249,8 @@ json_object *store_deployment_list(struct store *store, bool brief, memories_err
     if (!sql)
         return error_null(error);
     LOCK_SCOPE(&store->lock);
-    sqlite3_stmt *statement = database_prepare(store, sql, error);
-    json_object *list = statement ? rows(store, statement, brief, error) : NULL;
-    sqlite3_finalize(statement);
-    return list;
+    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(store, sql, error);
+    return statement ? rows(store, statement, brief, error) : NULL;
 }
 
 static const struct column *find_column(const char *name)

@@ -21,10 +21,8 @@ static sqlite3_stmt *prepare(struct store *store, const char *sql, const char *d
 static int64_t find_sequence(struct store *store, const char *sql, const char *deployment, int64_t number)
 {
     LOCK_SCOPE(&store->lock);
-    sqlite3_stmt *statement = prepare(store, sql, deployment, number);
-    int64_t sequence = statement && sqlite3_step(statement) == SQLITE_ROW ? sqlite3_column_int64(statement, 0) : 0;
-    sqlite3_finalize(statement);
-    return sequence;
+    AUTO_STATEMENT sqlite3_stmt *statement = prepare(store, sql, deployment, number);
+    return statement && sqlite3_step(statement) == SQLITE_ROW ? sqlite3_column_int64(statement, 0) : 0;
 }
 
 /* Runs statements, which end with NULL, in one transaction. ?2 is `last`, the newest row that may go; 0: none may. */

@@ -149,7 +149,7 @@ static void unhex_text(sqlite3_context *context, int count, sqlite3_value **valu
 static char *evaluate(struct store *store, const char *sql, const char *text, memories_error **error)
 {
     LOCK_SCOPE(&store->lock);
-    sqlite3_stmt *statement = database_prepare(store, sql, error);
+    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(store, sql, error);
     char *result = NULL;
     if (statement) {
         bind_text(statement, 1, text);
@@ -158,7 +158,6 @@ static char *evaluate(struct store *store, const char *sql, const char *text, me
         else if (!(result = strdup(column_text(statement, 0) ? column_text(statement, 0) : "")))
             error_no_memory(error);
     }
-    sqlite3_finalize(statement);
     return result;
 }
 

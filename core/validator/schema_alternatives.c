@@ -108,7 +108,7 @@ static void report_attempts(struct checker *checker, json_object *value, struct 
 static void explain_alternatives(struct checker *checker, const struct node_list *list, json_object *value)
 {
     struct problem_list *problems = checker->problems;
-    struct attempt *attempts = calloc(list->count, sizeof *attempts);
+    AUTO_FREE struct attempt *attempts = calloc(list->count, sizeof *attempts);
     if (!attempts) {
         problems->failed = true;
         return;
@@ -125,7 +125,6 @@ static void explain_alternatives(struct checker *checker, const struct node_list
         problems->failed |= attempts[i].problems.failed;
         problem_clear(&attempts[i].problems);
     }
-    free(attempts);
 }
 
 static size_t count_fitting(struct checker *checker, const struct node_list *list, json_object *value, size_t enough)

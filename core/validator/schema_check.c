@@ -337,12 +337,11 @@ bool schema_fits(struct checker *checker, const struct node *node, json_object *
 unsigned schema_check(const struct schema *schema, json_object *value, const char *root, schema_problem_fn *on_problem,
                       void *user_data)
 {
-    struct problem_list *problems = calloc(1, sizeof *problems);
+    AUTO_FREE struct problem_list *problems = calloc(1, sizeof *problems);
     struct checker checker = { .problems = problems, .fits = true };
     buffer_add(&checker.path, root);
     if (!problems || checker.path.failed) {
         buffer_clear(&checker.path);
-        free(problems);
         return SCHEMA_UNCHECKED;
     }
     schema_apply(&checker, schema->root, value);
@@ -357,7 +356,6 @@ unsigned schema_check(const struct schema *schema, json_object *value, const cha
         count++;
     }
     problem_clear(problems);
-    free(problems);
     buffer_clear(&checker.path);
     return unchecked ? SCHEMA_UNCHECKED : count;
 }

@@ -11,14 +11,13 @@
 static json_object *find(const struct schema *schema, json_object *value)
 {
     AUTO_JSON json_object *secrets = json_object_new_array();
-    struct problem_list *problems = calloc(1, sizeof *problems);
+    AUTO_FREE struct problem_list *problems = calloc(1, sizeof *problems);
     struct checker checker = { .problems = problems, .fits = true, .secrets = secrets };
     if (secrets && problems)
         schema_apply(&checker, schema->root, value);
     bool is_whole = secrets && problems && !checker_finished(&checker) && !checker.no_memory;
     if (problems)
         problem_clear(problems);
-    free(problems);
     buffer_clear(&checker.path);
     return is_whole ? STEAL(secrets) : NULL;
 }

@@ -1,11 +1,11 @@
 /* certificate_store.c - loads, finds, saves and deletes records; see record.h */
 #include "node/acme/record.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "node/acme/diagnosis.h"
 
@@ -39,13 +39,10 @@ bool certificate_store_load(struct certificate_store *store, const char *path)
         return false;
     free(store->path);
     store->path = copy;
-    DIR *listing = opendir(path);
-    if (!listing)
-        return true;
-    for (const struct dirent *entry; (entry = readdir(listing));)
+    AUTO_DIR DIR *listing = opendir(path);
+    for (const struct dirent *entry; (entry = entries_next(listing));)
         if (strlen(entry->d_name) > RECORD_ID_LENGTH && !strcmp(entry->d_name + RECORD_ID_LENGTH, SUFFIX))
             load_file(store, dirfd(listing), entry->d_name);
-    closedir(listing);
     return true;
 }
 

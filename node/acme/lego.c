@@ -1,7 +1,6 @@
 /* lego.c - runs lego 4 or 5 in a directory that lasts for one order, see renewer.h */
 #include "node/acme/renewer.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fnmatch.h>
 #include <stdio.h>
@@ -9,6 +8,7 @@
 
 #include "common/base/child.h"
 #include "common/base/cleanup.h"
+#include "common/base/entries.h"
 #include "common/base/fs.h"
 #include "common/service/program/daemon.h"
 #include "node/acme/record.h"
@@ -300,13 +300,10 @@ static char *read_chain(const struct work_files *place)
 {
     char path[PATH_MAX], *chain = NULL;
     snprintf(path, sizeof path, "%s/certificates", place->scratch.path);
-    DIR *listing = opendir(path);
-    if (!listing)
-        return NULL;
-    for (const struct dirent *entry; !chain && (entry = readdir(listing));)
+    AUTO_DIR DIR *listing = opendir(path);
+    for (const struct dirent *entry; !chain && (entry = entries_next(listing));)
         if (!fnmatch("*.crt", entry->d_name, 0) && fnmatch("*.issuer.crt", entry->d_name, 0))
             chain = fs_read(dirfd(listing), entry->d_name, CHAIN_BYTES_MAX, NULL);
-    closedir(listing);
     return chain;
 }
 

@@ -63,7 +63,7 @@ int catalog_seal(const struct catalog *catalog, const char *name, struct buffer 
 int catalog_read_lock(const struct place_request *object, struct catalog_lock *lock);
 int catalog_open(const struct place_request *object, const struct key *key, struct catalog *catalog);
 
-/* ---- The whole ---- */
+/* ---- The open state ---- */
 
 struct team {
     struct place *place;

@@ -21,7 +21,7 @@ static bool is_caller(const struct session *session)
 }
 
 /* way: NULL if the program is to start now. */
-static int begin(struct session *session, enum watchdog_task task, struct way_back **way, memories_error **error)
+int watchdog_open(struct session *session, enum watchdog_task task, struct way_back **way, memories_error **error)
 {
     const memories_context *context = session->context;
     AUTO_FREE char *program = text_format("%s/memories-watchdog", installed_helpers().path);
@@ -39,11 +39,6 @@ static int begin(struct session *session, enum watchdog_task task, struct way_ba
         return error_no_memory(error);
     return way ? way_back_open_here(session, command, way, error)
                : child_run(&(struct child){ .arguments = command }, &(struct child_result){ 0 });
-}
-
-int watchdog_open(struct session *session, enum watchdog_task task, struct way_back **way, memories_error **error)
-{
-    return begin(session, task, way, error);
 }
 
 bool watchdog_close(struct session *session, struct way_back *way, bool has_started)
@@ -76,7 +71,7 @@ static bool restores_over_data(const struct session *session)
 
 int watchdog_guard_restore(struct session *session, struct way_back **way, memories_error **error)
 {
-    int failed = restores_over_data(session) ? begin(session, WATCHDOG_FINISH, way, error) : 0;
+    int failed = restores_over_data(session) ? watchdog_open(session, WATCHDOG_FINISH, way, error) : 0;
     if (*way)
         way_back_end_on_cancel(*way);
     return failed;
@@ -88,7 +83,7 @@ void watchdog_hand_over(struct session *session, int64_t suspended_ms, memories_
         return;
     bool is_stopped =
         atomic_load(atomic_load(&session->lease_lost) ? &session->was_cancelled : &session->context->cancel);
-    bool goes_on = suspended_ms <= SLEEP_MS && !is_stopped && !begin(session, WATCHDOG_FINISH, NULL, NULL);
+    bool goes_on = suspended_ms <= SLEEP_MS && !is_stopped && !watchdog_open(session, WATCHDOG_FINISH, NULL, NULL);
     memories_error *outage = NULL;
     error_set(&outage, MEMORIES_BUSY, "%s may not serve until this work is finished%s", session->id,
               goes_on ? "; that goes on in the background, unless somebody else has taken over" : "");

@@ -88,8 +88,7 @@ static json_object *index_services(json_object *spec, json_object *pinned)
 {
     AUTO_JSON json_object *list = json_copy(json_get_array(spec, "services"));
     json_each(list, service) {
-        const char *name = json_get_string(service, "name");
-        json_object *members = name ? json_get_object(pinned, name) : NULL;
+        json_object *members = json_get_object(pinned, json_get_string(service, "name"));
         if (!members)
             continue;
         json_object_object_del(service, "image_archive"); /* the same image from another archive changes nothing */

@@ -4,31 +4,15 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 
-int32_t doctor_begin(struct doctor *doctor, struct memories_call *call)
-{
-    *doctor = (struct doctor){ .call = call, .result = json_object_new_object() };
-    doctor->checks = json_set_new_array(doctor->result, "checks");
-    return doctor->checks ? MEMORIES_OK : plugin_no_memory(call);
-}
-
-void doctor_clear(struct doctor *doctor)
-{
-    json_object_put(doctor->result);
-    doctor->result = doctor->checks = NULL;
-}
-
 int32_t doctor_run(struct memories_call *call, const char *request,
                    int32_t (*examine)(struct doctor *doctor, void *context), void *context)
 {
     AUTO_JSON json_object *document = plugin_parse(call, request, "request of doctor");
-    struct doctor doctor;
     if (!document)
         return MEMORIES_INTERNAL;
-    int32_t code = doctor_begin(&doctor, call);
-    if (!code)
-        code = examine(&doctor, context);
-    doctor_clear(&doctor);
-    return code;
+    AUTO_JSON json_object *result = json_object_new_object();
+    struct doctor doctor = { .call = call, .result = result, .checks = json_set_new_array(result, "checks") };
+    return doctor.checks ? examine(&doctor, context) : plugin_no_memory(call);
 }
 
 struct memories_call *doctor_call(const struct doctor *doctor)

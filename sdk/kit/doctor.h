@@ -6,17 +6,13 @@
 
 #include <memories/kit/doctor.h>
 
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 struct doctor {
     struct memories_call *call;
     json_object *result, *checks;
     int failed; /* memory ran out */
 };
-
-/* Call doctor_clear afterwards, also after a failure. */
-int32_t doctor_begin(struct doctor *doctor, struct memories_call *call);
-void doctor_clear(struct doctor *doctor);
 
 /* A check that could not be made because of this error. */
 void doctor_add_error(struct doctor *doctor, const char *name, const char *status,

@@ -79,7 +79,6 @@ kit_sources += %D%/spec.h
 kit_sources += %D%/spec_network.c
 kit_sources += %D%/spec_ports.c
 kit_sources += %D%/text.c
-kit_sources += %D%/text.h
 
 noinst_LTLIBRARIES += sdk/kit/libkit.la
 sdk_kit_libkit_la_SOURCES = $(kit_sources)

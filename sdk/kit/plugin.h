@@ -5,6 +5,8 @@
 #include <memories/kit/call.h>
 #include <memories/kit/http.h>
 
+#include "common/base/base64.h"
+#include "common/base/buffer.h"
 #include "common/base/text.h"
 
 /* The newest `version` of documents that the kit understands. */

@@ -13,7 +13,7 @@
 #include <memories/kit/quote.h>
 
 #include "common/base/shell.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 /* A template of Go that gives this text: Docker expands the variables and the mounts of its services (SwarmKit's
  * template package). */

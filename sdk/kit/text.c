@@ -1,5 +1,5 @@
-/* text.c - text in the memory of a call, see text.h */
-#include "sdk/kit/text.h"
+/* text.c - text in the memory of a call, which the host wipes and frees when the slot returns */
+#include "sdk/kit/plugin.h"
 
 #include <inttypes.h>
 #include <string.h>

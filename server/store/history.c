@@ -15,6 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 
 #include "common/base/hex.h"
@@ -27,11 +28,6 @@ struct point {
     int64_t revision, began, seen;
 };
 
-static int64_t later(int64_t a, int64_t b)
-{
-    return a > b ? a : b;
-}
-
 static struct point read_point(const struct checkpoint *checkpoint)
 {
     struct point point = { .revision = checkpoint->revision };
@@ -42,7 +38,7 @@ static struct point read_point(const struct checkpoint *checkpoint)
         point.began = strtoll(mark + 1, &end, 10);
         point.seen = *end == '.' ? strtoll(end + 1, NULL, 10) : INT64_MAX;
     }
-    point.seen = later(point.seen, later(point.began, point.revision));
+    point.seen = MAX(point.seen, MAX(point.began, point.revision));
     return point;
 }
 
@@ -133,7 +129,7 @@ void history_forget(struct database *database, struct state *state, int64_t kept
                                 state->deletions - kept - 1);
     database_run(database, "DELETE FROM deletion WHERE revision <= ?", "i", last);
     state->deletions -= sqlite3_changes(database->sqlite);
-    state->forgotten = later(state->forgotten, last);
+    state->forgotten = MAX(state->forgotten, last);
 }
 
 /* ---- Telling ---- */
@@ -154,7 +150,7 @@ static int check_point(struct reader *reader, const struct point *present, const
                            "revision %" PRId64 " of this history is not in the store's past, as after a restore from a "
                            "backup; begin again at revision 0",
                            asked->revision);
-    if (later(asked->revision, asked->began) < reader->state.forgotten)
+    if (MAX(asked->revision, asked->began) < reader->state.forgotten)
         return problem_set(problem, 410, "changes_forgotten",
                            "the deletions up to revision %" PRId64
                            " are forgotten; begin again at revision 0, and pass "
@@ -208,7 +204,7 @@ static int tell_changes(struct store *store, const char *sql, const char *space,
     struct point asked = read_point(after), end = read_point(&reader->state.checkpoint);
     if (asked.revision && check_point(reader, &end, &asked, problem))
         return problem->status;
-    end.began = asked.revision ? asked.began : later(end.revision, end.began);
+    end.began = asked.revision ? asked.began : MAX(end.revision, end.began);
 
     sqlite3_stmt *rows = database_query(database, sql, "iti", asked.revision, space,
                                         space ? rows_find_space(database, space) : (int64_t)0);

@@ -45,7 +45,7 @@ void client_excuse(struct client *client);
  * not be longer than any time that is allowed. */
 int64_t deadlines_enforce(struct deadlines *deadlines, int64_t pause_ms);
 
-/* ---- The whole ---- */
+/* ---- The exchange ---- */
 
 /* What a client has to send or take to get more time. Bodies and answers up to this size are never refused for want of
  * memory: the number of connections bounds them. */

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/utf8.h"
 #include "core/base/argument.h"
 #include "core/base/file.h"
@@ -80,7 +81,7 @@ static void carry_service(struct import_service *service, json_object *names)
 
 static void carry_services(struct import *import, json_object *from, json_object *config)
 {
-    struct import_service *services = calloc((size_t)json_object_object_length(from) + 1, sizeof *services);
+    AUTO_FREE struct import_service *services = calloc((size_t)json_object_object_length(from) + 1, sizeof *services);
     json_object *names = import_keep(import, json_object_new_object());
     size_t count = 0;
     import_check(import, !services || !json_set_new_array(config, "services"));
@@ -95,7 +96,6 @@ static void carry_services(struct import *import, json_object *from, json_object
     }
     for (size_t i = 0; i < count; i++)
         passwords_hide(&services[i]);
-    free(services);
 }
 
 /* ---- The file ---- */

@@ -35,18 +35,9 @@ int32_t cloud_instance_open(const struct cloud_ops *ops, struct memories_call *c
 
 /* For struct memories_provider_ops. */
 void cloud_instance_close(void *instance);
-int32_t batch_create(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                     size_t count);
-int32_t batch_read(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                   size_t count);
-int32_t batch_update(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                     size_t count);
-int32_t batch_destroy(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                      size_t count);
-int32_t batch_power(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                    size_t count);
-int32_t batch_forget(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                     size_t count);
+typedef int32_t cloud_batch_slot(void *instance, struct memories_call *call,
+                                 const struct memories_operation *const *operations, size_t count);
+cloud_batch_slot batch_create, batch_read, batch_update, batch_destroy, batch_power, batch_forget;
 
 /* ---- The slot `enter` of clouds: programs are run on a node by the system's ssh ---- */
 

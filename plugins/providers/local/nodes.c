@@ -233,7 +233,7 @@ static void works_free(struct work *works, size_t count)
 /* Connects all nodes of the batch that have to run and have a namespace. This is one step, so they fail together. */
 static void plug_works(const struct batch *batch, struct work *works)
 {
-    struct fabric_plug *plugs = calloc(batch->count, sizeof *plugs);
+    AUTO_FREE struct fabric_plug *plugs = calloc(batch->count, sizeof *plugs);
     size_t count = 0;
     struct problem problem = { 0 };
     if (!plugs)
@@ -243,7 +243,6 @@ static void plug_works(const struct batch *batch, struct work *works)
             count += definition_plug(works[i].definition, &plugs[count]);
     if (count)
         fabric_plug(batch->local, plugs, count, &problem);
-    free(plugs);
     if (!problem.code)
         return;
     for (size_t i = 0; i < batch->count; i++)

@@ -10,7 +10,7 @@
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
 #include "sdk/kit/http.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 /* Of a node that is too small for the quota, status warns when it has this much of what it can hold. */
 #define SMALL_NODE_WARNING_PERCENT 80

@@ -28,10 +28,9 @@ static const char check_script[] =
 
 void guard_add_permit(struct spec *spec, json_object *bootstrap)
 {
-    json_object *command = json_object_new_array();
+    AUTO_JSON json_object *command = json_object_new_array();
     spec->failed |= json_add(json_ensure_array(bootstrap, "commands"), json_ref(command));
     SPEC_ADD_WORDS(spec, command, "sh", "-c", permit_script);
-    json_object_put(command);
 }
 
 void guard_add_check(struct spec *spec, json_object *command)

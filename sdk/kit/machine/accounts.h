@@ -13,7 +13,7 @@
 
 #include "sdk/kit/machine/cloud_config.h"
 #include "sdk/kit/machine/layout.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 /* As useradd takes them. */
 #define SETUP_ACCOUNT_BYTES 32

@@ -8,7 +8,7 @@
 #ifndef SDK_KIT_MACHINE_LAYOUT_H
 #define SDK_KIT_MACHINE_LAYOUT_H
 
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 #define UNIT_DIRECTORY "/etc/systemd/system"
 /* Those of layout_default. */

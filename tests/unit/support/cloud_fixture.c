@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "common/base/json.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 extern char **environ;
 

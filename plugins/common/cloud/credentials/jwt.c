@@ -8,7 +8,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 static const char *encode_json(struct memories_call *call, json_object *document)
 {

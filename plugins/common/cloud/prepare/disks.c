@@ -2,6 +2,7 @@
 #include "plugins/common/cloud/prepare/disks.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -27,11 +28,6 @@ json_object *disk_asked_data(json_object *node)
     return json_get_object(json_get_object(json_get_object(node, "hardware"), "storage"), "data_volume");
 }
 
-static int64_t at_least(int64_t value, int64_t least)
-{
-    return value > least ? value : least;
-}
-
 /* A speed counts together with a disk type of this cloud, or if the usual type takes one. Otherwise it was written for
  * another cloud. */
 static bool counts_speed(const struct disk_types *types, json_object *asked)
@@ -45,13 +41,12 @@ static json_object *disk_of(const struct disk_types *types, json_object *asked, 
     AUTO_JSON json_object *disk = json_object_new_object();
     int64_t iops = json_get_int(asked, "iops", 0), throughput = json_get_int(asked, "throughput", 0);
     type = type ? type : types->usual ? types->usual : &types->items[0];
-    int failed =
-        json_set_int(disk, "size", at_least(at_least(json_get_int(asked, "size", size), least), type->size_least)) |
-        json_set_string(disk, "type", type->name);
+    int failed = json_set_int(disk, "size", MAX(MAX(json_get_int(asked, "size", size), least), type->size_least)) |
+                 json_set_string(disk, "type", type->name);
     if (counts_speed(types, asked) && type->iops_most && (iops || type->needs_iops))
-        failed |= json_set_int(disk, "iops", at_least(iops, type->iops_least));
+        failed |= json_set_int(disk, "iops", MAX(iops, type->iops_least));
     if (counts_speed(types, asked) && type->throughput_most && throughput)
-        failed |= json_set_int(disk, "throughput", at_least(throughput, type->throughput_least));
+        failed |= json_set_int(disk, "throughput", MAX(throughput, type->throughput_least));
     return failed ? NULL : STEAL(disk);
 }
 

@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/encoding.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 #define SPACE " \t\r\n"
 #define RSA_BITS_LEAST 1024 /* sshd's RequiredRSASize */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "common/base/json.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 struct form {
     struct memories_call *call;

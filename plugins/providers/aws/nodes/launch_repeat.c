@@ -101,11 +101,10 @@ void launches_remember(struct memories_call *call, struct aws *aws, const struct
     int failed = 0;
     pthread_mutex_lock(&aws->cloud.lock); /* also round the references, which others count too */
     for (size_t i = 0; i < count; i++) {
-        json_object *json = launch_json(&launches[i]);
+        AUTO_JSON json_object *json = launch_json(&launches[i]);
         for (size_t k = 0; json && k < launches[i].count; k++)
             failed |= json_set(aws->launches, launches[i].nodes[k], json_ref(json));
         failed |= !json;
-        json_object_put(json);
     }
     int number = failed ? ENOMEM : aws->launches_file && count ? write_launches(aws) : 0;
     pthread_mutex_unlock(&aws->cloud.lock);

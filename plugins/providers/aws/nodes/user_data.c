@@ -72,7 +72,7 @@ static int add_agent_logs(struct memories_call *call, json_object *document, jso
 
 static const char *agent_configuration(struct memories_call *call, json_object *inputs)
 {
-    json_object *document = json_object_new_object();
+    AUTO_JSON json_object *document = json_object_new_object();
     int failed = json_set_int(json_set_new_object(document, "agent"), "metrics_collection_interval", 60);
     if (json_get_bool(json_get_object(inputs, "agent"), "memory", false))
         failed |= json_set_new(document, "metrics", agent_metrics());
@@ -80,9 +80,7 @@ static const char *agent_configuration(struct memories_call *call, json_object *
     const char *text =
         failed ? NULL
                : json_object_to_json_string_ext(document, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
-    const char *kept = text ? plugin_format(call, "%s\n", text) : NULL;
-    json_object_put(document);
-    return kept;
+    return text ? plugin_format(call, "%s\n", text) : NULL;
 }
 
 /* The fingerprint of the key that Amazon signs the agent's packages with, from the manual of CloudWatch. */

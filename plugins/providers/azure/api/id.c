@@ -8,7 +8,7 @@
 
 #include "common/base/json.h"
 #include "common/base/utf8.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 /* Not the locale of the program that we are in. It stays, like the plugin. Without it only ASCII has cases. */
 static locale_t unicode;

@@ -14,12 +14,11 @@ static const char *options_of(const struct credential_search *search, json_objec
     struct buffer text = plugin_buffer(search->call);
     if (!project || json_get_string(document, "client_id"))
         return NULL;
-    json_object *options = json_object_new_object();
+    AUTO_JSON json_object *options = json_object_new_object();
     const char *json = json_set_string(options, "userProject", project) ? NULL : json_object_to_json_string(options);
     if (json)
         buffer_add_encoded(&text, json, strlen(json), "");
     const char *encoded = json ? buffer_text(&text) : NULL;
-    json_object_put(options);
     *failed |= !encoded;
     return encoded;
 }

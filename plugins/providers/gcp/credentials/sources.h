@@ -12,7 +12,7 @@
 
 #include "plugins/common/cloud/api/url.h"
 #include "plugins/providers/gcp/credentials/credentials.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 struct credential_search {
     struct memories_call *call;

@@ -115,8 +115,7 @@ static int32_t add_requests(struct inquiry *inquiry, const struct part *part)
 static void take_series(struct inquiry *inquiry, const struct part *part, json_object *series)
 {
     json_object *labels = json_get_object(json_get_object(series, "resource"), "labels");
-    const char *id = json_get_string(labels, "instance_id");
-    const char *node = id ? json_get_string(inquiry->nodes, id) : NULL;
+    const char *node = json_get_string(inquiry->nodes, json_get_string(labels, "instance_id"));
     json_each_while(json_get_array(series, "points"), point, node) {
         json_object *value = json_get_object(point, "value");
         json_object *number = json_get(value, "doubleValue");

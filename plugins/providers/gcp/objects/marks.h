@@ -13,7 +13,7 @@
 #define GCP_MARKS_H
 
 #include "plugins/common/cloud/objects/objects.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 #define MARK_DEPLOYMENT "memories-deployment"
 /* The region of the deployment: global objects have none of their own. */

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "common/base/spawn.h"
@@ -188,7 +189,7 @@ size_t node_start_all(struct node_job *nodes, size_t count, const char *program)
     /* All nodes are swept together, because after a crash one search finds the processes of all. If that fails for a
      * node, its launcher reports it. */
     node_sweep_all(nodes, count);
-    struct starting *active = calloc(NODES_AT_ONCE, sizeof *active);
+    AUTO_FREE struct starting *active = calloc(NODES_AT_ONCE, sizeof *active);
     for (size_t i = 0; !active && i < count; i++)
         nodes[i].result = problem_no_memory(&nodes[i].error);
     size_t active_count = 0;
@@ -198,7 +199,6 @@ size_t node_start_all(struct node_job *nodes, size_t count, const char *program)
         if (active_count)
             active_count = wait_for_starts(active, active_count);
     }
-    free(active);
     sweep_failed(nodes, count);
     return node_jobs_failed(nodes, count);
 }

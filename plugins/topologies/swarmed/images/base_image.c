@@ -6,7 +6,7 @@
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 #define PULL_TIMEOUT_MS 3600000
 

@@ -6,7 +6,7 @@
 #include "common/product/specifiers.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/services/services.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 #define DEFAULT_MODE "0444"
 

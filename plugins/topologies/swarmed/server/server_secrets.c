@@ -8,7 +8,7 @@
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "plugins/topologies/swarmed/server/server.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 /* In a line of the digests: a SHA-256 in hexadecimal, and two spaces. */
 #define NAME_COLUMN 66

@@ -10,7 +10,7 @@
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 #define FRAME_HEAD_BYTES 8
 #define STANDARD_ERROR 2

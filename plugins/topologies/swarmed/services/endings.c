@@ -34,8 +34,7 @@ static int count_endings(json_object *failing, const char *events)
     for (const char *line = events; line && *line; line = strchr(line + 1, '\n')) {
         AUTO_JSON json_object *event = json_tokener_parse(line);
         json_object *labels = json_get_object(json_get_object(event, "Actor"), "Attributes");
-        const char *name = json_get_string(labels, SERVICE_LABEL);
-        json_object *service = name ? json_get(failing, name) : NULL;
+        json_object *service = json_get(failing, json_get_string(labels, SERVICE_LABEL));
         if (service)
             failed |= json_set_int(service, "endings", json_get_int(service, "endings", 0) + 1);
     }

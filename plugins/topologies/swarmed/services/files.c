@@ -17,7 +17,7 @@
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 /* For how long a deletion that Docker refuses is tried again. After that the next change tries it. */
 #define DELETION_MS 30000

@@ -13,7 +13,7 @@
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 #define DOCKER_HUB "docker.io"
 #define DOCKER_HUB_ADDRESS "https://index.docker.io/v1/"

@@ -433,7 +433,7 @@ static bool is_due(const struct swarm *swarm, const struct tally *tally)
 }
 
 /* name NULL: all that are due. */
-static int32_t await_named(struct swarm *swarm, const char *name)
+int32_t service_await(struct swarm *swarm, const char *name)
 {
     size_t count;
     struct tally *tallies = count_tasks(swarm, &count);
@@ -449,12 +449,7 @@ static int32_t await_named(struct swarm *swarm, const char *name)
 
 int32_t services_await(struct swarm *swarm)
 {
-    return await_named(swarm, NULL);
-}
-
-int32_t service_await(struct swarm *swarm, const char *name)
-{
-    return await_named(swarm, name);
+    return service_await(swarm, NULL);
 }
 
 /* Why not all of its tasks run; NULL: nothing is known to hinder them. */

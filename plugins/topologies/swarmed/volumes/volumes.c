@@ -8,8 +8,8 @@
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 #include "sdk/kit/http.h"
+#include "sdk/kit/plugin.h"
 #include "sdk/kit/quote.h"
-#include "sdk/kit/text.h"
 
 #define SERVICE_ID_LABEL "com.docker.swarm.service.id"
 /* By then an engine has removed the containers of the tasks that it knows. */

@@ -15,7 +15,7 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/credentials/aws_sign.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 #include "tests/unit/support/fake_host.h"
 #include "tests/unit/support/shared.h"
 

@@ -5,7 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/azure/inspect/inspect.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 #include "tests/unit/plugins/providers/azure/azure_fixture.h"
 
 #define METRICS \

@@ -16,7 +16,7 @@
 #include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/gcp/api/request.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 #include "tests/unit/plugins/providers/gcp/curl_url.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
 

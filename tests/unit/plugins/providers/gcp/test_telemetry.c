@@ -5,7 +5,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/gcp/inspect/inspect.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 #include "tests/unit/plugins/providers/gcp/gcp_fixture.h"
 
 #define SERIES "https://monitoring.googleapis.com/v3/projects/p1/timeSeries?"

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/base/json.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 struct fake_gateway fake_gateway;
 

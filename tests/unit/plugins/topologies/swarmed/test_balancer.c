@@ -6,7 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 #include "tests/unit/plugins/topologies/swarmed/fake_gateway.h"
 #include "tests/unit/plugins/topologies/swarmed/swarmed_fixture.h"
 #include "tests/unit/plugins/topologies/topology.h"
