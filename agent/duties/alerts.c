@@ -2,7 +2,7 @@
  * alerts.c - the duty that tells of `monitoring.alerts` where the provider does not
  *
  * Each alert of the configuration is one incident, on however many nodes it is raised. Its state has, under the
- * incident's key, the condition (duties.h) with the "node" on which it was seen last.
+ * incident's key, the condition (condition.c) with the "node" on which it was seen last.
  */
 
 #include "agent/duties/duties.h"

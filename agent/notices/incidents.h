@@ -4,7 +4,7 @@
  * An incident has a key that is unique within its deployment: the name of a duty, or that name with a slash and more.
  * The functions may be called at each visit and from any thread: they cost next to nothing unless something changes,
  * and never wait for a webhook or for sendmail. A change is in the log and on disk when they return; the remark in the
- * deployment's events and the notices follow (couriers.h).
+ * deployment's events and the notices follow (post.c).
  */
 #ifndef AGENT_NOTICES_INCIDENTS_H
 #define AGENT_NOTICES_INCIDENTS_H

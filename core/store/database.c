@@ -28,7 +28,7 @@
 #define FORMAT_SEALED 4
 #define FORMAT_NEWEST 5
 /* SQLite's log starts again from its beginning after this many pages, which is half of the room that is kept for it
- * (database.h); and sooner if it is known that it can't grow. */
+ * (room.c); and sooner if it is known that it can't grow. */
 #define LOG_PAGES 128
 #define LENT_LOG_PAGES 64
 

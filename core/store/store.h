@@ -25,7 +25,7 @@ struct store;
  * a file that a newer memories has written. Several threads may use the store.
  *
  * harmless_keys: the keys of a configuration whose values stay readable in the audit trail when a store of an early
- * format is upgraded (database.h); a static list that ends with NULL. NULL: none. */
+ * format is upgraded (clean.c); a static list that ends with NULL. NULL: none. */
 struct store *store_open(const char *directory, const char *const *harmless_keys, memories_error **error);
 /* Prepares it for being open for months, during which the disk may become full. */
 void store_stay_open(struct store *store);
@@ -54,7 +54,7 @@ int64_t store_now_ms(const struct store *store);
 
 /* Adds the record. MEMORIES_CONFLICT if the id or the name is in use. */
 int store_deployment_insert(struct store *store, json_object *record, memories_error **error);
-/* Adds the record together with its resources, which exist already, and its files (replica.h), in one transaction. */
+/* Adds the record together with its resources, which exist already, and its files (files.c), in one transaction. */
 int store_deployment_adopt(struct store *store, json_object *record, json_object *resources, json_object *files,
                            memories_error **error);
 /* Adds the record, without a lease, and all else that `from` has of it, in one transaction. files: as in replica.h. */

@@ -3,11 +3,11 @@
  *
  *     http:  "port-N" ───────────────────────────────────> "entry-N" ──> "http-N" ─┐
  *     auto:  "port-N" ─┬─> "sorted-N" ──> "requests-N" ──> "entry-N" ──> "http-N" ─┼─> targets, else fallbacks,
- *                      └───────────────────────────────────────────────> "tcp-N" ──┤   else the queue (generation.h)
+ *                      └───────────────────────────────────────────────> "tcp-N" ──┤   else the queue (placeholder.c)
  *     tcp:   "port-N" ─────────────────────────────────────────────────> "tcp-N" ──┤
  *     sites: "port-N" ── name, path (site_rules.h) ──────> "entry-N" ──> "http-N" ─┘
  *
- * An entry (configuration.h) sends reads to the targets itself.
+ * An entry (entry.c) sends reads to the targets itself.
  */
 #include "node/ingress/configuration.h"
 

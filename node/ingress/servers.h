@@ -52,7 +52,7 @@ const struct name *names_find(const struct names *names, const char *host);
 #define BACKEND_NAME "%s-%u" /* with the names of mode_name, and the route's id */
 #define SERVER_NAME "%s-%zu" /* with the names of role_name */
 
-/* The first two check their servers, and have a queue. For the third, see configuration.h. */
+/* The first two check their servers, and have a queue. For the third, see entry.c. */
 enum mode { MODE_HTTP, MODE_TCP, MODE_ENTRY, MODE_COUNT };
 
 const char *mode_name(enum mode mode);
@@ -60,7 +60,7 @@ bool route_has_mode(const struct ingress_route *route, enum mode mode);
 
 /* Flags. A candidate serves while it is the primary, and has no other flag. */
 enum role { ROLE_FALLBACK = 1, ROLE_PROXY_PROTOCOL = 2, ROLE_TLS = 4, ROLE_CANDIDATE = 8, ROLE_COUNT };
-#define ROLE_RELAY ROLE_COUNT /* of the server that is no target (configuration.h) */
+#define ROLE_RELAY ROLE_COUNT /* of the server that is no target (entry.c) */
 
 const char *role_name(enum role role);
 

@@ -15,7 +15,7 @@
 
 #include "common/base/child.h"
 
-/* The file that has the lineage of a directory's data (operations/data/data_check.h). */
+/* The file that has the lineage of a directory's data (operations/data/marker.c). */
 #define ARCHIVE_MARKER ".memories-lineage"
 
 /* The words of a tar command that writes a directory to a file; "-" is its standard output. Left out are other file

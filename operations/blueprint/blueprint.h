@@ -21,7 +21,7 @@ struct blueprint {
                              existing nodes may get the latest `revision` of the topology */
     bool revokes;         /* the caller sets whether nodes leave now whose certificates can be revoked */
     bool is_first;        /* blueprint_lower sets whether it is that of a new deployment */
-    bool only_care;       /* it differs from the record only in what the agent does (operations/change/update.h) */
+    bool only_care;       /* it differs from the record only in what the agent does (operations/change/care_change.c) */
     json_object *config;  /* the configuration that it is made of */
     json_object *request; /* the request of the topology's `plan`: {"config", …} */
     json_object *spec;    /* the topology's answer, with the specifiers of addresses replaced */

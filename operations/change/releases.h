@@ -20,7 +20,7 @@
 
 #include "operations/change/update.h"
 
-/* Whether a design (operations/preview/differences.h) has the configuration, secrets and pins of a release or
+/* Whether a design (operations/preview/config_changes.c) has the configuration, secrets and pins of a release or
  * record. */
 bool releases_are_same(json_object *release, json_object *design);
 int64_t releases_number(json_object *release);

@@ -39,7 +39,7 @@ struct memories_context {
     int64_t consistent_after_ms;  /* replaces consistent_after_s of providers' descriptions; 0: it does not */
     struct losses *losses;        /* while memories_trial works: as in engine.h; otherwise NULL */
     bool will_write;              /* the present call is likely to take a lease */
-    bool is_routine;              /* it is one that the agent repeats all day: see operations/shared/replica.h */
+    bool is_routine;              /* it is one that the agent repeats all day: see operations/shared/idle.c */
     bool is_trying; /* memories_trial is at work: the calls that it makes share one progress and one cancellation */
     atomic_int cancel; /* set by memories_cancel, from any thread; cleared when a call begins */
     atomic_int holds_cancel, cancel_held; /* see context_hold_cancel */

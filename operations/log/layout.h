@@ -6,7 +6,7 @@
  *     logs/NAME/ID.MARK/NUMBER.snapshot       the state after that entry
  *     logs/NAME/ID.MARK/NUMBER.part.MARK.N    more of a large one of these
  *     files/ID.MARK/MAC.KEY.AT
- *     probe/lock                              for the test of log.h
+ *     probe/lock                              for the test of lock.c
  *
  * NUMBER counts down from 999999999999, so that the newest comes first.
  */

@@ -52,7 +52,7 @@ static int estimate(struct session *session, const struct blueprint *blueprint, 
     return failed;
 }
 
-/* Adds the losses that the topology expects of an update (operations/change/update.h) to the details of a plan.
+/* Adds the losses that the topology expects of an update (operations/change/update_check.c) to the details of a plan.
  */
 static int add_losses(json_object *check, json_object *details)
 {

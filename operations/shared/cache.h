@@ -11,7 +11,7 @@
 
 /* Folders in the directory of the state. Each has a file ID.MARK for a log. */
 #define CACHE_ROWS "cache"
-#define CACHE_DRAFTS "drafts" /* see replica.h */
+#define CACHE_DRAFTS "drafts" /* see draft.c */
 /* A new string; NULL without memory. */
 char *cache_path(const struct state *state, const char *folder, const struct log *log);
 

@@ -30,7 +30,7 @@ struct replica {
     struct log_position position; /* of the confirmed rows */
     bool is_new;                  /* its first transaction will begin the log */
     bool has_ended;
-    bool has_sound_lock;     /* the place has passed the test of operations/log/log.h, in the last read or since */
+    bool has_sound_lock;     /* the place has passed the test of operations/log/lock.c, in the last read or since */
     memories_error *trouble; /* why the rows are those of the cache; NULL: the log could be used */
     uint64_t told_call;      /* 1 + context->calls at the last warning of that; 0 since the log could be used */
     enum log_end ending;     /* what it means when the record is removed */
@@ -76,7 +76,7 @@ bool replica_is_offline(const struct replica *replica);
 int replica_rows_of(const struct replica *replica, const struct log_entry *entry, struct log_payload *rows,
                     memories_error **error);
 
-/* The number of the last confirmed entry: `at` for operations/log/log.h. */
+/* The number of the last confirmed entry: `at` for operations/log/files.c. */
 int64_t replica_number(struct replica *replica);
 /* Writes a snapshot. The lease has to be this replica's or nobody's. */
 int replica_compact(struct replica *replica, memories_error **error);

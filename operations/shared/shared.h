@@ -26,7 +26,7 @@ bool shared_knows(memories_context *context, const char *id);
 bool shared_is_configured(memories_context *context);
 void shared_close(memories_context *context);
 /* Until it is taken back, transactions without a lease are notes that their writer repeats anyway, and whose loss does
- * no harm. An idle agent (replica.h) writes these without listing the log. Any store may be given. */
+ * no harm. An idle agent (idle.c) writes these without listing the log. Any store may be given. */
 void shared_mark_notes(struct store *store, bool are_notes);
 
 /* After a lease was refused: if the cache could serve instead, adds an error that says how. */

@@ -7,7 +7,7 @@
  * remark or a request to stop, and the holder's changes are put on top of them; or they have taken the lease over.
  * Not all work begins with an entry, so the holder also stops by itself, well before anybody may take over.
  *
- * The transactions of a replica that is offline go to its draft instead (replica.h).
+ * The transactions of a replica that is offline go to its draft instead (draft.c).
  */
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"

@@ -143,7 +143,7 @@ bool room_make(struct room *room, bool adds_notes)
 bool room_wipe_log(struct room *room)
 {
     room_fill_reserve(room);
-    sqlite3_db_release_memory(room->database->sqlite); /* cached pages would bring their gaps back, see database.h */
+    sqlite3_db_release_memory(room->database->sqlite); /* cached pages would bring their gaps back, see gaps.c */
     return checkpoint(room, room->needs_reserve ? SQLITE_CHECKPOINT_PASSIVE : SQLITE_CHECKPOINT_TRUNCATE,
                       READER_PATIENCE_MS / 10) &&
            !room->needs_reserve;

@@ -238,7 +238,7 @@ int store_sweep(struct store *store, const char *model, struct sweep *sweep, str
  * so give it the name by which it is found only afterwards. */
 int store_snapshot(const char *directory, const char *target, struct problem *problem);
 /* The same without disk space, for when that has failed with 507: `target` shares the store's files, by hard links.
- * Read it as files and within a day, and then remove it: until then the server's log grows (files.h). */
+ * Read it as files and within a day, and then remove it: until then the server's log grows (freeze.c). */
 int store_share(const char *directory, const char *target, struct problem *problem);
 /* As store_snapshot, from the files that the store has open, also if they have no name any more. */
 int store_copy(struct store *store, const char *target, struct problem *problem);

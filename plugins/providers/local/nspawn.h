@@ -3,7 +3,7 @@
  *
  * Such a node has namespaces, and its supervisor runs a single service: the machine. All machines share one root
  * file system, which memories-machine-root creates; the files that a node writes are in a layer over it
- * (node/namespace.h). As on a cloud, user data for cloud-init tell the machine what to run. They are in the node's
+ * (node/machine.c). As on a cloud, user data for cloud-init tell the machine what to run. They are in the node's
  * config directory.
  */
 #ifndef LOCAL_NSPAWN_H

@@ -3,7 +3,7 @@
  *
  * The deployment's namespaces are in a user namespace in which the user is root. A process, the holder, keeps them
  * (rootless/holder.h). The machine's own network is not changed, and no interface connects it with the nodes.
- * Instead, ports of the nodes that are open to everybody are relayed from loopback addresses (rootless/holder.h).
+ * Instead, ports of the nodes that are open to everybody are relayed from loopback addresses (rootless/relay.c).
  */
 #ifndef LOCAL_ROOTLESS_H
 #define LOCAL_ROOTLESS_H

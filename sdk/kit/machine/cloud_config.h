@@ -40,7 +40,7 @@ struct cloud_config {
      * nothing is on it, and mounted as the data directory; NULL: there is no such disk. */
     const char *find_data_disk;
     /* "ADDRESS:PORT …": services of the cloud that tell secrets to whoever asks them on the machine, and that only root
-     * and the accounts `agents`, "NAME …", are to reach (accounts.h); NULL: everybody reaches them. */
+     * and the accounts `agents`, "NAME …", are to reach (fence.c); NULL: everybody reaches them. */
     const char *closed, *agents;
     /* The file gives the services a role: they reach the metadata service too, and a build still does not. */
     bool open_to_services;

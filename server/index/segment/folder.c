@@ -16,7 +16,7 @@
 #include "common/base/cleanup.h"
 
 #define SUFFIX ".segment"
-/* More than the store's reserve and log (store/private.h): what it gives up for deletions must not go to the index. */
+/* More than the store's reserve and log (store/room.c): what it gives up for deletions must not go to the index. */
 #define SPARE_BYTES ((uint64_t)96 << 20)
 
 struct path {

@@ -7,7 +7,7 @@
 #include "plugins/common/cloud/prepare/disks.h"
 #include "plugins/common/cloud/prepare/preparation.h"
 
-/* From here on the firewall's rules in the spec let in those who were chosen for them (prepare/preparation.h). */
+/* From here on the firewall's rules in the spec let in those who were chosen for them (prepare/operators.c). */
 static struct lowering begin(struct memories_call *call, const char *deployment, json_object *spec,
                              json_object *choices, json_object *list)
 {

@@ -3,7 +3,7 @@
  *
  * The inputs have its type in one of two forms. With "disk_type", "iops" and "throughput" it is a type that Azure can't
  * convert. "initial" has these three for a disk that Azure converts while its machine is deallocated: later they are
- * the machine's affair (nodes/machines.h), and an update of the disk changes only its size.
+ * the machine's affair (nodes/machine_disks.c), and an update of the disk changes only its size.
  */
 #include "common/base/json.h"
 #include "plugins/providers/azure/kinds/kinds.h"

@@ -36,7 +36,7 @@ static const char *lower_address(struct lowering *lowering, const char *name, co
     return key;
 }
 
-/* The machine's own steps attach the address of the input "public_address" (nodes/machines.h). key: its
+/* The machine's own steps attach the address of the input "public_address" (nodes/machine_address.c). key: its
  * resource. */
 static void set_address(struct lowering *lowering, json_object *inputs, json_object *choice, const char *key)
 {

@@ -3,7 +3,7 @@
  *
  * A machine whose address must be known beforehand has an interface on record. The interface and the public address of
  * other machines are created and deleted together with them. Many such machines are created by one request
- * (objects/objects.h).
+ * (objects/together.c).
  */
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
@@ -49,7 +49,7 @@ static int add_disks(const struct object *object, json_object *properties)
 }
 
 /* An interface, and a public address if one is wanted, that are created and deleted with the machine. A reserved
- * address is attached later (machines.h). */
+ * address is attached later (machine_address.c). */
 static int add_own_interface(const struct objects *objects, const struct object *object, json_object *network)
 {
     json_object *inputs = object->inputs;

@@ -20,13 +20,13 @@
 #define TAG_TOKEN "memories-token"
 /* A fingerprint of the machine's last user data. */
 #define TAG_RUNS "memories-runs"
-/* The name of the reserved address that a machine was created for (nodes/machines.h). */
+/* The name of the reserved address that a machine was created for (nodes/machine_address.c). */
 #define TAG_ADDRESS "memories-address"
 /* A fingerprint of the ssh keys that user data have put in place of those that a machine was created with. */
 #define TAG_KEYS "memories-ssh-keys"
 /* Of a disk that outlives its machine: the node's name. */
 #define TAG_DATA_OF "memories-data-of"
-/* A fingerprint of the user-assigned identity that a machine was given (nodes/machines.h). */
+/* A fingerprint of the user-assigned identity that a machine was given (nodes/machine_identity.c). */
 #define TAG_IDENTITY "memories-identity"
 
 /* The provider that a batch is of. */
@@ -45,7 +45,7 @@ struct kind {
     const char *removal;  /* a parameter of the deleting request, "force"; or NULL */
     bool is_global;       /* it has no region */
     bool is_detailed;     /* other kinds need its content, see told_by */
-    bool has_status;      /* it has an instance view, which its list lacks (looks.h) */
+    bool has_status;      /* it has an instance view, which its list lacks (view.c) */
     /* The body of the creating request, without location and tags. It is also that of a change, unless there is
      * update_all. NULL: it has nothing else. */
     int (*fill)(const struct objects *objects, const struct object *object, json_object *body);

@@ -2,7 +2,7 @@
  * machines.c - a machine type for each node, held against what Google Cloud has
  *
  * A type that is named is checked against the hardware; without one the default is taken, or the cheapest that will do.
- * GPUs are part of some types, and others are attached to machines of the series N1 (prepare.h).
+ * GPUs are part of some types, and others are attached to machines of the series N1 (gpus.c).
  */
 #include <string.h>
 

@@ -24,7 +24,7 @@ bool balancer_exists(const struct local *local);
 
 /* *record, if it is wanted: the caller's; NULL if the balancer is absent or broken. */
 uint32_t balancer_state(const struct local *local, json_object **record);
-/* balancer_see_members and balancer_find_hang of configuration.h. */
+/* balancer_see_members and balancer_find_hang of control.c. */
 json_object *balancer_see(const struct local *local, bool *is_late);
 const char *balancer_hang(const struct local *local);
 

@@ -9,7 +9,7 @@
  *         config/           files of the bootstrap, keys among them; written by the provider
  *         data/             HOME and working directory of the services
  *         log/              SERVICE.log, SERVICE.log.1 …; commands.log; supervisor.log
- *         run/              which commands have run (supervisor.h); files that are mounted over /etc
+ *         run/              which commands have run (commands.c); files that are mounted over /etc
  *         lock              locked as long as the supervisor lives; says what there is to sweep
  *         control.sock      the supervisor's control socket
  *         metrics           samples; metrics.1 holds older ones

@@ -34,7 +34,7 @@ enum commands_state {
     COMMANDS_FAILED,
 };
 
-/* The commands that have not run yet (supervisor.h) run before the services. */
+/* The commands that have not run yet (commands.c) run before the services. */
 struct commands {
     enum commands_state state;
     size_t next;        /* index of the running one */
