@@ -8,7 +8,7 @@
 #include "common/base/json.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/supervisor.h"
+#include "plugins/providers/local/node/commands.h"
 #include "plugins/providers/local/nspawn.h"
 
 #define STATUS_TIMEOUT_MS 2000

@@ -1,5 +1,5 @@
-/* commands.c - which commands of a node's bootstrap have run, see supervisor.h */
-#include "plugins/providers/local/node/supervisor.h"
+/* commands.c - which commands of a node's bootstrap have run, see commands.h */
+#include "plugins/providers/local/node/commands.h"
 
 #include <errno.h>
 #include <fcntl.h>

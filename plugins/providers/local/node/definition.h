@@ -7,22 +7,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "plugins/providers/local/node/hosts.h"
 #include "plugins/providers/local/node/node_client.h"
-
-/* ---- hosts.c: the content of a node's /etc/hosts: the supervisor writes it, the provider adds names ---- */
-
-/* The file, in the node's directory; it is mounted on the node's /etc/hosts. */
-#define NODE_HOSTS_FILE "run/hosts"
-
-struct host_name {
-    const char *name;
-    const char *address;
-};
-
-/* Ends with the node's own name, if it is not among the others; address: its own, or NULL. The caller's (free). */
-char *hosts_text(const struct host_name *hosts, size_t count, const char *hostname, const char *address);
-
-/* ---- definition.c ---- */
 
 enum restart_policy {
     RESTART_ALWAYS,

@@ -1,5 +1,5 @@
-/* hosts.c - the content of a node's /etc/hosts, see definition.h */
-#include "plugins/providers/local/node/definition.h"
+/* hosts.c - the content of a node's /etc/hosts, see hosts.h */
+#include "plugins/providers/local/node/hosts.h"
 
 #include <string.h>
 

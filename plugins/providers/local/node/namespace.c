@@ -15,7 +15,7 @@
 #include "common/base/io.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
-#include "plugins/providers/local/node/definition.h"
+#include "plugins/providers/local/node/hosts.h"
 #include "plugins/providers/local/rootless/holder.h"
 
 #define PLAIN_MOUNT (MS_NOSUID | MS_NODEV | MS_NOEXEC)

@@ -16,6 +16,7 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
+#include "plugins/providers/local/node/commands.h"
 #include "plugins/providers/local/node/control.h"
 #include "plugins/providers/local/node/log_file.h"
 #include "plugins/providers/local/node/monitoring.h"
