@@ -9,9 +9,6 @@
 
 #include "agent/base/clock.h"
 #include "agent/base/text.h"
-#include "agent/web/answers.h"
-#include "agent/web/contexts.h"
-#include "agent/web/overview.h"
 #include "agent/web/routes.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -105,8 +102,7 @@ static int ask(void *argument, struct buffer *answer, struct problem *problem)
     AUTO_FREE char *why = error ? text_of_error(error) : NULL, *valid = utf8_repair(why);
     if (!valid)
         return problem_no_memory(problem);
-    buffer_add(answer, "{\"error\":");
-    buffer_add_string(answer, valid);
+    buffer_add_member(answer, "{\"error\":", valid);
     buffer_add(answer, "}");
     return 0;
 }

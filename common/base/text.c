@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/variadic.h"
+
 char *text_vformat(const char *format, va_list arguments)
 {
     va_list measured;
@@ -19,11 +21,7 @@ char *text_vformat(const char *format, va_list arguments)
 
 char *text_format(const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    char *text = text_vformat(format, arguments);
-    va_end(arguments);
-    return text;
+    return VARIADIC_TEXT(format);
 }
 
 bool text_equals(const char *one, const char *other)
@@ -44,6 +42,11 @@ const char *text_after(const char *text, const char *beginning)
 const char *text_or_null(const char *text)
 {
     return text && *text ? text : NULL;
+}
+
+bool text_is_same(const char *one, const char *other)
+{
+    return one == other || text_equals(one, other);
 }
 
 bool text_is_among(const char *text, const char *const *texts, size_t count)

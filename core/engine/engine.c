@@ -5,6 +5,7 @@
 
 #include <openssl/evp.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/hex.h"
 #include "common/base/text.h"
@@ -51,8 +52,7 @@ static const char *node_of(const struct task *task)
 /* Lets the operations of these nodes ({node: true}; NULL: all) begin. */
 static void release(struct executor *executor, json_object *nodes)
 {
-    for (size_t i = 0; i < executor->count; i++) {
-        struct task *task = &executor->tasks[i];
+    array_each(executor->tasks, executor->count, task) {
         if (!task->held || (nodes && !json_get(nodes, node_of(task))))
             continue;
         task->held = false;
@@ -265,9 +265,8 @@ const char *engine_node_of(const struct plugin *provider, json_object *resource)
 static bool is_excepted(const struct engine *engine, json_object *resource, json_object *keys)
 {
     const char *node = engine_node_of(engine->provider, resource);
-    json_object *needed = json_get_array(resource, "depends_on");
     bool is = node && json_get(engine->except.nodes, node);
-    json_each_string_while(needed, dependency, !is)
+    json_each_string_while(json_get_array(resource, "depends_on"), dependency, !is)
         is = json_get(keys, dependency);
     return is;
 }

@@ -9,16 +9,19 @@
 
 #include <pthread.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
+#include <strings.h>
 #include <sys/resource.h>
 
+#include "common/base/array.h"
 #include "common/base/condition.h"
+#include "common/base/http_date.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/http/observer.h"
-#include "core/http/sockets.h"
 #include "core/http/transfer.h"
 
 /* The largest number of open connections: with it, 1,000 nodes can be asked in a few rounds. */
@@ -314,8 +317,8 @@ int http_connect(struct http_client *client, struct http_router *router, json_ob
                  const atomic_int *cancel, struct http_responses *responses, memories_error **error)
 {
     size_t count = json_count(endpoints);
-    struct memories_http_request *requests = calloc(count + 1, sizeof *requests);
-    const struct memories_http_request **pointers = calloc(count + 1, sizeof *pointers);
+    AUTO_FREE struct memories_http_request *requests = calloc(count + 1, sizeof *requests);
+    AUTO_FREE const struct memories_http_request **pointers = calloc(count + 1, sizeof *pointers);
     int failed = !requests || !pointers;
     *responses = (struct http_responses){ 0 };
     for (size_t i = 0; !failed && i < count; i++) {
@@ -329,15 +332,12 @@ int http_connect(struct http_client *client, struct http_router *router, json_ob
                  : send_all(&(struct sending){ client, router, NULL, cancel, true }, pointers, count, responses, error);
     for (size_t i = 0; requests && i < count; i++)
         free((void *)(uintptr_t)requests[i].url);
-    free(requests);
-    free(pointers);
     return failed;
 }
 
 void http_responses_free(struct http_responses *responses)
 {
-    for (size_t i = 0; responses->items && i < responses->count; i++) {
-        struct memories_http_response *response = &responses->items[i];
+    array_each_while(responses->items, responses->count, response, responses->items) {
         for (const char *const *header = response->headers; header && *header; header++)
             free((void *)(uintptr_t)*header);
         free((void *)(uintptr_t)response->headers);
@@ -346,4 +346,25 @@ void http_responses_free(struct http_responses *responses)
     }
     free(responses->items);
     *responses = (struct http_responses){ 0 };
+}
+
+/* ---- The time in the answers of services ---- */
+
+static bool is_proved(const char *url)
+{
+    static const char *const beginnings[] = { "http://127.0.0.1", "http://localhost", "http://[::1]" };
+    if (!strncasecmp(url, "https://", strlen("https://")))
+        return true;
+    for (size_t i = 0; i < ARRAY_COUNT(beginnings); i++) {
+        size_t length = strlen(beginnings[i]);
+        if (!strncasecmp(url, beginnings[i], length) && strchr(":/", url[length]))
+            return true;
+    }
+    return false;
+}
+
+int64_t http_date_ms(const struct memories_http_request *request, const struct memories_http_response *response)
+{
+    const char *date = response->error_code ? NULL : text_find_header(response->headers, "date");
+    return date && !text_find_header(response->headers, "age") && is_proved(request->url) ? http_date_parse(date) : 0;
 }

@@ -19,8 +19,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/user.h"
-#include "core/store/clean.h"
-#include "core/store/room.h"
 #include "core/store/seal.h"
 
 /* How long a write waits for another process's transaction. Such a transaction takes milliseconds. */
@@ -30,7 +28,7 @@
 #define FORMAT_SEALED 4
 #define FORMAT_NEWEST 5
 /* SQLite's log starts again from its beginning after this many pages, which is half of the room that is kept for it
- * (room.h); and sooner if it is known that it can't grow. */
+ * (room.c); and sooner if it is known that it can't grow. */
 #define LOG_PAGES 128
 #define LENT_LOG_PAGES 64
 
@@ -533,5 +531,25 @@ int statement_run(struct store *store, sqlite3_stmt *statement, const char *doin
     int code = sqlite3_step(statement);
     int failed = code == SQLITE_DONE ? 0 : database_error(store, doing, error);
     sqlite3_reset(statement);
+    return failed;
+}
+
+int database_run_with(struct store *store, const char *sql, const struct sql_value *values, int count,
+                      const char *doing, memories_error **error)
+{
+    sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
+    if (!statement)
+        return MEMORIES_FAILED;
+    int failed = 0;
+    for (int i = 0; i < count; i++) {
+        if (values[i].is_number)
+            sqlite3_bind_int64(statement, i + 1, values[i].number);
+        else if (values[i].json)
+            failed |= bind_json(statement, i + 1, values[i].json);
+        else
+            bind_text(statement, i + 1, values[i].text);
+    }
+    failed = failed ? error_no_memory(error) : statement_run(store, statement, doing, error);
+    sqlite3_clear_bindings(statement);
     return failed;
 }

@@ -1,14 +1,14 @@
 /* deployments.c - the records of deployments */
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/store/database.h"
-#include "core/store/files.h"
-#include "core/store/history.h"
+#include "core/store/replica.h"
 
 /* The members of a record are the columns of the table. An encrypted document is in the column sealed_NAME (seal.h). */
 enum content { TEXT_OR_NUMBER, DOCUMENT, SEALED };
@@ -229,8 +229,7 @@ json_object *store_deployment_find(struct store *store, const char *id, memories
     if (!found)
         return NULL;
     json_object *first = json_count(found) ? json_object_array_get_idx(found, 0) : NULL;
-    const char *name = json_get_string(first, "name");
-    bool exact = first && (!strcmp(json_get_string(first, "id"), id) || (name && !strcmp(name, id)));
+    bool exact = first && (!strcmp(json_get_string(first, "id"), id) || json_says(first, "name", id));
     if (!first || !*id)
         return none_found(id, false, error);
     bool is_gone = false;
@@ -250,18 +249,13 @@ json_object *store_deployment_list(struct store *store, bool brief, memories_err
     if (!sql)
         return error_null(error);
     LOCK_SCOPE(&store->lock);
-    sqlite3_stmt *statement = database_prepare(store, sql, error);
-    json_object *list = statement ? rows(store, statement, brief, error) : NULL;
-    sqlite3_finalize(statement);
-    return list;
+    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(store, sql, error);
+    return statement ? rows(store, statement, brief, error) : NULL;
 }
 
 static const struct column *find_column(const char *name)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(columns); i++)
-        if (!strcmp(columns[i].name, name))
-            return &columns[i];
-    return NULL;
+    return ARRAY_FIND(columns, ARRAY_COUNT(columns), name, name);
 }
 
 static int update_column(struct store *store, const char *id, const struct column *column, json_object *value,
@@ -316,11 +310,8 @@ static int remove_deployment(struct store *store, const char *id, int64_t fence,
     int failed = lease_check(store, id, fence, error);
     if (failed)
         return failed;
-    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(store, "DELETE FROM deployments WHERE id = ?1", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, id);
-    return statement_run(store, statement, "remove the deployment's record", error);
+    return DATABASE_RUN(store, "remove the deployment's record", error, "DELETE FROM deployments WHERE id = ?1",
+                        SQL_TEXT(id));
 }
 
 int store_deployment_delete(struct store *store, const char *id, int64_t fence, memories_error **error)

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -22,8 +23,7 @@ struct attempt {
 
 static void judge(const struct checker *checker, struct attempt *attempt)
 {
-    for (size_t i = 0; i < attempt->problems.count; i++) {
-        const struct schema_problem *problem = &attempt->problems.items[i];
+    array_each(attempt->problems.items, attempt->problems.count, problem) {
         const char *below = problem->path + checker->path.length;
         if (problem->expected && !*below)
             attempt->wrong_kind = true;
@@ -108,7 +108,7 @@ static void report_attempts(struct checker *checker, json_object *value, struct 
 static void explain_alternatives(struct checker *checker, const struct node_list *list, json_object *value)
 {
     struct problem_list *problems = checker->problems;
-    struct attempt *attempts = calloc(list->count, sizeof *attempts);
+    AUTO_FREE struct attempt *attempts = calloc(list->count, sizeof *attempts);
     if (!attempts) {
         problems->failed = true;
         return;
@@ -125,7 +125,6 @@ static void explain_alternatives(struct checker *checker, const struct node_list
         problems->failed |= attempts[i].problems.failed;
         problem_clear(&attempts[i].problems);
     }
-    free(attempts);
 }
 
 static size_t count_fitting(struct checker *checker, const struct node_list *list, json_object *value, size_t enough)

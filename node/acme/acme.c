@@ -4,12 +4,13 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
 #include "common/service/support/problem.h"
-#include "node/acme/peer_report.h"
+#include "node/acme/peers.h"
 #include "node/acme/renewer.h"
 
 #define LEGO_SLOTS 4
@@ -201,8 +202,7 @@ static bool supply_pairs(const struct certificate_store *store, const char *dire
 static uint64_t digest_pairs(const struct certificate_store *store, const struct acme_settings *settings)
 {
     uint64_t digest = settings->digest;
-    for (size_t i = 0; i < settings->certificate_count; i++) {
-        const struct wanted_certificate *wanted = &settings->certificates[i];
+    array_each(settings->certificates, settings->certificate_count, wanted) {
         const struct record *own = certificate_store_find(store, settings->directory, wanted);
         for (size_t k = 0; k < wanted->names.count; k++) {
             const struct record *record = certificate_store_find_serving(store, settings->directory, own,
@@ -258,8 +258,7 @@ static void begin_item(const struct text_list *names, bool is_own, struct validi
     write_time("next_try", status.next_try, text);
     buffer_printf(text, ",\"failures\":%u,\"cause\":", status.failures);
     buffer_add_string(text, cause_name(diagnosis->cause));
-    buffer_add(text, ",\"problem\":");
-    buffer_add_string(text, diagnosis->cause ? diagnosis->text : NULL);
+    buffer_add_member(text, ",\"problem\":", diagnosis->cause ? diagnosis->text : NULL);
 }
 
 /* The item has the validity that ends first, none if a name has none, and the first problem. */

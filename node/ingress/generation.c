@@ -5,16 +5,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/support/problem.h"
-#include "node/ingress/answers.h"
-#include "node/ingress/entry.h"
-#include "node/ingress/reconcile.h"
-#include "node/ingress/routes.h"
-#include "node/ingress/runtime.h"
-#include "node/ingress/site_policy.h"
+#include "node/ingress/configuration.h"
+#include "node/ingress/proxy.h"
 #include "node/ingress/site_rules.h"
+#include "node/ingress/stats.h"
 
 /* An HAProxy that has sent no statistics for so long hangs. */
 #define SILENCE_MS 15000
@@ -199,8 +197,7 @@ static int reconcile_backend(struct generation *generation, const struct backend
 
 static int list_kept_servers(struct generation *generation, struct problem *problem)
 {
-    for (size_t i = 0; i < generation->stats.backend_count; i++) {
-        const struct backend *backend = &generation->stats.backends[i];
+    array_each(generation->stats.backends, generation->stats.backend_count, backend) {
         struct known_route *known = backend->mode == MODE_ENTRY ? find_known(generation, backend) : NULL;
         if (known && entry_list_servers(generation->scratch.path, backend, &known->listed, problem))
             return problem->status;

@@ -6,13 +6,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/gateway/haproxy.h"
-#include "common/service/program/scratch.h"
+#include "common/service/program/daemon.h"
 #include "common/service/support/problem.h"
-#include "node/ingress/runtime.h"
 #include "node/ingress/site_rules.h"
+#include "node/ingress/stats.h"
 
 #define DEFAULT_PAIR_FILE "default.pem"
 #define NAME_PAIR_FILE "name-%zu.pem"
@@ -121,8 +122,7 @@ static struct pair_file file_of_name(const struct sites *sites, size_t index)
 static size_t list_files(const struct settings *settings, struct pair_file files[FILES_MAX])
 {
     size_t count = 0;
-    for (size_t i = 0; i < settings->route_count; i++) {
-        const struct ingress_route *route = &settings->routes[i];
+    array_each(settings->routes, settings->route_count, route) {
         if (!route->certificate)
             continue;
         files[count] = (struct pair_file){ .text = route->certificate, .public_port = route->public_port };

@@ -1,5 +1,5 @@
-/* placeholder.c - keeps a server of each backend busy, see placeholder.h */
-#include "node/ingress/placeholder.h"
+/* placeholder.c - keeps a server of each backend busy, see generation.h */
+#include "node/ingress/generation.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -7,11 +7,12 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
-#include "common/service/support/local_socket.h"
+#include "common/service/support/endpoint.h"
 #include "common/service/support/problem.h"
-#include "node/ingress/runtime.h"
+#include "node/ingress/stats.h"
 
 #define SERVER_SOCKET "placeholder.sock"
 #define STARTING_SOCKET "starting.sock"
@@ -87,12 +88,10 @@ int placeholders_feed(struct placeholders *placeholders, struct problem *problem
     if (clock_monotonic_ms() - placeholders->fed_ms < FEED_EVERY_MS)
         return 0;
     placeholders->fed_ms = clock_monotonic_ms();
-    for (size_t i = 0; i < placeholders->count; i++) {
-        const struct placeholder *placeholder = &placeholders->items[i];
+    array_each(placeholders->items, placeholders->count, placeholder)
         if (!recv(placeholder->server, dropped, sizeof dropped, 0) ||
             (send(placeholder->client, ".", 1, MSG_NOSIGNAL) < 0 && errno != EAGAIN))
             return FAIL(problem, "HAProxy does not hold requests any more");
-    }
     return 0;
 }
 

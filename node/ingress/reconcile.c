@@ -1,13 +1,13 @@
-/* reconcile.c - takes servers in and out by HAProxy's commands, see reconcile.h */
-#include "node/ingress/reconcile.h"
+/* reconcile.c - takes servers in and out by HAProxy's commands, see generation.h */
+#include "node/ingress/generation.h"
 
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "node/ingress/configuration.h"
-#include "node/ingress/entry.h"
-#include "node/ingress/runtime.h"
+#include "node/ingress/stats.h"
 
 struct reconciliation {
     const char *directory;
@@ -110,8 +110,7 @@ int reconcile_servers(const char *directory, const struct backend *backend, cons
     AUTO_FREE bool *is_there = calloc(wanted->count + 1, sizeof *is_there);
     if (!is_there)
         return problem_no_memory(problem);
-    for (size_t i = 0; i < backend->slot_count; i++) {
-        const struct slot *slot = &backend->slots[i];
+    array_each(backend->slots, backend->slot_count, slot) {
         if (slot->number >= pass.next_number)
             pass.next_number = slot->number + 1;
         if (slot->state == SLOT_UNUSED)

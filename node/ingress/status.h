@@ -4,9 +4,11 @@
 
 #include <pthread.h>
 
+#include "common/base/buffer.h"
 #include "common/service/program/daemon.h"
 #include "node/acme/acme.h"
 #include "node/ingress/phase.h"
+#include "node/ingress/settings.h"
 
 /* The requests have threads of their own, so a check is answered even while HAProxy is being started. */
 struct status {

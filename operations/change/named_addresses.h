@@ -7,6 +7,9 @@
 #ifndef OPERATIONS_CHANGE_NAMED_ADDRESSES_H
 #define OPERATIONS_CHANGE_NAMED_ADDRESSES_H
 
+#include <json-c/json.h>
+#include <stdbool.h>
+
 #include "operations/blueprint/blueprint.h"
 #include "operations/session/session.h"
 

@@ -11,13 +11,11 @@
 #include "operations/blueprint/certificates.h"
 #include "operations/blueprint/kept.h"
 #include "operations/blueprint/login_plan.h"
-#include "operations/change/care_change.h"
 #include "operations/change/last_good.h"
-#include "operations/change/member_list.h"
 #include "operations/change/membership.h"
 #include "operations/change/named_addresses.h"
 #include "operations/change/successors.h"
-#include "operations/change/update_check.h"
+#include "operations/change/update.h"
 #include "operations/config/config.h"
 #include "operations/converge/admit.h"
 #include "operations/converge/copies.h"
@@ -26,9 +24,8 @@
 #include "operations/data/data_disks.h"
 #include "operations/pki/login_key.h"
 #include "operations/preview/plan_details.h"
-#include "operations/realize/old_keys.h"
+#include "operations/realize/realize.h"
 #include "operations/realize/release.h"
-#include "operations/realize/renew.h"
 #include "operations/session/lineages.h"
 #include "operations/session/secrets.h"
 #include "operations/shared/shared.h"
@@ -243,8 +240,7 @@ static int design_with_members(struct redesign *redesign, memories_error **error
 /* All nodes lose their data, so they begin like those of a first deployment. */
 static int design_abandoned(struct redesign *redesign, memories_error **error)
 {
-    json_object_put(redesign->membership);
-    redesign->membership = json_object_new_object();
+    json_replace(&redesign->membership, json_object_new_object());
     if (!redesign->membership)
         return error_no_memory(error);
     redesign->is_abandoned = true;

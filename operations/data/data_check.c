@@ -7,8 +7,6 @@
 #include "core/base/json.h"
 #include "operations/context/care_lock.h"
 #include "operations/data/data_disks.h"
-#include "operations/data/marker.h"
-#include "operations/data/words.h"
 #include "operations/record/lineage.h"
 #include "operations/session/lineages.h"
 #include "operations/session/verdict.h"
@@ -123,7 +121,7 @@ static void drop_unnamed(const struct session *session, json_object *sets, json_
 static int add_set(json_object *lineages, const char *name, json_object *set)
 {
     json_object *origin = json_get(lineages, "origin");
-    return (origin ? json_set(set, "backup", json_ref(origin)) : 0) |
+    return json_set_optional_ref(set, "backup", origin) |
            json_set(json_ensure_object(lineages, "sets"), name, json_ref(set));
 }
 

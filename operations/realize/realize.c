@@ -13,7 +13,6 @@
 #include "operations/backup/restore.h"
 #include "operations/context/unwell.h"
 #include "operations/converge/copies.h"
-#include "operations/converge/growth.h"
 #include "operations/converge/run.h"
 #include "operations/converge/traffic.h"
 #include "operations/logs/consoles.h"
@@ -25,14 +24,11 @@
 #include "operations/realize/forget_secrets.h"
 #include "operations/realize/orphans.h"
 #include "operations/realize/own_programs.h"
+#include "operations/realize/power.h"
 #include "operations/realize/release.h"
-#include "operations/realize/renew.h"
-#include "operations/realize/reservation.h"
 #include "operations/realize/restarts.h"
 #include "operations/realize/revive.h"
 #include "operations/realize/ship.h"
-#include "operations/realize/switching.h"
-#include "operations/realize/unseen.h"
 #include "operations/session/kept_advice.h"
 #include "operations/session/secrets.h"
 #include "operations/shared/shared.h"
@@ -100,8 +96,7 @@ static const char *degraded_reason(const struct session *session, bool has_its_d
         return "its data needs attention";
     if (!json_get_bool(session->converged, "degraded", false))
         return json_get_string(dead, "message");
-    const char *reason = json_get_string(session->converged, "degraded_reason");
-    return reason ? reason : "the topology gave no reason";
+    return json_get_string_or(session->converged, "degraded_reason", "the topology gave no reason");
 }
 
 static void audit_running(struct session *session, const char *reason)

@@ -1,8 +1,6 @@
 /* pending.c - the work that a deployment's record has pending, see pending.h */
 #include "operations/record/pending.h"
 
-#include <string.h>
-
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -68,8 +66,7 @@ const char *pending_action_name(json_object *record)
 
 bool pending_is_restoring(json_object *record, const char *phase)
 {
-    const char *present = json_get_string(pending_get(record, PENDING_RESTORING), "phase");
-    return present && !strcmp(present, phase);
+    return json_says(pending_get(record, PENDING_RESTORING), "phase", phase);
 }
 
 bool pending_changes_programs(json_object *record)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/io.h"
 #include "common/base/variadic.h"
@@ -19,10 +20,7 @@
 void check_report(int report, const char *format, ...)
 {
     struct buffer line = { 0 };
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(&line, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, buffer_vprintf, &line);
     buffer_add(&line, "\n");
     size_t length = line.length;
     AUTO_FREE char *text = buffer_take(&line);
@@ -54,19 +52,13 @@ static void say_finding(struct check *check, const char *severity, const char *r
 
 void check_fail(struct check *check, const char *slot, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    say_finding(check, "failure", NULL, slot, hint, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, say_finding, check, "failure", NULL, slot, hint);
     check->failed = true;
 }
 
 void check_break(struct check *check, const char *rule, const char *slot, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    say_finding(check, "failure", rule, slot, hint, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, say_finding, check, "failure", rule, slot, hint);
     check->failed = true;
 }
 
@@ -78,10 +70,7 @@ bool check_no_memory(struct check *check)
 
 void check_advise(struct check *check, const char *slot, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    say_finding(check, "advice", NULL, slot, hint, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, say_finding, check, "advice", NULL, slot, hint);
 }
 
 void check_skip(struct check *check, const char *format, ...)
@@ -184,10 +173,7 @@ const size_t check_document_slot_count = ARRAY_COUNT(check_document_slots);
 
 const struct check_document_slot *check_slot(const char *name)
 {
-    for (size_t i = 0; i < check_document_slot_count; i++)
-        if (!strcmp(check_document_slots[i].name, name))
-            return &check_document_slots[i];
-    return NULL;
+    return ARRAY_FIND(check_document_slots, check_document_slot_count, name, name);
 }
 
 json_object *check_call(struct check *check, const struct check_document_slot *slot, void *instance,

@@ -1,5 +1,5 @@
-/* model.c - compares a provider's world with what its answers have promised, see model.h */
-#include "sdk/check/model.h"
+/* model.c - compares a provider's world with what its answers have promised, see rehearsal.h */
+#include "sdk/check/rehearsal.h"
 
 #include <string.h>
 
@@ -17,9 +17,9 @@ bool model_same_machine(json_object *one, json_object *other)
 
 struct object *model_node(struct rehearsal *rehearsal, size_t number)
 {
-    for (size_t i = 0; i < rehearsal->count; i++)
-        if (rehearsal->objects[i].is_node && !number--)
-            return &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object)
+        if (object->is_node && !number--)
+            return object;
     return NULL;
 }
 
@@ -92,8 +92,7 @@ static bool discover_agrees(struct rehearsal *rehearsal, const char *when)
     if (!check->plugin->ops.provider.discover)
         return true;
     AUTO_JSON json_object *found = rehearsal_discover(rehearsal, rehearsal->deployment, &count);
-    for (size_t i = 0; found && !check->failed && i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each_while(rehearsal->objects, rehearsal->count, object, found && !check->failed) {
         json_object *resource = json_get(found, object->key);
         existing += resource != NULL;
         compare(check, object, "discover", resource ? json_get_string(resource, "state") : "absent",

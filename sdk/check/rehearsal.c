@@ -10,7 +10,6 @@
 #include "core/base/json.h"
 #include "core/engine/engine.h"
 #include "core/engine/graph.h"
-#include "core/engine/reference.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/pki/pki.h"
 
@@ -47,8 +46,7 @@ json_object *rehearsal_lower_request(struct rehearsal *rehearsal)
 json_object *rehearsal_resources(struct rehearsal *rehearsal)
 {
     AUTO_JSON json_object *list = json_object_new_array();
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         json_object *entry = json_object_new_object();
         if (json_add(list, entry) || json_set_string(entry, "key", object->key) ||
             json_set_string(entry, "type", object->type) || json_set_string(entry, "node", object->node) ||
@@ -234,8 +232,8 @@ static void clear_plan(struct rehearsal *rehearsal)
 {
     secrets_free(STEAL(rehearsal->secrets));
     rehearsal->check->environment.secrets = NULL;
-    for (size_t i = 0; i < rehearsal->count; i++)
-        object_clear(&rehearsal->objects[i]);
+    array_each(rehearsal->objects, rehearsal->count, object)
+        object_clear(object);
     free(STEAL(rehearsal->objects));
     rehearsal->count = rehearsal->levels = 0;
     json_object_put(STEAL(rehearsal->planned));
@@ -266,8 +264,8 @@ void rehearsal_end(struct rehearsal *rehearsal)
     bool failed_before = check->failed, gone = true;
     if (rehearsal->made)
         gone = rehearsal->is_open && rehearsal_destroy(rehearsal);
-    for (size_t i = 0; rehearsal->made && gone && i < rehearsal->count; i++)
-        gone = rehearsal->objects[i].state == MEMORIES_STATE_ABSENT;
+    array_each_while(rehearsal->objects, rehearsal->count, object, rehearsal->made && gone)
+        gone = object->state == MEMORIES_STATE_ABSENT;
     if (rehearsal->made && gone && !(check->failed && !failed_before))
         check_report(check->report, "{\"removed\":\"%s\"}", rehearsal->deployment);
     if (rehearsal->is_open)

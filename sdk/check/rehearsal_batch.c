@@ -7,7 +7,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "core/engine/reference.h"
+#include "core/engine/graph.h"
 #include "sdk/check/rehearsal.h"
 
 #define DEFAULT_TIMEOUT_S 300
@@ -38,9 +38,9 @@ bool rehearsal_can(const struct rehearsal *rehearsal, const struct object *objec
 static json_object *outputs_of(const char *key, void *user_data)
 {
     struct rehearsal *rehearsal = user_data;
-    for (size_t i = 0; i < rehearsal->count; i++)
-        if (!strcmp(rehearsal->objects[i].key, key))
-            return rehearsal->objects[i].outputs;
+    array_each(rehearsal->objects, rehearsal->count, object)
+        if (!strcmp(object->key, key))
+            return object->outputs;
     return NULL;
 }
 

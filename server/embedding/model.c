@@ -1,13 +1,12 @@
-/* model.c - asks the worker for its embedding model, and for that model's vectors; see model.h */
-#include "server/embedding/model.h"
+/* model.c - asks the worker for its embedding model, and for that model's vectors; see filler.h */
+#include "server/embedding/filler.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/utf8.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/notes/members.h"
-#include "server/notes/vector.h"
 
 #define LIST_TIMEOUT_MS 5000
 #define RETRY_AFTER_MAX_S 3600
@@ -112,8 +111,7 @@ int model_find(struct relay *relay, struct model *model, struct problem *problem
 static void write_request(struct buffer *body, const struct model *model, const struct embedding_call *call)
 {
     AUTO_ARENA struct arena arena = { 0 };
-    buffer_add(body, "{\"vectors\":");
-    buffer_add_string(body, model->mark);
+    buffer_add_member(body, "{\"vectors\":", model->mark);
     buffer_add(body, ",\"input\":[");
     for (size_t i = 0; i < call->count; i++) {
         const char *text = call->notes[i].text;

@@ -1,5 +1,5 @@
-/* look.c - the tool `look`: chooses the sources, and asks them side by side, see look.h */
-#include "server/mcp/look.h"
+/* look.c - the tool `look`: chooses the sources, and asks them side by side, see tools.h */
+#include "server/mcp/tools.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -7,7 +7,7 @@
 #include <sys/param.h>
 
 #include "common/base/clock.h"
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/mcp/look_finding.h"
 
 #define RESULT_BYTES ((size_t)48 << 10) /* all of it goes into a model's context */
@@ -165,8 +165,7 @@ static void add_hint(struct buffer *result, const struct survey *survey)
     result->failed |= hint.failed || survey->unasked.failed;
     if (!hint.length)
         return;
-    buffer_add(result, ",\"hint\":");
-    buffer_add_string(result, hint.data + 1);
+    buffer_add_member(result, ",\"hint\":", hint.data + 1);
 }
 
 int look_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)

@@ -6,8 +6,8 @@
 
 #include "common/base/clock.h"
 #include "common/base/utf8.h"
-#include "common/service/json/json_members.h"
-#include "server/mcp/excerpt.h"
+#include "common/service/json/json_value.h"
+#include "server/mcp/tools.h"
 
 #define PROPERTY_BYTES_MAX 400
 #define CAPTION_SHARE 8      /* title and description may each take this fraction of a source's bytes */
@@ -229,10 +229,8 @@ void finding_draw(struct finding *finding, const struct look *look, struct buffe
         return;
     buffer_printf(&finding->members, ",\"picture\":{\"bbox\":[%s],\"measure\":", parameters.box);
     buffer_add_string(&finding->members, finding->picture_measure);
-    if (finding->clearest_item) {
-        buffer_add(&finding->members, ",\"item\":");
-        buffer_add_string(&finding->members, finding->clearest_item);
-    }
+    if (finding->clearest_item)
+        buffer_add_member(&finding->members, ",\"item\":", finding->clearest_item);
     buffer_add(&finding->members, "}");
 }
 
@@ -259,8 +257,7 @@ static void add_caption(struct buffer *result, const char *name, const char *tex
 
 void finding_write(struct buffer *result, const struct finding *finding, const struct look *look)
 {
-    buffer_add(result, "{\"source\":");
-    buffer_add_string(result, finding->source->name);
+    buffer_add_member(result, "{\"source\":", finding->source->name);
     add_caption(result, "title", finding->source->title, look);
     add_caption(result, "description", finding->source->description, look);
     add_text(result, "measure", finding->measure);

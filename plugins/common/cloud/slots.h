@@ -4,6 +4,7 @@
 
 #include "plugins/common/cloud/names.h"
 #include "plugins/common/cloud/objects/objects.h"
+#include "sdk/kit/plugin.h"
 
 /* What these slots need to know of a provider. Its instance is a struct that begins with struct cloud. */
 struct cloud_ops {
@@ -34,17 +35,14 @@ int32_t cloud_instance_open(const struct cloud_ops *ops, struct memories_call *c
 
 /* For struct memories_provider_ops. */
 void cloud_instance_close(void *instance);
-int32_t batch_create(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                     size_t count);
-int32_t batch_read(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                   size_t count);
-int32_t batch_update(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                     size_t count);
-int32_t batch_destroy(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                      size_t count);
-int32_t batch_power(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                    size_t count);
-int32_t batch_forget(void *instance, struct memories_call *call, const struct memories_operation *const *operations,
-                     size_t count);
+typedef int32_t cloud_batch_slot(void *instance, struct memories_call *call,
+                                 const struct memories_operation *const *operations, size_t count);
+cloud_batch_slot batch_create, batch_read, batch_update, batch_destroy, batch_power, batch_forget;
+
+/* ---- The slot `enter` of clouds: programs are run on a node by the system's ssh ---- */
+
+/* user: whose key the configuration names, for deployments without a login key of their own; NULL: as ssh's own
+ * configuration says. The program runs as root, in the directory of the node's services. */
+int32_t cloud_enter(struct memories_call *call, const char *request, const char *user);
 
 #endif

@@ -17,12 +17,10 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/files.h"
-#include "plugins/providers/local/node/search_path.h"
+#include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"
 #include "plugins/providers/local/rootless/holder.h"
-#include "plugins/providers/local/rootless/relay.h"
-#include "plugins/providers/local/run.h"
 
 #define SPACES "/run/netns"
 
@@ -252,8 +250,8 @@ int32_t fabric_probe(bool isolated, struct problem *problem)
     if (local_run(&run, "make a network namespace with a bridge, a veth pair and nft rules", problem) == 0)
         return 0;
     problem->code = MEMORIES_UNSUPPORTED;
-    problem_hint(problem, "the kernel (or the container that this runs in) doesn't allow it: use isolation: process");
-    return problem->code;
+    return problem_hint(problem,
+                        "the kernel (or the container that this runs in) doesn't allow it: use isolation: process");
 }
 
 /* ---- the fabric itself ---- */
@@ -473,8 +471,7 @@ static bool is_connected(const struct fabric *fabric, const struct fabric_plug *
     port_name(plug->port, name);
     bridge_name(plug->subnet, bridge);
     json_object *link = json_get(links, name);
-    const char *master = json_get_string(link, "master");
-    return master && !strcmp(master, bridge) && json_get_bool(link, "up", false) && space_exists(fabric, plug->space);
+    return json_says(link, "master", bridge) && json_get_bool(link, "up", false) && space_exists(fabric, plug->space);
 }
 
 /* Creates a node's namespace, also when a crash has left parts of it. */

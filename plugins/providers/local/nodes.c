@@ -1,5 +1,5 @@
 /* nodes.c - the resource local.node: a supervised directory, with a network namespace where there is a fabric */
-#include "plugins/providers/local/nodes.h"
+#include "plugins/providers/local/joins.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -8,13 +8,11 @@
 #include "common/base/json.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/files.h"
-#include "plugins/providers/local/joins.h"
 #include "plugins/providers/local/local.h"
 #include "plugins/providers/local/node/node_client.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"
 #include "plugins/providers/local/rootless/holder.h"
-#include "plugins/providers/local/setup.h"
 #include "sdk/kit/plugin.h"
 
 /* How often the core asks whether the commands of a node's bootstrap are done. */
@@ -235,7 +233,7 @@ static void works_free(struct work *works, size_t count)
 /* Connects all nodes of the batch that have to run and have a namespace. This is one step, so they fail together. */
 static void plug_works(const struct batch *batch, struct work *works)
 {
-    struct fabric_plug *plugs = calloc(batch->count, sizeof *plugs);
+    AUTO_FREE struct fabric_plug *plugs = calloc(batch->count, sizeof *plugs);
     size_t count = 0;
     struct problem problem = { 0 };
     if (!plugs)
@@ -245,7 +243,6 @@ static void plug_works(const struct batch *batch, struct work *works)
             count += definition_plug(works[i].definition, &plugs[count]);
     if (count)
         fabric_plug(batch->local, plugs, count, &problem);
-    free(plugs);
     if (!problem.code)
         return;
     for (size_t i = 0; i < batch->count; i++)

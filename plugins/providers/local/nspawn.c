@@ -10,8 +10,8 @@
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/files.h"
+#include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/node_client.h"
-#include "plugins/providers/local/node/search_path.h"
 #include "plugins/providers/local/program.h"
 #include "plugins/providers/local/rootless.h"
 #include "sdk/kit/machine/setup.h"
@@ -71,14 +71,12 @@ int32_t nspawn_check(struct problem *problem)
         return problem_no_memory(problem);
     if (rootless()) {
         problem_set(problem, MEMORIES_UNSUPPORTED, "machines need root");
-        problem_hint(problem, "run as root, or leave isolation out");
-        return problem->code;
+        return problem_hint(problem, "run as root, or leave isolation out");
     }
     AUTO_FREE char *program = local_program_find("systemd-nspawn", search_path);
     if (!program) {
         problem_set(problem, MEMORIES_UNSUPPORTED, "machines need the program systemd-nspawn");
-        problem_hint(problem, "install it: apt-get install systemd-container");
-        return problem->code;
+        return problem_hint(problem, "install it: apt-get install systemd-container");
     }
     return fabric_probe(true, problem);
 }

@@ -13,15 +13,13 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/local/balancer/balancer.h"
-#include "plugins/providers/local/balancer/plan.h"
-#include "plugins/providers/local/bootstrap_files.h"
+#include "plugins/providers/local/balancer/resources.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/fabric.h"
 #include "plugins/providers/local/files.h"
 #include "plugins/providers/local/joins.h"
 #include "plugins/providers/local/local.h"
-#include "plugins/providers/local/node/search_path.h"
-#include "plugins/providers/local/notes.h"
+#include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/nspawn.h"
 #include "plugins/providers/local/prepare.h"
 #include "plugins/providers/local/program.h"
@@ -33,9 +31,8 @@
 /* Whether gateways order certificates, and no joined deployment can be their authority. */
 static bool orders_outside(json_object *network)
 {
-    json_object *sites = json_get_array(network, "sites");
     bool orders = json_get(network, "domain");
-    json_each(sites, site)
+    json_each(json_get_array(network, "sites"), site)
         orders |= !json_get(site, "certificate");
     return orders && !json_count(json_get_array(network, "join"));
 }
@@ -99,8 +96,7 @@ static int32_t refuse_process(struct preparation *preparation)
                 "processes of their own",
                 topology ? topology : "this topology");
     problem_where(&preparation->problem, "config.isolation");
-    problem_hint(&preparation->problem, "leave isolation out");
-    return preparation->problem.code;
+    return problem_hint(&preparation->problem, "leave isolation out");
 }
 
 /* The earlier choice, or else the configuration's; NULL: there is neither. */
@@ -123,8 +119,7 @@ static int32_t choose_machine_root(struct preparation *preparation)
 static int32_t choose_machine(struct preparation *preparation)
 {
     if (nspawn_check(&preparation->problem) || choose_machine_root(preparation)) {
-        problem_where(&preparation->problem, "config.isolation");
-        return preparation->problem.code;
+        return problem_where(&preparation->problem, "config.isolation");
     }
     preparation->has_namespaces = true;
     int failed = json_set_bool(preparation->choices, "accounts", true) |
@@ -240,10 +235,9 @@ static bool is_installed(struct missing *missing, const char *program)
 static void check_packages(struct missing *missing, json_object *bootstrap)
 {
     json_each(json_get_array(bootstrap, "packages"), package) {
-        json_object *commands = json_get_array(package, "commands");
         const char *name = json_get_string(package, "name");
         bool is_missing = false;
-        json_each_string(commands, program) {
+        json_each_string(json_get_array(package, "commands"), program) {
             bool is_news = !json_get(missing->checked, program);
             is_missing |= !is_installed(missing, program) && is_news;
         }
@@ -300,8 +294,7 @@ static int32_t refuse_path(struct problem *problem, const char *path)
         problem_set(problem, MEMORIES_DENIED, "can't execute %s: nobody has the right to", path);
         problem_hint(problem, "allow it: chmod +x %s", path);
     }
-    problem_where(problem, "this machine");
-    return problem->code;
+    return problem_where(problem, "this machine");
 }
 
 static int32_t check_supervisor(struct preparation *preparation)
@@ -374,8 +367,7 @@ static int32_t check_files(struct preparation *preparation, json_object *node)
         problem_set(&preparation->problem, MEMORIES_INVALID, "the file %s is outside the node's directories",
                     path ? path : "without a path");
         problem_where(&preparation->problem, "node %s", json_get_string(node, "name"));
-        problem_hint(&preparation->problem, "a local node's files begin with %%c/, %%d/ or %%l/");
-        return preparation->problem.code;
+        return problem_hint(&preparation->problem, "a local node's files begin with %%c/, %%d/ or %%l/");
     }
     return 0;
 }
@@ -386,9 +378,8 @@ static int32_t check_nodes(struct preparation *preparation, bool is_machine)
         const char *name = json_get_string(node, "name");
         if (!name || !local_node_name_allowed(name)) {
             problem_set(&preparation->problem, MEMORIES_INVALID, "\"%s\" can't be a node's name", name ? name : "");
-            problem_hint(&preparation->problem, "use up to %d letters, digits, dots, dashes and underscores",
-                         LOCAL_NODE_NAME_MAX);
-            return preparation->problem.code;
+            return problem_hint(&preparation->problem, "use up to %d letters, digits, dots, dashes and underscores",
+                                LOCAL_NODE_NAME_MAX);
         }
         if (!is_machine && check_files(preparation, node))
             return preparation->problem.code;

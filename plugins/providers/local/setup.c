@@ -1,5 +1,5 @@
-/* setup.c - how far a running node is with its bootstrap, see setup.h */
-#include "plugins/providers/local/setup.h"
+/* setup.c - how far a running node is with its bootstrap, see definition.h */
+#include "plugins/providers/local/definition.h"
 
 #include <errno.h>
 #include <fcntl.h>

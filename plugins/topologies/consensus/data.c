@@ -35,9 +35,9 @@ bool data_are_damaged(const struct cluster *cluster, const struct member *member
 
 static const struct member *find_current(const struct cluster *cluster)
 {
-    for (size_t i = 0; i < cluster->count; i++)
-        if (cluster->members[i].is_current)
-            return &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
+        if (member->is_current)
+            return member;
     return NULL;
 }
 
@@ -46,9 +46,9 @@ static const struct member *find_current(const struct cluster *cluster)
 static const struct member *find_witness(const struct cluster *cluster)
 {
     const struct member *witness = find_current(cluster);
-    for (size_t i = 0; !witness && data_record(cluster) && i < cluster->count; i++)
-        if (cluster->members[i].answered && !lineage_has_recorded_id(cluster, &cluster->members[i]))
-            witness = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, !witness && data_record(cluster))
+        if (member->answered && !lineage_has_recorded_id(cluster, member))
+            witness = member;
     return witness;
 }
 
@@ -59,8 +59,7 @@ const struct member *data_find_outvoted(const struct cluster *cluster)
     const struct member *witness = find_witness(cluster), *silent = NULL;
     if (!witness || lineage_has_recorded_id(cluster, witness))
         return NULL;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         bool is_of_other = member->answered && member->cluster_id != witness->cluster_id;
         if (data_record(cluster) ? lineage_has_recorded_id(cluster, member) : is_of_other)
             return member;
@@ -74,8 +73,7 @@ const struct member *data_find_outvoted(const struct cluster *cluster)
 void data_find_strangers(struct cluster *cluster)
 {
     const struct member *outvoted = data_find_outvoted(cluster);
-    for (size_t i = 0; outvoted && i < cluster->count; i++) {
-        struct member *member = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, outvoted) {
         if (!member->answered || member->cluster_id == outvoted->cluster_id)
             continue;
         member->is_stranger = true;
@@ -96,8 +94,8 @@ bool data_are_lost(const struct cluster *cluster)
 {
     if (json_get_bool(data_record(cluster), "lost", false))
         return !has_recorded_data(cluster, data_find_best(cluster));
-    for (size_t i = 0; i < cluster->count; i++)
-        if (has_recorded_data(cluster, &cluster->members[i]))
+    array_each(cluster->members, cluster->count, member)
+        if (has_recorded_data(cluster, member))
             return false;
     return data_record(cluster) && find_current(cluster);
 }
@@ -145,7 +143,7 @@ int32_t data_report(struct cluster *cluster, json_object *document)
         return code;
     json_object *copies = json_set_new_array(json_set_new_object(json_set_new_object(document, "data"), SET), "copies");
     int failed = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        failed |= add_copy(copies, &cluster->members[i]);
+    array_each(cluster->members, cluster->count, member)
+        failed |= add_copy(copies, member);
     return failed ? plugin_no_memory(cluster->call) : MEMORIES_OK;
 }

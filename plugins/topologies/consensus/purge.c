@@ -1,5 +1,5 @@
 /*
- * purge.c - takes deleted and replaced values out of the members' files, see purge.h
+ * purge.c - takes deleted and replaced values out of the members' files, see consensus.h
  *
  * They leave the database by a compaction and a defragmentation. For the write-ahead log etcd has no such request. It
  * begins a new file when the last one is full (wal.Save), releases the earlier ones at its next snapshot of Raft
@@ -8,7 +8,7 @@
  *
  * Each step is short, and begins when all members are up to date, so that none falls behind by it.
  */
-#include "plugins/topologies/consensus/purge.h"
+#include "plugins/topologies/consensus/consensus.h"
 
 #include <inttypes.h>
 #include <memories/kit/run.h>
@@ -173,8 +173,8 @@ static int32_t check_disks(struct purge *purge)
     if (recall(purge, "paddings"))
         return MEMORIES_OK;
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && !problem && i < cluster->count; i++)
-        code = space_check_disk(cluster, &cluster->members[i], 2 * LOG_FILE_BYTES, &problem);
+    array_each_while(cluster->members, cluster->count, member, !code && !problem)
+        code = space_check_disk(cluster, member, 2 * LOG_FILE_BYTES, &problem);
     return problem ? refuse(cluster, MEMORIES_CONFLICT, "free some disk space there, and try again", problem) : code;
 }
 
@@ -273,7 +273,7 @@ static int32_t answer(const struct purge *purge)
     if (purge->message) {
         failed |= json_set_string(document, "message", purge->message);
         failed |= json_set_int(document, "poll_after_ms", purge->pause_ms);
-        failed |= progress ? json_set(document, "progress", json_ref(progress)) : 0;
+        failed |= json_set_optional_ref(document, "progress", progress);
     } else {
         json_object *result = json_set_new_object(document, "result");
         failed |= json_set_int(result, "revision", recall(purge, "compacted_revision"));

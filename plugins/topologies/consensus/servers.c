@@ -7,11 +7,10 @@
 #include "common/product/notes.h"
 #include "common/product/room.h"
 #include "plugins/common/server.h"
+#include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
-#include "plugins/topologies/consensus/plan_storage.h"
-#include "sdk/kit/header.h"
 #include "sdk/kit/http.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 /* Of a node that is too small for the quota, status warns when it has this much of what it can hold. */
 #define SMALL_NODE_WARNING_PERCENT 80
@@ -70,8 +69,7 @@ static int32_t ask_servers(struct cluster *cluster, struct servers *servers)
     const struct memories_http_response **responses = plugin_host->allocate(call, room * sizeof *responses);
     if (!requests || !servers->names || !servers->authorities || !servers->health || !responses)
         return plugin_no_memory(call);
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (!member->answered)
             continue;
         const char *authority = cluster_keep(cluster, http_authority(call, member->address, port));

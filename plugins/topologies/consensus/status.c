@@ -7,7 +7,6 @@
 #include "common/base/json.h"
 #include "plugins/topologies/consensus/consensus.h"
 #include "plugins/topologies/consensus/data.h"
-#include "plugins/topologies/consensus/purge.h"
 #include "sdk/kit/plugin.h"
 
 static const char *role_of(const struct cluster *cluster, const struct member *member)
@@ -54,16 +53,16 @@ static int add_member(json_object *list, const struct cluster *cluster, const st
 static size_t voters(const struct cluster *cluster)
 {
     size_t count = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        count += !cluster->members[i].learner;
+    array_each(cluster->members, cluster->count, member)
+        count += !member->learner;
     return count;
 }
 
 static size_t answering_voters(const struct cluster *cluster)
 {
     size_t count = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        count += cluster->members[i].answered && !cluster->members[i].learner;
+    array_each(cluster->members, cluster->count, member)
+        count += member->answered && !member->learner;
     return count;
 }
 
@@ -76,8 +75,7 @@ struct judgement {
 static const struct member *find_failed(const struct cluster *cluster)
 {
     const struct member *silent = NULL;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (!member->answered && !member->is_mute)
             return member;
         if (!member->answered && !silent)
@@ -184,8 +182,7 @@ static int add_room(const struct cluster *cluster, json_object *document)
 static int add_environment(struct cluster *cluster, json_object *document)
 {
     const char *endpoints = "";
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member) {
         if (member->url)
             endpoints = cluster_keep(cluster, plugin_format(cluster->call, "%s%shttps://%%{%s}%s", endpoints,
                                                             *endpoints ? "," : "", member->name,

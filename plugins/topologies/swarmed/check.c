@@ -3,7 +3,6 @@
  *
  * The engines are asked only if the specs leave a question open. Where they do not answer, the specs decide.
  */
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -48,10 +47,7 @@ static bool is_new(const struct check *check, const char *key)
 
 static bool is_switched_on(const struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++)
-        if (!strcmp(swarm->nodes[i].state, "ready"))
-            return true;
-    return false;
+    return ARRAY_FIND(swarm->nodes, swarm->count, state, "ready");
 }
 
 /* Another network replaces all nodes, and the swarm begins again. */
@@ -96,9 +92,8 @@ static int32_t check_address_pool(struct check *check)
 
 static int32_t check_archives(struct check *check)
 {
-    json_object *services = json_get_array(check->wanted, "services");
     int32_t code = MEMORIES_OK;
-    json_each_while(services, service, !code && is_switched_on(check->swarm))
+    json_each_while(json_get_array(check->wanted, "services"), service, !code && is_switched_on(check->swarm))
         code = image_require(check->swarm, check->wanted, service);
     return code;
 }
@@ -132,11 +127,10 @@ static int32_t add_losses(struct check *check)
 static int32_t add_pinned(struct check *check)
 {
     struct swarm *swarm = check->swarm;
-    json_object *services = json_get_array(swarm->spec, "services");
     if (json_get(swarm->spec, "pinned") || !json_get(check->wanted, "pinned"))
         return MEMORIES_OK;
     int32_t code = MEMORIES_OK;
-    json_each_while(services, service, !code) {
+    json_each_while(json_get_array(swarm->spec, "services"), service, !code) {
         const char *name = json_get_string(service, "name");
         if (!json_get(service, "image_archive"))
             continue;

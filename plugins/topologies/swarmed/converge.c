@@ -27,9 +27,9 @@ static int add_names(struct swarm *swarm, json_object *result, const char *key, 
 {
     json_object *names = json_set_new_array(result, key);
     int failed = names ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].role && !strcmp(swarm->nodes[i].role, role))
-            failed |= json_add_string(names, swarm->nodes[i].name);
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->role && !strcmp(node->role, role))
+            failed |= json_add_string(names, node->name);
     return failed;
 }
 
@@ -40,8 +40,7 @@ static int add_endpoints(struct swarm *swarm, json_object *result)
     if (gateways_service(swarm))
         return balancer_add_endpoints(swarm->call, swarm->request, endpoints);
     int failed = endpoints ? 0 : MEMORIES_NO_MEMORY;
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!node->connect || !swarm_wants_manager(node))
             continue;
         failed |= json_add_string(endpoints, plugin_format(swarm->call, "https://%s", node->connect));
@@ -86,8 +85,7 @@ static int32_t answer(struct swarm *swarm)
             failed |= json_set(json_ensure_object(document, "progress"), "stopped", json_ref(swarm->stopped));
         return plugin_result(swarm->call, failed ? NULL : STEAL(document));
     }
-    if (swarm->stopped)
-        failed |= json_set(document, "stopped", json_ref(swarm->stopped));
+    failed |= json_set_optional_ref(document, "stopped", swarm->stopped);
     json_object *result = json_set_new_object(document, "result");
     failed |= add_names(swarm, result, "manager_nodes", "manager");
     failed |= add_names(swarm, result, "worker_nodes", "worker");
@@ -145,8 +143,8 @@ static int32_t await_holders(struct swarm *swarm)
         return plugin_no_memory(swarm->call);
     bool is_needed = !copies_are_told(swarm);
     json_each_member(places, volume, nodes) {
-        for (size_t i = 0; i < swarm->count; i++)
-            is_needed |= !swarm->nodes[i].swarm_state && json_get(nodes, swarm->nodes[i].name);
+        array_each(swarm->nodes, swarm->count, node)
+            is_needed |= !node->swarm_state && json_get(nodes, node->name);
     }
     return is_needed ? form_await_engines(swarm) : MEMORIES_OK;
 }

@@ -1,5 +1,4 @@
 /* swarm.c - asking the nodes' Docker Engines, see swarmed.h */
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +8,6 @@
 #include "common/base/json.h"
 #include "common/base/variadic.h"
 #include "plugins/topologies/swarmed/swarmed.h"
-#include "sdk/kit/header.h"
 #include "sdk/kit/http.h"
 
 /* The newest API whose documents are as they are read here. An engine with an older one is asked in that. */
@@ -27,10 +25,7 @@ const char *swarm_keep(struct swarm *swarm, const char *text)
 const char *swarm_format(struct swarm *swarm, const char *format, ...)
 {
     struct buffer text = plugin_buffer(swarm->call);
-    va_list arguments;
-    va_start(arguments, format);
-    buffer_vprintf(&text, format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, buffer_vprintf, &text);
     return swarm_keep(swarm, buffer_text(&text));
 }
 
@@ -65,10 +60,7 @@ bool swarm_comes_back(const struct swarm *swarm)
 
 struct swarm_node *swarm_find(struct swarm *swarm, const char *name)
 {
-    for (size_t i = 0; name && i < swarm->count; i++)
-        if (!strcmp(swarm->nodes[i].name, name))
-            return &swarm->nodes[i];
-    return NULL;
+    return ARRAY_FIND(swarm->nodes, swarm->count, name, name);
 }
 
 bool swarm_wants_manager(const struct swarm_node *node)
@@ -96,8 +88,7 @@ const struct swarm_node *swarm_node_of(const struct swarm *swarm, json_object *t
 struct managers swarm_count_managers(const struct swarm *swarm)
 {
     struct managers managers = { 0 };
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!swarm_wants_manager(node))
             continue;
         managers.count++;
@@ -109,9 +100,8 @@ struct managers swarm_count_managers(const struct swarm *swarm)
 
 bool swarm_is_absent(const struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].swarm_state ? strcmp(swarm->nodes[i].swarm_state, "inactive") != 0
-                                        : !strcmp(swarm->nodes[i].state, "ready"))
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->swarm_state ? strcmp(node->swarm_state, "inactive") != 0 : !strcmp(node->state, "ready"))
             return false;
     return true;
 }
@@ -177,8 +167,7 @@ static int32_t ask_all(struct swarm *swarm)
 /* A manager without complaint; else one that has a complaint, so that somebody can say what is wrong. */
 static void find_manager(struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node) {
         if (!node->is_manager || strcmp(node->swarm_state, "active"))
             continue;
         if (!swarm->manager || (swarm->manager->problem && !node->problem))
@@ -263,8 +252,8 @@ int32_t swarm_open(struct swarm *swarm, struct memories_call *call, const char *
 
 void swarm_close(struct swarm *swarm)
 {
-    for (size_t i = 0; i < swarm->count; i++)
-        json_object_put(swarm->nodes[i].info);
+    array_each(swarm->nodes, swarm->count, node)
+        json_object_put(node->info);
     json_object_put(swarm->nodes_listed);
     json_object_put(swarm->positions);
     json_object_put(swarm->stopped);
@@ -290,8 +279,7 @@ const char *swarm_update_path(struct swarm *swarm, const char *kind, json_object
 
 const char *listed_hostname(json_object *listed)
 {
-    const char *name = json_get_string(json_get_object(listed, "Description"), "Hostname");
-    return name ? name : "";
+    return json_get_string_or(json_get_object(listed, "Description"), "Hostname", "");
 }
 
 const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *node)
@@ -307,20 +295,17 @@ const char *swarm_name_problem(struct swarm *swarm, const struct swarm_node *nod
 
 const char *listed_role(json_object *listed)
 {
-    const char *role = json_get_string(json_get_object(listed, "Spec"), "Role");
-    return role ? role : "";
+    return json_get_string_or(json_get_object(listed, "Spec"), "Role", "");
 }
 
 const char *listed_state(json_object *listed)
 {
-    const char *state = json_get_string(json_get_object(listed, "Status"), "State");
-    return state ? state : "unknown";
+    return json_get_string_or(json_get_object(listed, "Status"), "State", "unknown");
 }
 
 const char *listed_availability(json_object *listed)
 {
-    const char *availability = json_get_string(json_get_object(listed, "Spec"), "Availability");
-    return availability ? availability : "active";
+    return json_get_string_or(json_get_object(listed, "Spec"), "Availability", "active");
 }
 
 bool listed_is_member(json_object *listed)
@@ -347,9 +332,8 @@ bool listed_has_gateway(json_object *listed)
  * the entry that is not down. */
 static bool is_entry_of(const struct swarm_node *node, json_object *listed)
 {
-    const char *id = json_get_string(listed, "ID");
     if (node->node_id && *node->node_id)
-        return id && !strcmp(id, node->node_id);
+        return json_says(listed, "ID", node->node_id);
     return !node->listed || strcmp(listed_state(listed), "down") != 0;
 }
 
@@ -388,8 +372,7 @@ static int32_t match_nodes(struct swarm *swarm)
 
 static int32_t index_nodes(struct swarm *swarm)
 {
-    json_object_put(swarm->positions);
-    swarm->positions = json_object_new_object();
+    json_replace(&swarm->positions, json_object_new_object());
     int failed = swarm->positions ? 0 : MEMORIES_NO_MEMORY;
     for (size_t i = 0; i < swarm->count; i++)
         if (swarm->nodes[i].listed)

@@ -3,7 +3,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "sdk/check/model.h"
 #include "sdk/check/rehearsal.h"
 
 /* ---- read unknown ------------------------------------------------------------------------------------------------ */
@@ -38,8 +37,7 @@ static void check_private_address(struct check *check, struct rehearsal *rehears
 static void check_node_outputs(struct check *check, struct rehearsal *rehearsal)
 {
     AUTO_JSON json_object *seen = json_object_new_object();
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         const char *id = json_get_string(object->outputs, "instance_id");
         if (!object->is_node)
             continue;
@@ -73,8 +71,8 @@ void case_create(struct check *check)
 static json_object *remember(struct rehearsal *rehearsal)
 {
     AUTO_JSON json_object *all = json_object_new_object();
-    for (size_t i = 0; i < rehearsal->count; i++)
-        if (json_set(all, rehearsal->objects[i].key, json_copy(rehearsal->objects[i].outputs)))
+    array_each(rehearsal->objects, rehearsal->count, object)
+        if (json_set(all, object->key, json_copy(object->outputs)))
             return NULL;
     return STEAL(all);
 }
@@ -90,8 +88,7 @@ static json_object *essence(json_object *outputs)
 
 static void compare_remembered(struct rehearsal *rehearsal, json_object *before, const char *slot, const char *rule)
 {
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         AUTO_JSON json_object *had_outputs = essence(json_get(before, object->key));
         AUTO_JSON json_object *has_outputs = essence(object->outputs);
         AUTO_FREE char *had = json_text(had_outputs);
@@ -104,8 +101,8 @@ static void compare_remembered(struct rehearsal *rehearsal, json_object *before,
 
 static void forget_outputs(struct rehearsal *rehearsal)
 {
-    for (size_t i = 0; i < rehearsal->count; i++)
-        json_object_put(STEAL(rehearsal->objects[i].outputs));
+    array_each(rehearsal->objects, rehearsal->count, object)
+        json_object_put(STEAL(object->outputs));
 }
 
 static void count_objects(struct rehearsal *rehearsal, const char *when)
@@ -213,8 +210,8 @@ static bool read_back(struct rehearsal *rehearsal, uint32_t state)
 
 static bool any_power(const struct rehearsal *rehearsal)
 {
-    for (size_t i = 0; i < rehearsal->count; i++)
-        if (rehearsal->objects[i].power)
+    array_each(rehearsal->objects, rehearsal->count, object)
+        if (object->power)
             return true;
     return false;
 }
@@ -230,8 +227,7 @@ static void switch_and_look(struct rehearsal *rehearsal)
     if (!power_all(rehearsal, false) || !power_all(rehearsal, false) || !read_back(rehearsal, MEMORIES_STATE_STOPPED) ||
         !power_all(rehearsal, true) || !power_all(rehearsal, true))
         return;
-    for (size_t i = 0; i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each(rehearsal->objects, rehearsal->count, object) {
         const char *had = json_get_string(json_get(before, object->key), "instance_id");
         if (had && strcmp(had, identity(object)))
             check_fail(rehearsal->check, "power", "data and identity are kept",
@@ -305,8 +301,7 @@ static bool is_untouched(struct rehearsal *rehearsal, json_object *before, const
 {
     struct batch_request read = { .slot = "read", .known = true, .record = true };
     bool good = rehearsal_all(rehearsal, &read, false);
-    for (size_t i = 0; good && i < rehearsal->count; i++) {
-        const struct object *object = &rehearsal->objects[i];
+    array_each_while(rehearsal->objects, rehearsal->count, object, good) {
         AUTO_JSON json_object *had = essence(json_get(before, object->key));
         AUTO_JSON json_object *has = essence(object->outputs);
         bool is_ready = object->state == MEMORIES_STATE_READY;

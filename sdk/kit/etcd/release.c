@@ -32,9 +32,8 @@ static size_t deciding(const struct release *release, bool only_staying)
 {
     const struct cluster *cluster = release->cluster;
     size_t count = 0;
-    for (size_t i = 0; i < cluster->count; i++)
-        count += can_decide(cluster, &cluster->members[i]) &&
-                 !(only_staying && json_has_string(release->leaving, cluster->members[i].name));
+    array_each(cluster->members, cluster->count, member)
+        count += can_decide(cluster, member) && !(only_staying && json_has_string(release->leaving, member->name));
     return count;
 }
 
@@ -51,11 +50,9 @@ static size_t staying(const struct release *release)
 static const char *first_problem(const struct release *release)
 {
     const struct cluster *cluster = release->cluster;
-    for (size_t i = 0; i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each(cluster->members, cluster->count, member)
         if (!can_decide(cluster, member) && !json_has_string(release->leaving, member->name) && member->problem)
             return plugin_format(cluster->call, "; %s: %s", member->name, member->problem);
-    }
     return "";
 }
 
@@ -130,9 +127,9 @@ static int32_t take_step(struct release *release)
         wait_on(release, cluster->spokesman->name, response);
         return MEMORIES_OK;
     }
-    for (size_t i = 0; !code && !release->waiting && i < cluster->count; i++)
-        if (json_has_string(release->leaving, cluster->members[i].name))
-            code = remove_member(release, &cluster->members[i], list);
+    array_each_while(cluster->members, cluster->count, member, !code && !release->waiting)
+        if (json_has_string(release->leaving, member->name))
+            code = remove_member(release, member, list);
     return code;
 }
 
@@ -153,8 +150,7 @@ static bool is_led_by(const struct cluster *cluster, json_object *nodes)
 int32_t cluster_hand_over(struct cluster *cluster, json_object *nodes, const char **waiting)
 {
     *waiting = NULL;
-    for (size_t i = 0; is_led_by(cluster, nodes) && i < cluster->count; i++) {
-        const struct member *member = &cluster->members[i];
+    array_each_while(cluster->members, cluster->count, member, is_led_by(cluster, nodes)) {
         if (!member->healthy || member->learner || json_has_string(nodes, member->name))
             continue;
         const struct memories_http_response *response;

@@ -2,7 +2,6 @@
 #include "server/worker/main/serve.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
@@ -11,7 +10,6 @@
 #include "common/service/program/daemon.h"
 #include "common/service/program/text_file.h"
 #include "server/worker/fetch/fetch.h"
-#include "server/worker/main/confinement.h"
 #include "server/worker/models/models.h"
 #include "server/worker/sources/sources.h"
 

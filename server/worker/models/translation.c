@@ -1,12 +1,10 @@
-/* translation.c - makes the answer for a client of the reply of an endpoint, see translation.h */
-#include "server/worker/models/translation.h"
+/* translation.c - makes the answer for a client of the reply of an endpoint, see call.h */
+#include "server/worker/models/call.h"
 
 #include <string.h>
 
-#include "common/service/json/json_members.h"
+#include "common/service/json/json_value.h"
 #include "server/notes/members.h"
-#include "server/notes/vector.h"
-#include "server/worker/models/key.h"
 
 #define DATA_FIELD "data:"
 #define FLOATS_AT_A_TIME 256
@@ -20,10 +18,8 @@ static const char *key_to_hide(const struct translation *translation)
 static void add_object(const struct translation *translation, struct buffer *object, const struct json_member *model,
                        struct buffer *answer)
 {
-    if (model->value.length) {
-        buffer_add(object, "\"model\":");
-        buffer_add_string(object, translation->model->name);
-    }
+    if (model->value.length)
+        buffer_add_member(object, "\"model\":", translation->model->name);
     json_members_end(object);
     answer->failed |= object->failed;
     if (!object->failed)

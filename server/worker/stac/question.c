@@ -1,11 +1,11 @@
-/* question.c - the parameters that the routes have in common, see question.h */
-#include "server/worker/stac/question.h"
+/* question.c - the parameters that the routes have in common, see findings.h */
+#include "server/worker/stac/findings.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "server/notes/parameters.h"
+#include "server/notes/filter.h"
 #include "server/worker/stac/item.h"
 
 static int read_box(const char *text, struct box *box, struct problem *problem)
@@ -59,8 +59,7 @@ void question_add_links(struct request *request, const struct bookmark *next)
         return;
     }
     snprintf(after, sizeof after, "%s%s%s", time, next->id ? "," : "", next->id ? next->id : "");
-    buffer_add(answer, ",\"after\":");
-    buffer_add_string(answer, after);
+    buffer_add_member(answer, ",\"after\":", after);
     buffer_printf(answer, ",\"links\":[{\"rel\":\"next\",\"type\":\"%s\",\"href\":", request->content_type);
     api_add_link(answer, request, "after", after);
     buffer_add(answer, "}]");

@@ -2,11 +2,10 @@
 #include <string.h>
 
 #include "common/base/clock.h"
-#include "server/notes/parameters.h"
-#include "server/worker/stac/evidence.h"
+#include "server/notes/filter.h"
 #include "server/worker/stac/findings.h"
-#include "server/worker/stac/numbers.h"
 #include "server/worker/stac/sample.h"
+#include "server/worker/stac/spans.h"
 
 #define THREADS_MAX 4 /* that measure a series, with the request's own */
 #define PNG_MEDIA_TYPE "image/png"
@@ -220,10 +219,8 @@ static int answer_series(struct request *request, const struct stac_source *sour
         return fail_with(request, failure);
 
     struct buffer *answer = &request->answer;
-    buffer_add(answer, "{\"source\":");
-    buffer_add_string(answer, source->settings->name);
-    buffer_add(answer, ",\"measure\":");
-    buffer_add_string(answer, order->measure->name);
+    buffer_add_member(answer, "{\"source\":", source->settings->name);
+    buffer_add_member(answer, ",\"measure\":", order->measure->name);
     if (order->outline_from) {
         buffer_printf(answer, ",\"%s\":", order->outline_from);
         buffer_add_string(answer, request_parameter(request, order->outline_from));

@@ -1,5 +1,5 @@
-/* jwt.c - signed statements about who one is, see jwt.h */
-#include "plugins/common/cloud/credentials/jwt.h"
+/* jwt.c - signed statements about who one is, see token.h */
+#include "plugins/common/cloud/credentials/token.h"
 
 #include <openssl/rsa.h>
 #include <stdbool.h>
@@ -8,7 +8,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 static const char *encode_json(struct memories_call *call, json_object *document)
 {

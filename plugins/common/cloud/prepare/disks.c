@@ -2,6 +2,7 @@
 #include "plugins/common/cloud/prepare/disks.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
@@ -27,11 +28,6 @@ json_object *disk_asked_data(json_object *node)
     return json_get_object(json_get_object(json_get_object(node, "hardware"), "storage"), "data_volume");
 }
 
-static int64_t at_least(int64_t value, int64_t least)
-{
-    return value > least ? value : least;
-}
-
 /* A speed counts together with a disk type of this cloud, or if the usual type takes one. Otherwise it was written for
  * another cloud. */
 static bool counts_speed(const struct disk_types *types, json_object *asked)
@@ -45,13 +41,12 @@ static json_object *disk_of(const struct disk_types *types, json_object *asked, 
     AUTO_JSON json_object *disk = json_object_new_object();
     int64_t iops = json_get_int(asked, "iops", 0), throughput = json_get_int(asked, "throughput", 0);
     type = type ? type : types->usual ? types->usual : &types->items[0];
-    int failed =
-        json_set_int(disk, "size", at_least(at_least(json_get_int(asked, "size", size), least), type->size_least)) |
-        json_set_string(disk, "type", type->name);
+    int failed = json_set_int(disk, "size", MAX(MAX(json_get_int(asked, "size", size), least), type->size_least)) |
+                 json_set_string(disk, "type", type->name);
     if (counts_speed(types, asked) && type->iops_most && (iops || type->needs_iops))
-        failed |= json_set_int(disk, "iops", at_least(iops, type->iops_least));
+        failed |= json_set_int(disk, "iops", MAX(iops, type->iops_least));
     if (counts_speed(types, asked) && type->throughput_most && throughput)
-        failed |= json_set_int(disk, "throughput", at_least(throughput, type->throughput_least));
+        failed |= json_set_int(disk, "throughput", MAX(throughput, type->throughput_least));
     return failed ? NULL : STEAL(disk);
 }
 
@@ -120,8 +115,7 @@ static int32_t check_disk(struct preparation *preparation, const char *where, js
 int32_t disks_check(struct preparation *preparation)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         code = check_disk(preparation, plugin_format(preparation->call, "node %s: first disk", demand->name),
                           disk_asked_root(demand->node), true);
         if (!code)
@@ -159,8 +153,7 @@ static void complete_volume(struct preparation *preparation, struct demand *dema
     int64_t size = json_get_int(json_get(demand->node, "machine"), "storage_size", preparation->terms->disks->root_gb);
     AUTO_JSON json_object *whole = json_object_new_object();
     preparation->failed |= json_set_int(whole, "size", json_get_int(first, "size", size));
-    if (json_get(first, "type"))
-        preparation->failed |= json_set(whole, "type", json_ref(json_get(first, "type")));
+    preparation->failed |= json_set_optional_ref(whole, "type", json_get(first, "type"));
     if (first && (!json_get(asked, "type") || json_equal(json_get(asked, "type"), json_get(first, "type"))))
         preparation->failed |= json_take_members(whole, first, speeds);
     preparation->failed |= json_set_all(whole, asked) | json_set_all(asked, whole);
@@ -196,8 +189,8 @@ static void choose_disk(struct preparation *preparation, struct demand *demand, 
 int32_t disks_choose(struct preparation *preparation)
 {
     bool by_default = gives_disks(preparation);
-    for (size_t i = 0; i < preparation->count; i++)
-        choose_disk(preparation, &preparation->demands[i], by_default);
+    array_each(preparation->demands, preparation->count, demand)
+        choose_disk(preparation, demand, by_default);
     if (by_default)
         preparation->failed |= json_set_bool(preparation->choices, "data_disks", true);
     return disks_check(preparation);
@@ -206,8 +199,7 @@ int32_t disks_choose(struct preparation *preparation)
 void disks_note_choices(struct preparation *preparation)
 {
     json_object *nodes = json_get_object(preparation->choices, "nodes");
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         json_object *choice = json_get(nodes, demand->name);
         if (demand->has_data_disk)
             preparation->failed |= json_set_bool(choice, "data_disk", true);

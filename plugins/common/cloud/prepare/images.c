@@ -31,17 +31,16 @@ static bool keeps_image(const struct preparation *preparation, const struct dema
 
 bool image_is_needed(const struct preparation *preparation, const char *architecture, bool to_be_made)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (text_equals(preparation->demands[i].architecture, architecture) &&
-            !(to_be_made && keeps_image(preparation, &preparation->demands[i])))
+    array_each(preparation->demands, preparation->count, demand)
+        if (text_equals(demand->architecture, architecture) && !(to_be_made && keeps_image(preparation, demand)))
             return true;
     return false;
 }
 
 bool image_is_missed(const struct preparation *preparation, json_object *image)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (image_is_withdrawn(preparation->cloud, preparation->demands[i].name, image_name(preparation, image)))
+    array_each(preparation->demands, preparation->count, demand)
+        if (image_is_withdrawn(preparation->cloud, demand->name, image_name(preparation, image)))
             return true;
     return false;
 }
@@ -51,8 +50,7 @@ int32_t images_keep_earlier(struct preparation *preparation)
     const char *key = preparation->terms->image_key;
     json_object *images = json_get_object(preparation->choices, "images");
     json_object *nodes = json_get_object(preparation->choices, "nodes");
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *architecture = json_get_string(demand->earlier, "architecture");
         json_object *before = former_image(preparation, demand);
         json_object *now = json_get_object(images, demand->architecture);

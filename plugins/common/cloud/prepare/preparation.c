@@ -9,7 +9,6 @@
 #include "plugins/common/cloud/names.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/disks.h"
-#include "plugins/common/cloud/prepare/operators.h"
 
 int preparation_begin(struct preparation *preparation, const struct preparation_terms *terms, struct cloud *cloud,
                       struct memories_call *call, json_object *request, json_object *result)
@@ -117,9 +116,8 @@ bool preparation_has_public_nodes(const struct preparation *preparation)
 static const char *asked_region(struct preparation *preparation)
 {
     json_object *placement = json_get_object(json_get_object(preparation->spec, "network"), "placement");
-    json_object *nodes = json_get_array(preparation->spec, "nodes");
     const char *region = json_get_string(placement, "region");
-    json_each_while(nodes, node, !region) {
+    json_each_while(json_get_array(preparation->spec, "nodes"), node, !region) {
         json_object *machine = json_get_object(node, "machine");
         const char *zone = json_get_string(machine, "zone");
         region = json_get_string(machine, "region");
@@ -235,8 +233,7 @@ static bool can_move(const struct preparation *preparation, const struct demand 
     const char *subnet = json_get_string(demand->earlier, "subnet");
     if (!demand->displaced || !demand->has_address || preparation->terms->is_regional)
         return demand->displaced;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *other = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, other) {
         const char *others = json_get_string(other->earlier, "subnet");
         if (others && subnet && !strcmp(others, subnet) && !place_is_lost(preparation->cloud, other->name))
             return false;
@@ -246,8 +243,7 @@ static bool can_move(const struct preparation *preparation, const struct demand 
 
 static void settle_displaced(struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         demand->displaced = can_move(preparation, demand);
         if (demand->displaced)
             demand->zone = NULL;

@@ -1,5 +1,5 @@
-/* public_key.c - reads a public key of ssh, see public_key.h */
-#include "plugins/common/cloud/prepare/public_key.h"
+/* public_key.c - reads a public key of ssh, see logins.h */
+#include "plugins/common/cloud/prepare/logins.h"
 
 #include <stdbool.h>
 #include <string.h>
@@ -7,7 +7,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/encoding.h"
 #include "sdk/kit/plugin.h"
-#include "sdk/kit/text.h"
 
 #define SPACE " \t\r\n"
 #define RSA_BITS_LEAST 1024 /* sshd's RequiredRSASize */

@@ -1,10 +1,7 @@
-/* subnets.c - subnets of a region, and the places of nodes in them, see subnets.h */
-#include "plugins/common/cloud/prepare/subnets.h"
-
-#include <string.h>
+/* subnets.c - subnets of a region, and the places of nodes in them, see ranges.h */
+#include "plugins/common/cloud/prepare/ranges.h"
 
 #include "common/base/json.h"
-#include "plugins/common/cloud/prepare/ranges.h"
 
 static size_t hosts_kept(const struct preparation *preparation)
 {
@@ -28,16 +25,14 @@ json_object *subnets_find(json_object *subnets, const char *key)
 
 static bool is_in(const struct demand *demand, const struct range *range)
 {
-    const char *subnet = json_get_string(demand->node, "subnet");
-    return subnet && !strcmp(subnet, range->name);
+    return json_says(demand->node, "subnet", range->name);
 }
 
 /* The number of nodes that belong into this subnet and are not placed yet. */
 static size_t count_nodes(const struct preparation *preparation, const struct range *range, bool pool)
 {
     size_t count = 0;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *earlier = json_get_string(demand->earlier, "subnet");
         count += is_in(demand, range) && demand->has_address != pool &&
                  !json_find(chosen_subnets(preparation), "key", earlier);

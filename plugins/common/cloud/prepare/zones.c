@@ -11,16 +11,16 @@ size_t preparation_zones_in_use(const struct preparation *preparation, const cha
 {
     size_t count = 0;
     bool any_lost = place_any_is_refused(preparation->cloud);
-    for (size_t i = 0; !any_lost && i < preparation->count; i++) {
-        const char *zone = json_get_string(preparation->demands[i].earlier, "zone");
+    array_each_while(preparation->demands, preparation->count, demand, !any_lost) {
+        const char *zone = json_get_string(demand->earlier, "zone");
         if (!zone || text_is_among(zone, zones, count))
             continue;
         if (count == ZONES_USED)
             return 0;
         zones[count++] = zone;
     }
-    for (size_t i = 0; i < preparation->count; i++)
-        if (preparation->demands[i].zone && !text_is_among(preparation->demands[i].zone, zones, count))
+    array_each(preparation->demands, preparation->count, demand)
+        if (demand->zone && !text_is_among(demand->zone, zones, count))
             return 0;
     return count == ZONES_USED ? count : 0;
 }
@@ -82,8 +82,7 @@ static int32_t place_where_wanted(struct placing *placing)
 {
     struct preparation *preparation = placing->preparation;
     const char *existing = preparation->terms->existing_key;
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         if (!demand->zone)
             continue;
         if (is_available(placing, demand->zone)) {
@@ -106,9 +105,8 @@ static const char *zone_of_companions(const struct preparation *preparation, con
     const char *subnet = json_get_string(demand->earlier, "subnet");
     bool moves = !preparation->terms->is_regional && demand->displaced && demand->has_address;
     for (size_t i = 0; moves && i < preparation->count; i++) {
-        const char *others = json_get_string(preparation->demands[i].earlier, "subnet");
         const char *zone = preparation->demands[i].chosen_zone;
-        if (zone && others && !strcmp(others, subnet))
+        if (zone && json_says(preparation->demands[i].earlier, "subnet", subnet))
             return zone;
     }
     return NULL;
@@ -137,8 +135,7 @@ static size_t count_alike(const struct preparation *preparation, const struct de
 static void note_majority(const struct placing *placing)
 {
     struct preparation *preparation = placing->preparation;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         if (!demand->displaced || !demand->has_address || !demand->chosen_zone)
             continue;
         size_t all = count_alike(preparation, demand), there = alike_in(placing, demand, demand->chosen_zone);
@@ -157,8 +154,7 @@ int32_t preparation_choose_zones(struct preparation *preparation, const char **a
     struct placing placing = { preparation, available, count };
     qsort(available, count, sizeof *available, text_compare_elements);
     int32_t code = place_where_wanted(&placing);
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         if (demand->chosen_zone)
             continue;
         const char *with_others = zone_of_companions(preparation, demand);

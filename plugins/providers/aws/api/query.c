@@ -1,10 +1,10 @@
-/* query.c - parameters as the form that the query protocols send, see query.h */
-#include "plugins/providers/aws/api/query.h"
+/* query.c - parameters as the form that the query protocols send, see request.h */
+#include "plugins/providers/aws/api/request.h"
 
 #include <string.h>
 
 #include "common/base/json.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 struct form {
     struct memories_call *call;

@@ -6,7 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/user_data.h"
 #include "sdk/kit/plugin.h"
@@ -127,9 +127,8 @@ json_object *instance_find(const struct snapshot *snapshot, const struct object 
 
 static bool lists_member(json_object *instance, const char *member)
 {
-    json_object *tags = json_get_array(instance, "tagSet");
     size_t length = strlen(member);
-    json_each(tags, tag) {
+    json_each(json_get_array(instance, "tagSet"), tag) {
         const char *key = json_get_string(tag, "key"), *at = json_get_string(tag, "value");
         if (!key || !at || strncmp(key, TAG_MEMBERS, strlen(TAG_MEMBERS)) != 0)
             continue;

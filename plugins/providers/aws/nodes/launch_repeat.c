@@ -1,5 +1,5 @@
 /*
- * launch_repeat.c - the same launch again, see launch.h
+ * launch_repeat.c - the same launch again, see instance.h
  *
  * AWS gives back the instances that it has made when the same request comes again, under the same token and for the
  * same zone. Which nodes a launch was for, and where, follows from what was due and had room at that moment. So it is
@@ -16,10 +16,9 @@
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/credentials/file.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/nodes/instance.h"
-#include "plugins/providers/aws/nodes/launch.h"
 #include "sdk/kit/plugin.h"
 
 /* ---- The file: an array of launches ---- */
@@ -102,11 +101,10 @@ void launches_remember(struct memories_call *call, struct aws *aws, const struct
     int failed = 0;
     pthread_mutex_lock(&aws->cloud.lock); /* also round the references, which others count too */
     for (size_t i = 0; i < count; i++) {
-        json_object *json = launch_json(&launches[i]);
+        AUTO_JSON json_object *json = launch_json(&launches[i]);
         for (size_t k = 0; json && k < launches[i].count; k++)
             failed |= json_set(aws->launches, launches[i].nodes[k], json_ref(json));
         failed |= !json;
-        json_object_put(json);
     }
     int number = failed ? ENOMEM : aws->launches_file && count ? write_launches(aws) : 0;
     pthread_mutex_unlock(&aws->cloud.lock);
@@ -131,9 +129,9 @@ void launches_forget(struct aws *aws, const char *node)
 
 void launches_settle(struct objects *objects, bool removed)
 {
-    for (size_t i = 0; i < objects->count; i++)
-        if (objects->items[i].kind == &kind_instance && (removed || objects->items[i].operation->outputs))
-            launches_forget(aws_of(objects), object_node(&objects->items[i]));
+    array_each(objects->items, objects->count, object)
+        if (object->kind == &kind_instance && (removed || object->operation->outputs))
+            launches_forget(aws_of(objects), object_node(object));
 }
 
 /* The recorded launch of this attempt to create the node, or NULL. *index: the node's position in it. */

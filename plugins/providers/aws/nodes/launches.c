@@ -1,4 +1,4 @@
-/* launches.c - how nodes are launched, several by one request, see launch.h */
+/* launches.c - how nodes are launched, several by one request, see instance.h */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,7 +8,6 @@
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/nodes/instance.h"
-#include "plugins/providers/aws/nodes/launch.h"
 #include "sdk/kit/plugin.h"
 
 /* Everything that the request has, but the name; NULL for one that has an address of its own. */
@@ -58,8 +57,7 @@ static void choose_place(struct aws *aws, struct launch *launch)
 
 static void join_launch(struct launch *launches, size_t *count, struct object *object, char *likeness)
 {
-    for (size_t i = 0; likeness && i < *count; i++) {
-        struct launch *launch = &launches[i];
+    array_each_while(launches, *count, launch, likeness) {
         if (launch->count == LAUNCHED_AT_ONCE || !launch->likeness || strcmp(launch->likeness, likeness) != 0)
             continue;
         launch->members[launch->count++] = object;
@@ -236,11 +234,9 @@ int32_t instances_create(struct objects *objects)
     if (!launches)
         return plugin_no_memory(objects->call);
     int32_t code = objects_look_for(objects, object_is_in_doubt, adopt_launched);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code)
         if (!object->answered && !launch_repeat(objects, launches, &count, object))
             join_launch(launches, &count, object, likeness_now(objects, object));
-    }
     if (!code)
         code = send_launches(objects, launches, count);
     for (size_t i = 0; i < count; i++) {

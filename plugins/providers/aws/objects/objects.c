@@ -6,7 +6,6 @@
 #include "plugins/providers/aws/api/denial.h"
 #include "plugins/providers/aws/api/failure.h"
 #include "plugins/providers/aws/kinds/kinds.h"
-#include "plugins/providers/aws/objects/holders.h"
 #include "sdk/kit/plugin.h"
 
 /* The pause before the deletion of an object that was still in use is tried again. */
@@ -104,8 +103,7 @@ int32_t objects_ask(struct objects *objects, const struct errand *errand)
     struct object **asked = plugin_host->allocate(call, (objects->count + 1) * sizeof(struct object *));
     size_t count = 0;
     int32_t code = requests && replies && asked ? MEMORIES_OK : plugin_no_memory(call);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         if (object->answered || !errand->compose(objects, object, &requests[count]))
             continue;
         asked[count] = object;

@@ -9,7 +9,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/aws/prepare/prepare.h"
-#include "plugins/providers/aws/prepare/volumes.h"
 #include "sdk/kit/doctor.h"
 #include "sdk/kit/plugin.h"
 
@@ -67,8 +66,7 @@ static bool changes_volumes(struct preparation *preparation, const struct demand
 int32_t modified_choose(struct preparation *preparation)
 {
     bool profile = changes_profile(preparation), groups = changes_key(preparation, "security_group_ids");
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         json_object *choice = json_get_object(json_get_object(preparation->choices, "nodes"), demand->name);
         const struct {
             const char *name;
@@ -99,8 +97,8 @@ static bool is_denied(const struct questions *questions, enum aws_question quest
 
 static bool gives_data_disk(const struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (preparation->demands[i].has_data_disk && !json_get(preparation->demands[i].earlier, "data_disk"))
+    array_each(preparation->demands, preparation->count, demand)
+        if (demand->has_data_disk && !json_get(demand->earlier, "data_disk"))
             return true;
     return false;
 }
@@ -108,8 +106,8 @@ static bool gives_data_disk(const struct preparation *preparation)
 int permissions_ask(struct preparation *preparation)
 {
     bool volumes = gives_data_disk(preparation);
-    for (size_t i = 0; !volumes && i < preparation->count; i++)
-        volumes = changes_volumes(preparation, &preparation->demands[i]);
+    array_each_while(preparation->demands, preparation->count, demand, !volumes)
+        volumes = changes_volumes(preparation, demand);
     /* The actions for profiles have no dry run. */
     return (volumes ? permissions_ask_volumes(questions_of(preparation)) : 0) |
            (changes_profile(preparation)

@@ -51,12 +51,10 @@ static int32_t add_nat_range(struct preparation *preparation, struct ranges *ran
 static void judge_publicness(struct preparation *preparation, struct ranges *ranges)
 {
     for (size_t i = 0; i < ranges->count; i++)
-        for (size_t k = 0; k < preparation->count; k++) {
-            const char *subnet = json_get_string(preparation->demands[k].node, "subnet");
-            if (subnet && !strcmp(subnet, ranges->items[i].name) &&
-                !json_get_bool(preparation->demands[k].node, "public_ip", false))
+        array_each(preparation->demands, preparation->count, demand)
+            if (json_says(demand->node, "subnet", ranges->items[i].name) &&
+                !json_get_bool(demand->node, "public_ip", false))
                 ranges->items[i].is_public = false;
-        }
 }
 
 static int32_t choose_ranges(struct preparation *preparation, struct ranges *ranges)
@@ -116,12 +114,9 @@ static const char *free_key(struct preparation *preparation, const char *name, c
 /* Where a subnet has to move with its nodes; NULL: it stays. */
 static const char *new_zone_of(const struct preparation *preparation, const char *key)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
-        const char *subnet = json_get_string(demand->earlier, "subnet");
-        if (demand->displaced && demand->has_address && subnet && !strcmp(subnet, key))
+    array_each(preparation->demands, preparation->count, demand)
+        if (demand->displaced && demand->has_address && json_says(demand->earlier, "subnet", key))
             return demand->chosen_zone;
-    }
     return NULL;
 }
 
@@ -147,8 +142,7 @@ static const struct range *range_of(const struct ranges *ranges, json_object *su
     for (size_t i = 0; i < ranges->count; i++)
         if (block_holds(ranges->items[i].block, block))
             return &ranges->items[i];
-    for (size_t i = 0; i < ranges->count; i++) {
-        const struct range *range = &ranges->items[i];
+    array_each(ranges->items, ranges->count, range) {
         if (range->is_fixed)
             continue;
         if (name && !strcmp(name, range->name))
@@ -194,12 +188,10 @@ static void choose_subnet_bits(struct preparation *preparation, struct range *ra
 {
     AUTO_JSON json_object *nodes = json_object_new_object(); /* how many in each subnet */
     size_t most = 0;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const char *subnet = json_get_string(preparation->demands[i].node, "subnet");
-        if (!subnet || strcmp(subnet, range->name) != 0)
+    array_each(preparation->demands, preparation->count, demand) {
+        if (!json_says(demand->node, "subnet", range->name))
             continue;
-        const char *key = subnet_key(preparation, range->name, preparation->demands[i].chosen_zone,
-                                     !preparation->demands[i].has_address);
+        const char *key = subnet_key(preparation, range->name, demand->chosen_zone, !demand->has_address);
         int64_t count = key ? json_get_int(nodes, key, 0) + 1 : 0;
         preparation->failed |= key ? json_set_int(nodes, key, count) : MEMORIES_NO_MEMORY;
         most = (size_t)count > most ? (size_t)count : most;
@@ -235,12 +227,10 @@ static bool is_taken(const struct preparation *preparation, const struct ranges 
         if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &subnet) && block_overlaps(subnet, block))
             return true;
     }
-    for (size_t i = 0; i < ranges->count; i++) {
-        const struct range *other = &ranges->items[i];
+    array_each(ranges->items, ranges->count, other)
         if (other != range && (other->is_fixed || other->block.prefix <= AWS_BLOCK_BITS_MOST) &&
             block_overlaps(other->block, block))
             return true;
-    }
     return is_of_balancer(preparation, block);
 }
 
@@ -292,13 +282,11 @@ static int32_t cut_range(struct preparation *preparation, const struct ranges *r
     if (!range->subnet_bits)
         choose_subnet_bits(preparation, range);
     bool used = false;
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        const char *subnet = json_get_string(preparation->demands[i].node, "subnet");
-        if (!subnet || strcmp(subnet, range->name) != 0)
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
+        if (!json_says(demand->node, "subnet", range->name))
             continue;
         used = true;
-        code = add_subnet(preparation, ranges, range, preparation->demands[i].chosen_zone,
-                          !preparation->demands[i].has_address);
+        code = add_subnet(preparation, ranges, range, demand->chosen_zone, !demand->has_address);
     }
     if (!code && !used && preparation->count)
         code = add_subnet(preparation, ranges, range, preparation->demands[0].chosen_zone, false);
@@ -316,10 +304,8 @@ static void choose_nat_address(struct preparation *preparation)
     char text[BLOCK_TEXT_BYTES];
     struct block block;
     bool beside_nodes = false;
-    for (size_t i = 0; subnet && i < preparation->count; i++) {
-        const char *name = json_get_string(preparation->demands[i].node, "subnet");
-        beside_nodes |= name && !strcmp(name, json_get_string(subnet, "name"));
-    }
+    array_each_while(preparation->demands, preparation->count, demand, subnet)
+        beside_nodes |= json_says(demand->node, "subnet", json_get_string(subnet, "name"));
     bool is_new = !find_kind(earlier, true) || !find_kind(earlier, false);
     if (!address && is_new && beside_nodes && !is_pool(subnet) && find_kind(subnets, false) &&
         json_get_bool(spec_network(preparation), "nat", false) &&
@@ -327,8 +313,7 @@ static void choose_nat_address(struct preparation *preparation)
         block_address_format(block.address + block_size(block) - 2, text);
         address = text;
     }
-    if (address)
-        preparation->failed |= json_set_string(network, "nat_address", address);
+    preparation->failed |= json_set_optional_string(network, "nat_address", address);
 }
 
 /* Existing subnets are used as they are. */
@@ -484,7 +469,7 @@ int32_t network_choose(struct preparation *preparation)
         choose_nat_address(preparation);
     json_object *nodes = code ? NULL : json_set_new_object(preparation->choices, "nodes");
     AUTO_JSON json_object *taken = all_taken(preparation);
-    for (size_t i = 0; !code && i < preparation->count; i++)
-        code = add_node(preparation, nodes, &preparation->demands[i], taken);
+    array_each_while(preparation->demands, preparation->count, demand, !code)
+        code = add_node(preparation, nodes, demand, taken);
     return code ? code : ranges_check_room(preparation);
 }

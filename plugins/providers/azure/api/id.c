@@ -1,5 +1,5 @@
-/* id.c - compares ids and names, see id.h */
-#include "plugins/providers/azure/api/id.h"
+/* id.c - compares ids and names, see service.h */
+#include "plugins/providers/azure/api/service.h"
 
 #include <locale.h>
 #include <pthread.h>
@@ -8,7 +8,7 @@
 
 #include "common/base/json.h"
 #include "common/base/utf8.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 /* Not the locale of the program that we are in. It stays, like the plugin. Without it only ASCII has cases. */
 static locale_t unicode;

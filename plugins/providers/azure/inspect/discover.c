@@ -6,10 +6,10 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/discovery.h"
 #include "plugins/common/cloud/nodes/user_data.h"
-#include "plugins/providers/azure/kinds/balancer.h"
-#include "plugins/providers/azure/nodes/machine_address.h"
+#include "plugins/providers/azure/kinds/kinds.h"
+#include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/nodes/user_data.h"
-#include "plugins/providers/azure/objects/view.h"
+#include "plugins/providers/azure/objects/looks.h"
 #include "sdk/kit/plugin.h"
 
 #define RESOURCES_VERSION "2022-09-01"
@@ -175,7 +175,7 @@ static int32_t add_found(struct discovery *discovery, json_object *found, struct
 
 /* ---- Back to what was chosen ---- */
 
-/* A subnet for nodes without fixed addresses is named after the one that it shares a range with (subnets.h). */
+/* A subnet for nodes without fixed addresses is named after the one that it shares a range with (ranges.h). */
 static const char *key_of_subnet(struct memories_call *call, json_object *all, const char *name)
 {
     const char *ending = strrchr(name, '-');
@@ -239,8 +239,7 @@ static void add_place(struct discovery *discovery, const struct view *view, cons
     if (!interface && json_count(subnets) == 1)
         subnet = json_get_string(json_at(subnets, 0), "name");
     const char *zone = json_string_at(json_get_array(placed, "zones"), 0);
-    if (subnet_key(discovery, subnet))
-        discovery->failed |= json_set_string(node, "subnet", subnet_key(discovery, subnet));
+    discovery->failed |= json_set_optional_string(node, "subnet", subnet_key(discovery, subnet));
     discovery->failed |=
         add_addresses(discovery, view, name, interface, node) | json_set_string(node, "zone", zone ? zone : "");
 }
@@ -309,8 +308,7 @@ static int32_t find_marked(struct discovery *discovery)
         code = add_found(discovery, found, &view);
     if (!code && discovery->deployment) {
         AUTO_JSON json_object *home = json_count(found) ? home_of(discovery, json_at(found, 0)) : NULL;
-        if (home)
-            discovery->failed |= json_set(discovery->choices, "home", json_ref(home));
+        discovery->failed |= json_set_optional_ref(discovery->choices, "home", home);
         add_subnets(discovery, &view);
         add_nodes(discovery, &view);
         add_balancer(discovery, &view);

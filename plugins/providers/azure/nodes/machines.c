@@ -6,12 +6,9 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "plugins/providers/azure/nodes/machine_address.h"
-#include "plugins/providers/azure/nodes/machine_disks.h"
-#include "plugins/providers/azure/nodes/machine_identity.h"
 #include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/nodes/user_data.h"
-#include "plugins/providers/azure/objects/view.h"
+#include "plugins/providers/azure/objects/looks.h"
 #include "sdk/kit/plugin.h"
 
 #define POLL_MS 4000
@@ -70,8 +67,7 @@ static bool has_failed_to_forget(json_object *seen)
 
 bool machine_holds_secrets(json_object *seen)
 {
-    const char *mark = json_get_string(json_get_object(seen, "tags"), USER_DATA_MARK);
-    return text_equals(mark, USER_DATA_HELD) || has_failed_to_forget(seen);
+    return json_says(json_get_object(seen, "tags"), USER_DATA_MARK, USER_DATA_HELD) || has_failed_to_forget(seen);
 }
 
 /* "Failed" tells only how the last change has ended: after a start that was refused, a machine is off as before. */

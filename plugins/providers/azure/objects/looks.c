@@ -6,7 +6,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/providers/azure/api/failure.h"
-#include "plugins/providers/azure/objects/view.h"
 #include "sdk/kit/plugin.h"
 
 #define HTTP_OK 200
@@ -51,8 +50,8 @@ int32_t objects_see(struct objects *objects, const struct kind *kind)
     bool wanted[KINDS_COUNT] = { false };
     wanted[kind_index(kind)] = true;
     int32_t code = view_open(&view, azure_of(objects), objects->call, objects->home, wanted, VIEW_COMPARE);
-    for (size_t i = 0; i < objects->count; i++)
-        objects->items[i].seen = json_ref(view_find(&view, kind, json_get_string(objects->items[i].outputs, "id")));
+    array_each(objects->items, objects->count, object)
+        object->seen = json_ref(view_find(&view, kind, json_get_string(object->outputs, "id")));
     view_clear(&view);
     return code;
 }
@@ -198,8 +197,7 @@ static int32_t answer_look(struct objects *objects, struct object *object, const
 
 static void answer_ended(struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         if (object->answered || answer_removed(objects, object) || !object->has_ended || object_needs_look(object))
             continue;
         json_object *outputs = object_outputs_with(object, NULL);
@@ -212,12 +210,10 @@ static void answer_ended(struct objects *objects)
 /* A kind that looks by itself repeats a change that has failed for the moment. */
 static int32_t look_together(struct objects *objects, const struct view *view, const struct kind *kind)
 {
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object)
         if (object->kind == kind && !object->answered && object->error.code && object_is_under_way(object) &&
             object->error.code != MEMORIES_TRANSIENT)
             object_fail(objects, object, &object->error);
-    }
     return kind->look_all(objects, view);
 }
 
@@ -232,12 +228,10 @@ static int32_t look_at_rest(struct objects *objects)
     if (!any)
         return MEMORIES_OK;
     int32_t code = view_open_partly(&view, objects, wanted);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code)
         if (!object->answered)
             code = object->kind->look_all ? look_together(objects, &view, object->kind)
                                           : answer_look(objects, object, &view);
-    }
     view_clear(&view);
     return code;
 }
@@ -245,8 +239,8 @@ static int32_t look_at_rest(struct objects *objects)
 static int32_t read_all(struct objects *objects, bool is_first_step)
 {
     int32_t code = objects_run_errand(objects, &(struct errand){ compose_wait, take_wait, poll_of });
-    for (size_t i = 0; is_first_step && i < objects->count; i++)
-        objects->items[i].error.code = MEMORIES_OK;
+    array_each_while(objects->items, objects->count, object, is_first_step)
+        object->error.code = MEMORIES_OK;
     if (!code)
         answer_ended(objects);
     return code ? code : look_at_rest(objects);

@@ -1,7 +1,7 @@
 /* balancer.c - checks what a load balancer is asked for, and chooses the address of an internal one */
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/prepare/balancers.h"
+#include "plugins/common/cloud/prepare/ranges.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 
 #define WHERE "config.network.load_balancer"
@@ -34,9 +34,8 @@ static int32_t check_ports(struct preparation *preparation)
 static bool has_private_members(const struct preparation *preparation)
 {
     json_object *members = json_get_array(balancers_asked(preparation), "nodes");
-    for (size_t i = 0; i < preparation->count; i++)
-        if (!json_get_bool(preparation->demands[i].node, "public_ip", false) &&
-            json_has_string(members, preparation->demands[i].name))
+    array_each(preparation->demands, preparation->count, demand)
+        if (!json_get_bool(demand->node, "public_ip", false) && json_has_string(members, demand->name))
             return true;
     return false;
 }
@@ -61,8 +60,7 @@ static void choose_zones(struct preparation *preparation, json_object *choice)
     static const char *const zones[] = { "1", "2", "3" };
     json_object *earlier = balancers_earlier(preparation);
     if (json_object_equal(json_get(earlier, "address"), json_get(choice, "address"))) {
-        if (json_get(earlier, "zones"))
-            preparation->failed |= json_set(choice, "zones", json_ref(json_get(earlier, "zones")));
+        preparation->failed |= json_set_optional_ref(choice, "zones", json_get(earlier, "zones"));
         return;
     }
     const char *zone = json_get_string(balancers_member(preparation, 0), "zone");

@@ -1,11 +1,10 @@
-/* disks.c - Azure's types of managed disks, and how an existing one can change, see disks.h */
-#include "plugins/providers/azure/prepare/disks.h"
+/* disks.c - Azure's types of managed disks, and how an existing one can change, see prepare.h */
+#include "plugins/providers/azure/prepare/prepare.h"
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "plugins/providers/azure/prepare/prepare.h"
 
 /* A disk of a convertible type grows past this size only while it is detached. */
 #define ATTACHED_GROWTH_MAX_GB 4096
@@ -109,8 +108,7 @@ static int32_t choose_change(struct preparation *preparation, const struct deman
 int32_t disks_check_changes(struct preparation *preparation)
 {
     int32_t code = MEMORIES_OK;
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         if (!demand->has_data_disk && !disk_asked_data(demand->node))
             continue;
         AUTO_JSON json_object *wanted = disks_lasting(&azure_disks, demand->node);

@@ -13,7 +13,6 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/prepare/machine.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "plugins/providers/azure/prepare/disks.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 
@@ -93,8 +92,8 @@ bool size_is_default(json_object *size)
 
 static bool makes_any(const struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (!preparation->demands[i].earlier)
+    array_each(preparation->demands, preparation->count, demand)
+        if (!demand->earlier)
             return true;
     return false;
 }
@@ -102,8 +101,7 @@ static bool makes_any(const struct preparation *preparation)
 /* Whether the subscription has a feature. It is not used when the credentials may not ask. */
 static int32_t take_feature(struct preparation *preparation, const struct question *question, bool *has)
 {
-    const char *state = json_get_string(json_get_object(question->answer, "properties"), "state");
-    *has = text_equals(state, "Registered");
+    *has = json_says(json_get_object(question->answer, "properties"), "state", "Registered");
     if (!question->error.code || question->error.code == MEMORIES_DENIED || question->reason == REASON_NOT_FOUND)
         return MEMORIES_OK;
     return plugin_host->fail(preparation->call, &question->error);
@@ -113,8 +111,7 @@ static int32_t take_feature(struct preparation *preparation, const struct questi
  * ("Standard_D2ps_v5"). */
 static void guess_architectures(struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *features = demand->type ? strpbrk(demand->type, "0123456789") : NULL;
         const char *p = features ? strchr(features, 'p') : NULL;
         bool is_arm = p && p < features + strcspn(features, "_");
@@ -387,8 +384,7 @@ const char *size_alternative(struct preparation *preparation, const struct deman
 
 static bool suits_all(struct preparation *preparation, json_object *size)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         if (strcmp(architecture_of(size), demand->architecture) != 0 ||
             !machine_is_usual(true, size_number(size, "MemoryGB") * MIB_PER_GIB, demand->hardware) ||
             !suits(preparation, demand, size))
@@ -494,8 +490,7 @@ static int32_t check_size(struct preparation *preparation, struct demand *demand
 int32_t machines_choose(struct preparation *preparation)
 {
     int32_t code = ask(preparation);
-    for (size_t i = 0; !code && i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code) {
         if (demand->type == preparation->terms->default_type)
             choose_default(preparation, demand);
         if (!demand->chosen_type)
@@ -518,8 +513,7 @@ int32_t zones_choose(struct preparation *preparation)
 {
     const char *zones[ZONES_MAX] = { "" };
     size_t count = 1;
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         json_object *size = size_find(preparation, demand->chosen_type), *own = zones_of(size);
         for (size_t k = 0; k < json_count(own); k++)
             count = add_zone(zones, count, json_string_at(own, k));
@@ -536,8 +530,7 @@ int32_t zones_choose(struct preparation *preparation)
 int32_t encryption_choose(struct preparation *preparation)
 {
     json_object *nodes = json_get_object(preparation->choices, "nodes");
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand) {
         const char *able = size_capability(size_find(preparation, demand->chosen_type), "EncryptionAtHostSupported");
         bool encrypted = demand->earlier
                              ? json_get_bool(demand->earlier, "encrypted", false)

@@ -2,7 +2,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/prepare/ranges.h"
-#include "plugins/common/cloud/prepare/subnets.h"
 #include "plugins/providers/azure/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 
@@ -12,9 +11,8 @@
  * subnet. */
 static int take_neighbours(json_object *subnet, json_object *taken)
 {
-    json_object *list = json_get_array(json_get_object(subnet, "properties"), "ipConfigurations");
     int failed = !taken;
-    json_each_while(list, element, !failed) {
+    json_each_while(json_get_array(json_get_object(subnet, "properties"), "ipConfigurations"), element, !failed) {
         const char *address = json_get_string(json_get_object(element, "properties"), "privateIPAddress");
         failed = address ? json_set_bool(taken, address, true) : 0;
     }
@@ -63,8 +61,7 @@ int32_t network_choose(struct preparation *preparation)
         return plugin_no_memory(preparation->call);
     int32_t code = existing ? take_existing(preparation, existing, taken) : subnets_choose(preparation);
     json_object *nodes = code ? NULL : json_set_new_object(preparation->choices, "nodes");
-    for (size_t i = 0; !code && !preparation->failed && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !code && !preparation->failed) {
         json_object *choice = json_set_new_object(nodes, demand->name);
         preparation->failed |= json_set_string(choice, "zone", demand->chosen_zone);
         code = subnets_place_node(preparation, demand, taken, choice);

@@ -4,11 +4,8 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/api/url.h"
-#include "plugins/common/cloud/credentials/command.h"
-#include "plugins/common/cloud/credentials/file.h"
-#include "plugins/providers/gcp/credentials/oauth.h"
+#include "plugins/common/cloud/credentials/setting.h"
 #include "plugins/providers/gcp/credentials/sources.h"
-#include "plugins/providers/gcp/credentials/url.h"
 #include "sdk/kit/plugin.h"
 #include "sdk/kit/quote.h"
 
@@ -49,9 +46,8 @@ static int32_t from_file(const struct credential_search *search, json_object *so
 static int32_t headers_of(const struct credential_search *search, json_object *source,
                           const char *headers[HEADERS_MAX + 1])
 {
-    json_object *given = json_get_object(source, "headers");
     size_t count = 0;
-    json_each_member(given, name, value) {
+    json_each_member(json_get_object(source, "headers"), name, value) {
         const char *text = json_object_get_string(value);
         if (count == HEADERS_MAX || strpbrk(name, ":\r\n") || !text || strpbrk(text, "\r\n"))
             return plugin_fail(search->call, MEMORIES_DENIED, search->where, NULL,

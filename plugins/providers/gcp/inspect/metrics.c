@@ -1,5 +1,5 @@
 /*
- * metrics.c - the four metrics, out of Cloud Monitoring, see telemetry.h
+ * metrics.c - the four metrics, out of Cloud Monitoring, see inspect.h
  *
  * Google itself measures processors, disks and network, and the memory of E2 machines; that of others is measured by
  * the Ops Agent, where one runs. A request is about one of Google's metrics, for some nodes.
@@ -8,9 +8,9 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/api/rfc3339.h"
+#include "plugins/common/cloud/api/formats.h"
 #include "plugins/common/cloud/inspect/series.h"
-#include "plugins/providers/gcp/inspect/telemetry.h"
+#include "plugins/providers/gcp/inspect/inspect.h"
 
 #define STEP_LEAST_S 60
 /* A filter has 2,048 characters at most, and an id takes 22 of them. */
@@ -115,10 +115,8 @@ static int32_t add_requests(struct inquiry *inquiry, const struct part *part)
 static void take_series(struct inquiry *inquiry, const struct part *part, json_object *series)
 {
     json_object *labels = json_get_object(json_get_object(series, "resource"), "labels");
-    json_object *points = json_get_array(series, "points");
-    const char *id = json_get_string(labels, "instance_id");
-    const char *node = id ? json_get_string(inquiry->nodes, id) : NULL;
-    json_each_while(points, point, node) {
+    const char *node = json_get_string(inquiry->nodes, json_get_string(labels, "instance_id"));
+    json_each_while(json_get_array(series, "points"), point, node) {
         json_object *value = json_get_object(point, "value");
         json_object *number = json_get(value, "doubleValue");
         int64_t end_ms = rfc3339_parse(json_get_string(json_get_object(point, "interval"), "endTime"));

@@ -68,10 +68,10 @@ static int32_t list_members(struct objects *objects, listing_fn *take)
     struct rest_list *lists = plugin_allocate(objects->call, objects->count * sizeof *lists);
     size_t count = 0;
     int32_t code = lists ? objects_group(objects, group_of) : plugin_no_memory(objects->call);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        if (!objects->items[i].is_first)
+    array_each_while(objects->items, objects->count, object, !code) {
+        if (!object->is_first)
             continue;
-        const char *group = group_of(objects, &objects->items[i]);
+        const char *group = group_of(objects, object);
         lists[count++] =
             (struct rest_list){ .request = compute_action(objects->call, group, "listNetworkEndpoints", NULL),
                                 .member = "items" };
@@ -173,9 +173,8 @@ static int32_t compose_question(struct objects *objects, struct object *first, s
 
 static void take_health(struct objects *objects, struct object *member, const struct rest_reply *reply)
 {
-    json_object *states = json_get_array(reply->document, "healthStatus");
     member->error = reply->error; /* why its health is not known */
-    json_each_while(states, state, !member->answered) {
+    json_each_while(json_get_array(reply->document, "healthStatus"), state, !member->answered) {
         bool is_healthy = text_equals(json_get_string(state, "healthState"), "HEALTHY");
         if (text_equals(link_name(json_get_string(state, "instance")), instance_of(member)))
             answer_ready(objects, member, is_healthy ? "healthy" : "unhealthy", NULL);
@@ -193,11 +192,9 @@ static void take_unchecked(struct objects *objects, struct object *member, bool 
 
 static bool any_has_changed(const struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++) {
-        const struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object)
         if (object->kind == &kind_member && !object->answered && json_get(object->outputs, "operation"))
             return true;
-    }
     return false;
 }
 

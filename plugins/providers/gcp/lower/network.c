@@ -1,6 +1,7 @@
 /* network.c - the resources of a deployment's network: subnets, router and firewalls; see lower.h */
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/product/gateway.h"
@@ -89,9 +90,8 @@ struct openings {
 static json_object *sources_of(const struct lowering *lowering, json_object *rule, bool ipv6)
 {
     AUTO_JSON json_object *sources = json_object_new_array();
-    json_object *asked = json_get_array(rule, "source_ranges");
     int failed = !sources;
-    json_each_string(asked, source) {
+    json_each_string(json_get_array(rule, "source_ranges"), source) {
         if (!strcmp(source, "network"))
             failed |= ipv6 ? 0 : lowering_add_network_ranges(lowering, sources);
         else if (!strchr(source, ':') == !ipv6)
@@ -122,8 +122,7 @@ static bool is_balanced(const struct lowering *lowering, const char *rule)
 static void open_for(struct openings *openings, const char *name, json_object *sources, json_object *allowed,
                      bool is_apart)
 {
-    for (size_t i = 0; !is_apart && i < openings->count; i++) {
-        struct opening *opening = &openings->items[i];
+    array_each_while(openings->items, openings->count, opening, !is_apart) {
         if (opening->is_apart || !json_object_equal(opening->sources, sources))
             continue;
         if (!json_has(opening->allowed, allowed))

@@ -2,9 +2,9 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/prepare/logins.h"
 #include "plugins/providers/gcp/lower/lower.h"
-#include "plugins/providers/gcp/nodes/redirect.h"
+#include "plugins/providers/gcp/nodes/user_data.h"
 #include "plugins/providers/gcp/objects/marks.h"
-#include "plugins/providers/gcp/prepare/disks.h"
+#include "plugins/providers/gcp/prepare/prepare.h"
 
 /* "USER:KEY" of each line, as Google's metadata has it. */
 static const char *ssh_keys(const struct lowering *lowering)
@@ -54,8 +54,7 @@ static void set_machine(struct lowering *lowering, json_object *inputs, const st
     if (disks && has_data_disk(node))
         json_object_object_del(disks, "data");
     resources->failed |= json_set_new(inputs, "disks", disks);
-    if (accelerators)
-        resources->failed |= json_set(inputs, "accelerators", json_ref(accelerators));
+    resources->failed |= json_set_optional_ref(inputs, "accelerators", accelerators);
     if (accelerators || json_get_bool(choice, "has_gpu", false))
         resources->failed |= json_set_bool(inputs, "has_gpu", true);
     lowering_set_swap(lowering, inputs, node);

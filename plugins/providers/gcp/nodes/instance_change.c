@@ -4,10 +4,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/gcp/nodes/access_config.h"
 #include "plugins/providers/gcp/nodes/instance.h"
-#include "plugins/providers/gcp/nodes/metadata.h"
-#include "plugins/providers/gcp/nodes/ssh_keys.h"
 
 /* Among the outputs of an update, until the disks have been found to be as wanted. Other looks leave them alone. */
 #define DISKS_DUE "disks_due"
@@ -183,8 +180,8 @@ int32_t instance_advance(struct objects *objects, struct object *object, json_ob
 
 int32_t instance_update(struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++)
-        if (objects->items[i].outputs && json_set_bool(objects->items[i].outputs, DISKS_DUE, true))
+    array_each(objects->items, objects->count, object)
+        if (object->outputs && json_set_bool(object->outputs, DISKS_DUE, true))
             return plugin_no_memory(objects->call);
     return objects_update_in_steps(objects);
 }

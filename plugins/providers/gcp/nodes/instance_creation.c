@@ -7,10 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/objects/places.h"
-#include "plugins/providers/gcp/api/failure.h"
+#include "plugins/providers/gcp/api/request.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/objects/marks.h"
 
@@ -30,8 +31,7 @@ static char *likeness_of(json_object *inputs)
 static void join(struct group *groups, size_t *count, struct object *object)
 {
     char *likeness = likeness_of(object->inputs);
-    for (size_t i = 0; likeness && i < *count; i++) {
-        struct group *group = &groups[i];
+    array_each_while(groups, *count, group, likeness) {
         if (group->count == CREATED_AT_ONCE || !group->likeness || strcmp(group->likeness, likeness) != 0)
             continue;
         group->members[group->count++] = object;
@@ -69,8 +69,7 @@ size_t instances_request_count(struct memories_call *call, json_object *operatio
 /* The description of several lists them; those for whom there is no room left are a group of their own. */
 static size_t describe(const struct objects *objects, struct group *groups, size_t count)
 {
-    for (size_t i = 0; i < count; i++) {
-        struct group *group = &groups[i];
+    array_each(groups, count, group) {
         struct buffer text = plugin_buffer(objects->call);
         marks_begin_members(&text, objects->cloud->deployment);
         for (size_t k = 0; k < group->count; k++) {
@@ -172,8 +171,8 @@ int32_t instance_create(struct objects *objects)
     size_t count = 0;
     if (!groups)
         return plugin_no_memory(objects->call);
-    for (size_t i = 0; i < objects->count; i++)
-        join(groups, &count, &objects->items[i]);
+    array_each(objects->items, objects->count, object)
+        join(groups, &count, object);
     size_t described = describe(objects, groups, count);
     int32_t code = create_groups(objects, groups, described);
     groups_clear(groups, count);

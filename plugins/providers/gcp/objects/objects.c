@@ -47,10 +47,10 @@ static int complete_recorded(const struct objects *objects, struct object *objec
 int32_t objects_open(struct objects *objects)
 {
     int32_t code = objects->home ? MEMORIES_OK : guess_home(objects);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        if (object_was_shown(&objects->items[i]))
-            object_note_seen(objects, &objects->items[i]);
-        if (complete_recorded(objects, &objects->items[i]))
+    array_each_while(objects->items, objects->count, object, !code) {
+        if (object_was_shown(object))
+            object_note_seen(objects, object);
+        if (complete_recorded(objects, object))
             code = plugin_no_memory(objects->call);
     }
     return code;
@@ -215,8 +215,7 @@ int32_t objects_adopt(struct objects *objects)
 static int32_t find_doubtful(struct objects *objects)
 {
     int32_t code = objects_look_for(objects, object_is_in_doubt);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         if (object->answered || !object->is_sought)
             continue;
         if (object->seen) {
@@ -267,8 +266,7 @@ static bool lacks_path(const struct objects *objects, const struct object *objec
 static int32_t find_unanswered(struct objects *objects)
 {
     int32_t code = objects_look_for(objects, lacks_path);
-    for (size_t i = 0; !code && i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each_while(objects->items, objects->count, object, !code) {
         if (object->answered || !object->is_sought)
             continue;
         /* The request was accepted, and its operation may still be at work. */
@@ -289,8 +287,7 @@ int32_t objects_destroy(struct objects *objects)
 {
     if (objects->items[0].kind->destroy_all)
         return objects->items[0].kind->destroy_all(objects);
-    for (size_t i = 0; i < objects->count; i++) {
-        struct object *object = &objects->items[i];
+    array_each(objects->items, objects->count, object) {
         /* Its creation was refused, perhaps by a service that refuses the search as well. */
         if (!object->answered && !object->outputs &&
             doubts_is_not_made(objects->cloud->doubts, object->operation->token))
@@ -348,9 +345,9 @@ void object_take_change(struct objects *objects, struct object *object, const st
  */
 int32_t objects_update_in_steps(struct objects *objects)
 {
-    for (size_t i = 0; i < objects->count; i++)
-        if (json_get(objects->items[i].outputs, "path"))
-            json_object_object_del(objects->items[i].outputs, "operation");
+    array_each(objects->items, objects->count, object)
+        if (json_get(object->outputs, "path"))
+            json_object_object_del(object->outputs, "operation");
     return objects_read(objects);
 }
 

@@ -2,7 +2,7 @@
  * machines.c - a machine type for each node, held against what Google Cloud has
  *
  * A type that is named is checked against the hardware; without one the default is taken, or the cheapest that will do.
- * GPUs are part of some types, and others are attached to machines of the series N1 (gpus.h).
+ * GPUs are part of some types, and others are attached to machines of the series N1 (gpus.c).
  */
 #include <string.h>
 
@@ -11,9 +11,6 @@
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/common/cloud/prepare/machine.h"
 #include "plugins/providers/gcp/objects/objects.h"
-#include "plugins/providers/gcp/prepare/disks.h"
-#include "plugins/providers/gcp/prepare/gpus.h"
-#include "plugins/providers/gcp/prepare/machine_series.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 
@@ -101,10 +98,10 @@ static const char *named_types(struct preparation *preparation)
 static const char *processors_wanted(struct preparation *preparation)
 {
     int64_t least = 0, most = 0;
-    for (size_t i = 0; i < preparation->count; i++) {
-        if (preparation->demands[i].type)
+    array_each(preparation->demands, preparation->count, demand) {
+        if (demand->type)
             continue;
-        struct processor_range range = hardware_processors(preparation->demands[i].hardware, GB_PER_PROCESSOR_MAX);
+        struct processor_range range = hardware_processors(demand->hardware, GB_PER_PROCESSOR_MAX);
         least = !least || range.least < least ? range.least : least;
         most = range.most > most ? range.most : most;
     }
@@ -115,9 +112,9 @@ static const char *processors_wanted(struct preparation *preparation)
 
 static bool wants_gpu(const struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++)
-        if (json_get_int(json_get_object(preparation->demands[i].hardware, "gpu"), "count", 1) &&
-            json_get_object(preparation->demands[i].hardware, "gpu"))
+    array_each(preparation->demands, preparation->count, demand)
+        if (json_get_int(json_get_object(demand->hardware, "gpu"), "count", 1) &&
+            json_get_object(demand->hardware, "gpu"))
             return true;
     return false;
 }
@@ -147,11 +144,9 @@ static int32_t take_answers(struct preparation *preparation, const struct questi
 /* The guess is used until Google has described the machine types. */
 static void guess_architectures(struct preparation *preparation)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand)
         demand->architecture =
             demand->type ? architecture_by_name(demand->type) : hardware_architecture(demand->hardware);
-    }
 }
 
 /* Named types by one question about all places. */

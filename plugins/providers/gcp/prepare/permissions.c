@@ -6,7 +6,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/providers/gcp/kinds/disk.h"
+#include "plugins/providers/gcp/kinds/kinds.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 
@@ -27,8 +27,8 @@ static void ask_for_disks(struct preparation *preparation, struct question *ques
 
 size_t permissions_ask_ahead(struct preparation *preparation, struct question *questions)
 {
-    for (size_t i = 0; i < preparation->count; i++) {
-        if (gets_data_disk(&preparation->demands[i])) {
+    array_each(preparation->demands, preparation->count, demand) {
+        if (gets_data_disk(demand)) {
             ask_for_disks(preparation, questions);
             return 1;
         }
@@ -119,10 +119,8 @@ int32_t permissions_check(struct preparation *preparation)
 {
     AUTO_JSON json_object *permissions = json_object_new_object();
     struct needs needs = { .permissions = permissions, .failed = !permissions };
-    for (size_t i = 0; i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each(preparation->demands, preparation->count, demand)
         add_node(&needs, demand, json_get(json_get(preparation->choices, "nodes"), demand->name));
-    }
     if (needs.failed)
         return plugin_no_memory(preparation->call);
     bool needs_any = json_object_object_length(permissions) > 0;

@@ -5,9 +5,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/providers/gcp/lower/lower.h"
-#include "plugins/providers/gcp/prepare/disks.h"
-#include "plugins/providers/gcp/prepare/gpus.h"
-#include "plugins/providers/gcp/prepare/machine_series.h"
 #include "plugins/providers/gcp/prepare/prepare.h"
 #include "sdk/kit/plugin.h"
 
@@ -89,8 +86,7 @@ static void add_machine(struct preparation *preparation, const struct needs *nee
 static void add_resize(struct preparation *preparation, const struct needs *needs, const struct demand *demand)
 {
     const char *from = json_get_string(demand->earlier, "machine_type"), *to = demand->chosen_type;
-    const char *former = json_get_string(demand->earlier, "former_type");
-    if (!from || !strcmp(from, to) || (former && !strcmp(former, to)))
+    if (!from || !strcmp(from, to) || json_says(demand->earlier, "former_type", to))
         return;
     add_machine(preparation, needs, to, 1);
     add_machine(preparation, needs, from, -1);
@@ -157,8 +153,7 @@ static void add_all(struct preparation *preparation, const struct needs *needs)
         add_network(preparation, needs->global);
     if (json_get(preparation->choices, "load_balancer") && !json_get(preparation->earlier, "load_balancer"))
         add_balancer(preparation, needs->regional);
-    for (size_t i = 0; i < preparation->count && !preparation->failed; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !preparation->failed) {
         if (needs_new_address(preparation, demand))
             add(preparation, needs->regional, "STATIC_ADDRESSES", 1);
         add_disks(preparation, needs->regional, demand);
@@ -245,10 +240,8 @@ static int32_t refuse(struct preparation *preparation, const struct shortage *sh
 size_t quotas_ask_ahead(struct preparation *preparation, struct question *questions)
 {
     bool may_grow = false;
-    for (size_t i = 0; !may_grow && i < preparation->count; i++) {
-        const struct demand *demand = &preparation->demands[i];
+    array_each_while(preparation->demands, preparation->count, demand, !may_grow)
         may_grow = !demand->type || !text_equals(json_get_string(demand->earlier, "machine_type"), demand->type);
-    }
     if (!may_grow)
         return 0;
     questions[0] = (struct question){ .action = "projects.get" };

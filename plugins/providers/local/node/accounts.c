@@ -10,12 +10,12 @@
 #include <pwd.h>
 #include <sched.h>
 #include <stdio.h>
-#include <string.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
+#include "common/base/array.h"
 #include "common/base/fnv.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
@@ -31,10 +31,7 @@
 
 const struct account *accounts_find(const struct accounts *accounts, const char *name)
 {
-    for (size_t i = 0; name && i < accounts->count; i++)
-        if (!strcmp(accounts->items[i].name, name))
-            return &accounts->items[i];
-    return NULL;
+    return ARRAY_FIND(accounts->items, accounts->count, name, name);
 }
 
 static bool has_uid(const struct accounts *accounts, uid_t uid)
@@ -61,8 +58,7 @@ static unsigned choose_id(const struct accounts *accounts, const char *name)
 static int32_t refuse_without_id(const char *name, struct problem *error)
 {
     problem_set(error, MEMORIES_FAILED, "no id from %u to %u is free for %s", FIRST_ID, FIRST_ID + ID_COUNT - 1, name);
-    problem_hint(error, "create it on this machine");
-    return error->code;
+    return problem_hint(error, "create it on this machine");
 }
 
 /* Adds either the accounts that are apart, or the other ones. */
@@ -113,8 +109,7 @@ static int32_t part_mounts(struct problem *error)
     if (!unshare(CLONE_NEWNS) && !mount("none", "/", "none", MS_REC | MS_SLAVE, NULL))
         return MEMORIES_OK;
     problem_set_errno(error, errno, "can't give the node the mounts that a service with a user needs");
-    problem_hint(error, "run as root on a machine that allows a mount namespace, or set user: root");
-    return error->code;
+    return problem_hint(error, "run as root on a machine that allows a mount namespace, or set user: root");
 }
 
 /* The directories get the modes that they have on a cloud, unless an account has chosen another one. */
@@ -165,8 +160,7 @@ static int add_group(const struct accounts *accounts)
 static int add_users(const struct accounts *accounts)
 {
     AUTO_FD int file = -1;
-    for (size_t i = 0; i < accounts->count; i++) {
-        const struct account *account = &accounts->items[i];
+    array_each(accounts->items, accounts->count, account) {
         if (!account->is_added)
             continue;
         if (file < 0)
@@ -226,15 +220,10 @@ static int give_data(const struct accounts *accounts, const FTSENT *entry)
 static const struct service_definition *find_owner(const struct node_definition *definition, const char *path)
 {
     const char *name = NULL;
-    json_each_while(definition->files, file, !name) {
-        const char *its_path = json_get_string(file, "path");
-        if (its_path && !strcmp(its_path, path))
+    json_each_while(definition->files, file, !name)
+        if (json_says(file, "path", path))
             name = json_get_string(file, "service");
-    }
-    for (size_t i = 0; name && i < definition->service_count; i++)
-        if (!strcmp(definition->services[i].name, name))
-            return &definition->services[i];
-    return NULL;
+    return ARRAY_FIND(definition->services, definition->service_count, name, name);
 }
 
 static int give_configuration(const struct accounts *accounts, const FTSENT *entry)

@@ -20,12 +20,10 @@
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/cgroup.h"
 #include "plugins/providers/local/node/definition.h"
-#include "plugins/providers/local/node/enter.h"
-#include "plugins/providers/local/node/machine.h"
 #include "plugins/providers/local/node/namespace.h"
 #include "plugins/providers/local/node/record.h"
+#include "plugins/providers/local/node/service.h"
 #include "plugins/providers/local/node/supervisor.h"
-#include "plugins/providers/local/node/sweep.h"
 #include "plugins/providers/local/rootless/holder.h"
 
 #define SWEEP_MS 10000
@@ -158,9 +156,8 @@ static int32_t await_supervisor(pid_t pid, int answer, struct problem *error)
     int status = 0;
     waitpid(pid, &status, 0);
     problem_set(error, MEMORIES_FAILED, "the node's supervisor ended before it was up");
-    problem_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
-                  WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
-    return error->code;
+    return problem_cause(error, WIFSIGNALED(status) ? "signal %d" : "exit %d",
+                         WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
 }
 
 /* Returns 0 when the node is up, 1 when the supervisor has reported why not, else a code with the reason in `error`. In
@@ -200,8 +197,7 @@ static int32_t ask_holder(const struct launch *launch, bool *running, struct pro
     if (*running || (!text && error->code == MEMORIES_NOT_FOUND))
         return MEMORIES_OK;
     if (!text && error->code == MEMORIES_TIMEOUT) {
-        problem_hint(error, "stop the node first, which ends a supervisor that hangs");
-        return error->code;
+        return problem_hint(error, "stop the node first, which ends a supervisor that hangs");
     }
     struct node_record record;
     struct process process;

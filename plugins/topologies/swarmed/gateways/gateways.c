@@ -4,12 +4,11 @@
  * It has a task on each node with LABEL_GATEWAY. A task that is told to end drains first (docs/gateway.md), so Docker's
  * own ways to end one lose no request.
  */
-#include <string.h>
 
+#include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/sites.h"
 
@@ -266,8 +265,7 @@ bool gateways_need_label(const struct swarm *swarm, const struct swarm_node *nod
  * tasks would find nobody. */
 int32_t gateways_await_gossip(struct swarm *swarm)
 {
-    for (size_t i = 0; balancer_of(swarm) && i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each_while(swarm->nodes, swarm->count, node, balancer_of(swarm)) {
         if (!node->role || !node->is_manager || !listed_is_leaving(node->listed))
             continue;
         bool is_alone;

@@ -34,8 +34,7 @@ static int count_endings(json_object *failing, const char *events)
     for (const char *line = events; line && *line; line = strchr(line + 1, '\n')) {
         AUTO_JSON json_object *event = json_tokener_parse(line);
         json_object *labels = json_get_object(json_get_object(event, "Actor"), "Attributes");
-        const char *name = json_get_string(labels, SERVICE_LABEL);
-        json_object *service = name ? json_get(failing, name) : NULL;
+        json_object *service = json_get(failing, json_get_string(labels, SERVICE_LABEL));
         if (service)
             failed |= json_set_int(service, "endings", json_get_int(service, "endings", 0) + 1);
     }
@@ -52,9 +51,9 @@ int services_count_endings(struct swarm *swarm, json_object *services)
     const char *path = swarm_format(swarm, "/events?since=1&until=%lld.%03d&filters=%s", (long long)(until_ms / 1000),
                                     (int)(until_ms % 1000), ONLY_ENDINGS);
     struct batch batch = { .swarm = swarm };
-    for (size_t i = 0; i < swarm->count; i++)
-        if (swarm->nodes[i].info)
-            batch_ask(&batch, &swarm->nodes[i], "GET", path);
+    array_each(swarm->nodes, swarm->count, node)
+        if (node->info)
+            batch_ask(&batch, node, "GET", path);
     int failed = batch_send(&batch);
     for (size_t i = 0; !failed && i < batch.count; i++)
         failed = batch.responses[i]->status == 200 ? count_endings(failing, batch.responses[i]->body) : 0;

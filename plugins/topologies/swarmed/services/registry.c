@@ -13,7 +13,7 @@
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"
 #include "sdk/kit/http.h"
-#include "sdk/kit/text.h"
+#include "sdk/kit/plugin.h"
 
 #define DOCKER_HUB "docker.io"
 #define DOCKER_HUB_ADDRESS "https://index.docker.io/v1/"
@@ -58,8 +58,7 @@ int32_t registry_plan(struct spec *spec)
             return plugin_no_memory(spec->call);
         json_object *login =
             image_is_archive(service) || image_has_programs(service) ? NULL : find_login(logins, server);
-        if (login)
-            spec->failed |= json_set(service, "registry", json_ref(login));
+        spec->failed |= json_set_optional_ref(service, "registry", login);
     }
     return MEMORIES_OK;
 }

@@ -153,12 +153,10 @@ static int64_t eligible_nodes(const struct swarm *swarm, json_object *service, j
     bool needs_label = service == gateways_service(swarm);
     if (json_count(json_get_array(placement, "constraints")))
         return json_get_int(status, "DesiredTasks", 1);
-    for (size_t i = 0; i < swarm->count; i++) {
-        const struct swarm_node *node = &swarm->nodes[i];
+    array_each(swarm->nodes, swarm->count, node)
         count += node->listed && !strcmp(listed_availability(node->listed), "active") &&
                  (!needs_label || listed_has_gateway(node->listed)) &&
                  (!role || !strcmp(role, listed_role(node->listed))) && (!name || !strcmp(name, node->name));
-    }
     return count;
 }
 
@@ -195,8 +193,7 @@ static const char *name_of(const struct tally *tally)
 
 const char *service_update_state(json_object *listed)
 {
-    const char *state = json_get_string(json_get_object(listed, "UpdateStatus"), "State");
-    return state ? state : "";
+    return json_get_string_or(json_get_object(listed, "UpdateStatus"), "State", "");
 }
 
 static int64_t unchanged_for_ms(struct swarm *swarm, const struct tally *tally)
@@ -436,7 +433,7 @@ static bool is_due(const struct swarm *swarm, const struct tally *tally)
 }
 
 /* name NULL: all that are due. */
-static int32_t await_named(struct swarm *swarm, const char *name)
+int32_t service_await(struct swarm *swarm, const char *name)
 {
     size_t count;
     struct tally *tallies = count_tasks(swarm, &count);
@@ -452,12 +449,7 @@ static int32_t await_named(struct swarm *swarm, const char *name)
 
 int32_t services_await(struct swarm *swarm)
 {
-    return await_named(swarm, NULL);
-}
-
-int32_t service_await(struct swarm *swarm, const char *name)
-{
-    return await_named(swarm, name);
+    return service_await(swarm, NULL);
 }
 
 /* Why not all of its tasks run; NULL: nothing is known to hinder them. */

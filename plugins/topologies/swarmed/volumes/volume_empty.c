@@ -112,8 +112,7 @@ static int keep(json_object *volumes, const char *name, json_object *volume)
     json_object *body = json_set_new_object(volumes, name);
     int failed = json_set_string(body, "Name", name);
     for (size_t i = 0; i < ARRAY_COUNT(members); i++)
-        if (json_get(volume, members[i][0]))
-            failed |= json_set(body, members[i][1], json_ref(json_get(volume, members[i][0])));
+        failed |= json_set_optional_ref(body, members[i][1], json_get(volume, members[i][0]));
     return failed;
 }
 
@@ -134,8 +133,7 @@ static int32_t finish_earlier(struct swarm *swarm, struct kept *kept, size_t cou
             json_object_put(volumes);
             return plugin_no_memory(swarm->call);
         }
-        json_object_put(kept[i].volumes);
-        kept[i].volumes = volumes;
+        json_replace(&kept[i].volumes, volumes);
     }
     return code ? code : create_again(swarm, kept, count);
 }
@@ -194,8 +192,7 @@ int32_t volumes_empty(struct swarm *swarm, const struct volume_access *list, siz
     }
     int32_t code = finish_earlier(swarm, kept, count);
     for (size_t i = 0; i < count; i++) {
-        json_object_put(kept[i].volumes);
-        kept[i].volumes = json_object_new_object();
+        json_replace(&kept[i].volumes, json_object_new_object());
     }
     if (!code)
         code = renew(swarm, kept, count, places, volumes);

@@ -8,8 +8,8 @@
 #include "plugins/topologies/swarmed/services/services.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
 #include "sdk/kit/http.h"
+#include "sdk/kit/plugin.h"
 #include "sdk/kit/quote.h"
-#include "sdk/kit/text.h"
 
 #define SERVICE_ID_LABEL "com.docker.swarm.service.id"
 /* By then an engine has removed the containers of the tasks that it knows. */
@@ -237,10 +237,9 @@ int32_t volumes_release(struct swarm *swarm)
 
 int32_t volumes_await_removed(struct swarm *swarm)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *places = json_object_new_object();
     int failed = !places;
-    json_each_while(services, service, !failed)
+    json_each_while(json_get_array(swarm->spec, "services"), service, !failed)
         failed = add_places(places, service, NULL);
     return failed ? plugin_no_memory(swarm->call) : await_containers(swarm, places, true);
 }
