@@ -26,7 +26,8 @@ def files_of_bundle(store: Path, digest: str) -> list[Path]:
 
 
 def began_at(configuration: Path, earliest: float) -> float:
-    """When the updater has migrated the data, or else has switched to the new code."""
+    """When the updater has migrated the data, or else has switched to the new code. earliest: when the release before
+    was last known to run."""
     paths = ".memories-released", f"{configuration}/app"
     times = [os.lstat(path).st_mtime for path in paths if os.path.lexists(path)]
     return min([max(time.time(), earliest), *(one for one in times if one > earliest)])
@@ -38,7 +39,7 @@ def queue_release(queue: Path, request: Settings) -> None:
     header["digest"] = hashlib.sha256(json.dumps(header, sort_keys=True).encode()).hexdigest()[:16]
     last, files = max(queue.iterdir(), default=None), []
     if last and header_of(last)["digest"] == header["digest"]:
-        return
+        return last.touch()
     for digest in request["bundles"]:
         try:
             sizes = {path: path.stat().st_size for path in files_of_bundle(configuration / "shipping/private", digest)}
@@ -56,7 +57,7 @@ def queue_release(queue: Path, request: Settings) -> None:
                 shutil.copyfileobj(file, release)
         release.flush()
         os.fsync(release.fileno())
-    earliest = max(time.time() - request["elapsed_s"], float(last.name) + 0.01 if last else 0)
+    earliest = max(last.stat().st_mtime, float(last.name) + 0.01) if last else time.time()
     move_durably(queue.with_suffix(".tmp"), queue / f"{began_at(configuration, earliest):.3f}")
 
 

@@ -121,9 +121,7 @@ kept_past() {
     echo "s3.configure -apply -user shop-archive -access_key ${node%:*} -secret_key ${node#*:}" | weed shell -master 127.0.0.1:9333 >/dev/null
     # The manual's policy, as the bucket's: given to the user by `weed shell`, it grants nothing.
     policy=$(sed -n "/--policy-document/,/'\$/{s/.*--policy-document//; s/'//; s/BUCKET/bucket/g; p}" "$srcdir/docs/archive.md")
-    # Unlike Amazon, SeaweedFS allows these unless they are denied.
-    denial='{Effect: "Deny", Action: ["s3:DeleteObjectVersion", "s3:PutBucket*"], Resource: ["arn:aws:s3:::bucket", "arn:aws:s3:::bucket/*"]}'
-    s3_as "$owner" PUT '?policy=' "$(echo "$policy" | jq ".Statement += [$denial]"' | .Statement[].Principal = "arn:aws:iam::*:user/shop-archive"')"
+    s3_as "$owner" PUT '?policy=' "$(echo "$policy" | jq '.Statement[].Principal = "arn:aws:iam::*:user/shop-archive"')"
     wait_until 20 s3_as $node GET '' >/dev/null
     set_versioning "$owner" Enabled
     s3_keys $node >keys
