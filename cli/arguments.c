@@ -10,6 +10,7 @@
 #include "cli/report.h"
 #include "cli/terminal/moment.h"
 #include "cli/terminal/when.h"
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/path.h"
 #include "common/product/names.h"
@@ -102,8 +103,7 @@ static int set_seconds(const struct program *program, uint32_t *seconds, const c
 static int set_size(struct program *program, const char *group, size_t group_length, uint32_t count)
 {
     struct settings *settings = &program->settings;
-    for (size_t i = 0; i < settings->size_count; i++) {
-        struct memories_group_size *size = &settings->sizes[i];
+    array_each(settings->sizes, settings->size_count, size) {
         if (strlen(size->group) == group_length && strncmp(size->group, group, group_length) == 0) {
             size->count = count;
             return GO_ON;

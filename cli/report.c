@@ -179,10 +179,7 @@ static PRINTF_LIKE(4, 0) int report_formatted(const struct program *program, int
 
 int report_problem(const struct program *program, int exit_code, const char *hint, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    int code = report_formatted(program, exit_code, hint, format, arguments);
-    va_end(arguments);
+    int code = VARIADIC_RESULT(format, report_formatted, program, exit_code, hint);
     return code;
 }
 
@@ -193,10 +190,7 @@ int report_usage(const struct program *program, const char *format, ...)
         snprintf(hint, sizeof hint, "memories %s --help says how it is used", program->command->name);
     else
         snprintf(hint, sizeof hint, "memories --help lists the commands");
-    va_list arguments;
-    va_start(arguments, format);
-    int code = report_formatted(program, EXIT_USAGE, hint, format, arguments);
-    va_end(arguments);
+    int code = VARIADIC_RESULT(format, report_formatted, program, EXIT_USAGE, hint);
     return code;
 }
 

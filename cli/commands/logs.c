@@ -9,6 +9,7 @@
 #include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -49,11 +50,9 @@ struct line {
 static void print_object(struct printer *printer, const struct line *line)
 {
     AUTO_JSON json_object *json = json_object_new_object();
-    if (line->time)
-        json_set_string(json, "time", line->time);
+    json_set_optional_string(json, "time", line->time);
     json_set_string(json, "node", line->node);
-    if (line->log)
-        json_set_string(json, "log", line->log);
+    json_set_optional_string(json, "log", line->log);
     json_set(json, "line", json_object_new_string_len(line->text, (int)line->length));
     if (printer->is_array)
         fputs(printer->first ? "[\n  " : ",\n  ", stdout);
@@ -206,8 +205,7 @@ static int on_log(const char *node, const char *bytes, size_t count, void *user_
 /* complete: whether the JSON document gets its end, also if there were no lines. */
 static void finish_sources(struct printer *printer, bool complete)
 {
-    for (size_t i = 0; i < printer->source_count; i++) {
-        struct source *source = &printer->sources[i];
+    array_each(printer->sources, printer->source_count, source) {
         if (source->held.length)
             release(printer, source, source->held.length);
         free(source->node);

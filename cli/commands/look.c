@@ -183,8 +183,7 @@ static int print_show_json(const struct program *program, const memories_deploym
         return EXIT_FAILED;
     if (!deployment)
         json_set_string(json, "id", program->settings.arguments[0]);
-    if (audit)
-        json_set(json, "audit", json_ref(audit));
+    json_set_optional_ref(json, "audit", audit);
     return print_json_object(program, json);
 }
 

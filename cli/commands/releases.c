@@ -23,11 +23,10 @@ static int64_t number_of(json_object *release, const char *member)
 /* "rollback to 2: workload.command[1]". A new string; NULL without memory. */
 static char *describe(json_object *release)
 {
-    const char *reason = json_get_string(release, "reason");
     json_object *changes = json_get_array(release, "changes");
     size_t count = json_count(changes);
     struct buffer what = { 0 };
-    buffer_add(&what, reason ? reason : "-");
+    buffer_add(&what, json_get_string_or(release, "reason", "-"));
     if (number_of(release, "restores"))
         buffer_printf(&what, " to %lld", (long long)number_of(release, "restores"));
     for (size_t i = 0; i < count && i < KEYS_MAX; i++) {

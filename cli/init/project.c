@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/encoding.h"
 #include "common/base/fs.h"
+#include "common/base/variadic.h"
 
 struct project project_new(void)
 {
@@ -48,10 +49,7 @@ static PRINTF_LIKE(2, 0) const char *keep_text(struct project *project, const ch
 
 const char *project_format(struct project *project, const char *format, ...)
 {
-    va_list arguments;
-    va_start(arguments, format);
-    const char *text = keep_text(project, format, arguments);
-    va_end(arguments);
+    const char *text = VARIADIC_RESULT(format, keep_text, project);
     return text;
 }
 

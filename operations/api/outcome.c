@@ -73,7 +73,7 @@ int outcome_put_work(json_object *target, json_object *record)
     json_object *holder = record_holder(record);
     if (pending_action_name(record) && json_set_string(target, "pending_action", pending_action_name(record)))
         return MEMORIES_NO_MEMORY;
-    return holder ? json_set(target, "holder", json_ref(holder)) : 0;
+    return json_set_optional_ref(target, "holder", holder);
 }
 
 json_object *outcome_summary(json_object *record, const char *status)

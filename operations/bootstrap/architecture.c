@@ -238,9 +238,8 @@ int architecture_check(json_object *config, json_object *spec, json_object *desc
     if (json_get_bool(known.rules, "of_this_machine", false))
         return known.own ? check_executables(&known, spec, error) : 0;
     int failed = check_executables(&known, spec, error);
-    json_object *nodes = json_get_array(spec, "nodes");
     size_t former_notes = json_count(notes);
-    json_each_while(nodes, node, !failed)
+    json_each_while(json_get_array(spec, "nodes"), node, !failed)
         failed = check_node(&known, node, json_count(notes) > former_notes, notes, error);
     return failed;
 }

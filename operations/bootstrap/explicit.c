@@ -182,9 +182,8 @@ int explicit_decide(json_object *spec, json_object *planned, json_object *earlie
 int explicit_copy(json_object *spec, json_object *from)
 {
     AUTO_JSON json_object *others = json_index(json_get_array(from, "nodes"), "name");
-    json_object *nodes = json_get_array(spec, "nodes");
     int failed = !others;
-    json_each_while(nodes, node, !failed)
+    json_each_while(json_get_array(spec, "nodes"), node, !failed)
         failed = json_take_members(node, json_get(others, json_get_string(node, "name")),
                                    (const char *const[]){ MEMBER, NULL });
     return failed ? MEMORIES_NO_MEMORY : 0;

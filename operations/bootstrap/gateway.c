@@ -148,9 +148,8 @@ static int place(json_object *node, json_object *options, json_object *choices, 
 int gateways_place(json_object *spec, json_object *choices)
 {
     AUTO_JSON json_object *options = options_of(spec, choices);
-    json_object *nodes = json_get_array(spec, "nodes");
     int failed = !options;
-    json_each_while(nodes, node, !failed)
+    json_each_while(json_get_array(spec, "nodes"), node, !failed)
         failed = gateway_is_wanted(node) && place(node, options, choices, json_get(spec, "load_balancer"));
     return failed ? MEMORIES_NO_MEMORY : 0;
 }

@@ -98,15 +98,14 @@ bool bootstrap_has_users(json_object *spec)
 int bootstrap_copy_users(json_object *spec, json_object *from)
 {
     AUTO_JSON json_object *before = index_nodes(from);
-    json_object *nodes = json_get_array(spec, "nodes");
     int failed = before ? 0 : MEMORIES_NO_MEMORY;
-    json_each_while(nodes, node, !failed) {
+    json_each_while(json_get_array(spec, "nodes"), node, !failed) {
         json_object *services = services_of(node);
         json_each_while(services, service, !failed) {
             json_object *user = json_get(counterpart(before, node, service), "user");
             json_object_object_del(service, "user");
             json_object_object_del(service, "default_user");
-            failed = user ? json_set(service, "user", json_ref(user)) : 0;
+            failed = json_set_optional_ref(service, "user", user);
         }
     }
     return failed;
@@ -132,9 +131,8 @@ int bootstrap_settle_users(json_object *spec, json_object *choices, json_object 
     AUTO_JSON json_object *before = index_nodes(earlier);
     AUTO_JSON json_object *staying = json_object_new_object();
     AUTO_JSON json_object *ignoring = json_object_new_object();
-    json_object *nodes = json_get_array(spec, "nodes");
     int failed = before && staying && ignoring ? 0 : MEMORIES_NO_MEMORY;
-    json_each_while(nodes, node, !failed) {
+    json_each_while(json_get_array(spec, "nodes"), node, !failed) {
         json_object *services = services_of(node);
         json_each_while(services, service, !failed) {
             failed = settle_service(service, counterpart(before, node, service), choices, &stays, &ignored);

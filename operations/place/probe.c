@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/place/place.h"
@@ -100,8 +101,7 @@ static int check_deleted(const struct probe *probe, memories_error **error)
 {
     struct place_request listing = { .verb = PLACE_LIST, .name = PLACE_PROBE_FOLDER, .limit = 1000 };
     int failed = place_send(probe->place, &listing, 1, probe->limits, error);
-    for (size_t i = 0; !failed && i < listing.object_count; i++) {
-        const struct place_object *object = &listing.objects[i];
+    array_each_while(listing.objects, listing.object_count, object, !failed) {
         struct place_request deletion = { .verb = PLACE_DELETE, .name = object->name };
         if (text_begins_with(object->name, probe->folder))
             failed = refuse(probe, "it goes on listing an object that was deleted", error);

@@ -67,10 +67,8 @@ static int add_operation(const struct exchange *exchange, json_object *operation
         failed |= set_content(operation, request);
     if (request->verb == PLACE_LIST)
         failed |= json_set_int(operation, "limit", (int64_t)page_limit(exchange, request));
-    if (request->only)
-        failed |= json_set_string(operation, "name", request->only);
-    if (cursor)
-        failed |= json_set_string(operation, "cursor", cursor);
+    failed |= json_set_optional_string(operation, "name", request->only);
+    failed |= json_set_optional_string(operation, "cursor", cursor);
     if (request->verb == PLACE_UPLOAD || request->verb == PLACE_DOWNLOAD)
         failed |= set_file(operation, request->file);
     return failed;

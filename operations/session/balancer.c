@@ -77,9 +77,8 @@ json_object *balancer_site_urls(json_object *record)
 {
     AUTO_JSON json_object *urls = json_object_new_array();
     json_each(json_get_array(balancer_of(record), "sites"), site) {
-        json_object *names = json_get_array(site, "names");
         const char *path = json_get_string(site, "path");
-        json_each_string(names, name) {
+        json_each_string(json_get_array(site, "names"), name) {
             AUTO_FREE char *url = text_format("https://%s%s", name, path ? path : "");
             if (!url || (*name != '*' && json_add_string(urls, url)))
                 return NULL;

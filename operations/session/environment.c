@@ -36,8 +36,7 @@ static const char *host_of(struct environment *environment, const char *node)
 {
     json_object *choice = json_get_object(json_get_object(environment->choices, "nodes"), node);
     const char *address = json_get_string(environment->addresses, node);
-    const char *inside = json_get_string(choice, "address");
-    if (!address || (inside && !strcmp(inside, address)) ||
+    if (!address || json_says(choice, "address", address) ||
         json_has_string(json_get_array(choice, "addresses"), address))
         return address;
     return json_set_string(json_ensure_object(environment->document, "hosts"), node, address) ? NULL : node;

@@ -11,8 +11,7 @@ int log_request_write(const struct log_request *wanted, json_object *request)
     if (!wanted->timestamps)
         return failed;
     failed |= json_set_bool(request, "timestamps", true);
-    if (wanted->service)
-        failed |= json_set_string(request, "service", wanted->service);
+    failed |= json_set_optional_string(request, "service", wanted->service);
     if (wanted->one_task)
         failed |= json_set_bool(request, "one_task", true);
     if (wanted->since_ms)

@@ -96,8 +96,7 @@ static bool has_client(struct session *session)
 
 static bool was_recovered_without(struct session *session)
 {
-    const char *known = json_get_string(record_recovered(session->record), "secrets");
-    return known && !strcmp(known, "lost");
+    return json_says(record_recovered(session->record), "secrets", "lost");
 }
 
 /* Making others in their place would lock us out of nodes that have the old ones, unless all get them at once. */

@@ -276,11 +276,9 @@ static int note_changed(struct recovery *recovery, json_object *resource, json_o
 
 static bool is_there(const struct recovery *recovery, const char *node)
 {
-    json_each(recovery->adopted, resource) {
-        const char *of = json_get_string(resource, "node");
-        if (node && of && !strcmp(of, node))
+    json_each(recovery->adopted, resource)
+        if (node && json_says(resource, "node", node))
             return true;
-    }
     return false;
 }
 

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -29,10 +30,7 @@ static const struct metric {
 
 static const struct metric *find_metric(const char *name)
 {
-    for (size_t i = 0; i < ARRAY_COUNT(known_metrics); i++)
-        if (!strcmp(known_metrics[i].name, name))
-            return &known_metrics[i];
-    return NULL;
+    return ARRAY_FIND(known_metrics, ARRAY_COUNT(known_metrics), name, name);
 }
 
 static json_object *metric_names(const char *const *names, memories_error **error)
@@ -277,8 +275,7 @@ static json_object *merged_points(const struct merger *merger, const struct seri
 static json_object *merged(const struct merger *merger)
 {
     AUTO_JSON json_object *metrics = json_object_new_object();
-    for (size_t i = 0; i < json_count(merger->names); i++) {
-        const struct series *series = &merger->series[i];
+    array_each(merger->series, json_count(merger->names), series) {
         json_object *points = merged_points(merger, series);
         if (!points || json_set(metrics, series->metric->name, points))
             return NULL;

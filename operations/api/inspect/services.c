@@ -61,13 +61,11 @@ static json_object *describe_programs(json_object *spec, json_object *status, js
     AUTO_JSON json_object *by_node = index_programs(programs);
     AUTO_JSON json_object *members = json_index(json_get_array(status, "members"), "name");
     AUTO_JSON json_object *services = json_object_new_object(), *list = json_object_new_array();
-    json_object *nodes = json_get_array(spec, "nodes");
     const char *whole = json_get_string(status, "status");
     int failed = !by_node || !members || !services;
-    json_each_while(nodes, node, !failed) {
-        json_object *wanted = json_get_array(json_get_object(node, "bootstrap"), "services");
+    json_each_while(json_get_array(spec, "nodes"), node, !failed) {
         const char *host = json_get_string(node, "name");
-        json_each_while(wanted, service, !failed) {
+        json_each_while(json_get_array(json_get_object(node, "bootstrap"), "services"), service, !failed) {
             const char *name = json_get_string(service, "name");
             failed = count_replica(services, name, json_get(json_get(by_node, host), name), json_get(members, host));
         }

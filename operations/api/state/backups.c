@@ -3,6 +3,7 @@
 
 #include <memories/backups.h>
 
+#include "common/base/array.h"
 #include "common/base/path.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
@@ -20,8 +21,7 @@ static char *describe(const char *folder, const struct place_request *listing, m
 {
     AUTO_JSON json_object *entries = json_object_new_array();
     int failed = !entries;
-    for (size_t i = 0; !failed && i < listing->object_count; i++) {
-        const struct place_object *object = &listing->objects[i];
+    array_each_while(listing->objects, listing->object_count, object, !failed) {
         if (strchr(object->name, '/'))
             continue;
         AUTO_FREE char *url = path_below(folder, object->name);

@@ -165,9 +165,7 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
 
 static void copy(struct wish *wish, json_object *from, json_object *to, const char *key)
 {
-    json_object *value = json_get(from, key);
-    if (value)
-        wish->spec->failed |= json_set(to, key, json_ref(value));
+    wish->spec->failed |= json_set_optional_ref(to, key, json_get(from, key));
 }
 
 static void add_variables(struct wish *wish, json_object *from, json_object *service)
@@ -281,8 +279,7 @@ static void add_health(struct wish *wish)
     wish->spec->failed |= json_set_string(health, "path", wish->health_path);
     wish->spec->failed |= json_set_int(health, "port", wish->health_port);
     copy(wish, asked, health, "status_below");
-    if (wish->health_host)
-        wish->spec->failed |= json_set_string(health, "host", wish->health_host);
+    wish->spec->failed |= json_set_optional_string(health, "host", wish->health_host);
 }
 
 /* The workload itself decides what it logs. `info` is the default, which nobody may have asked for. */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/json.h"
 #include "common/base/json_walk.h"
 #include "plugins/common/server.h"
 
@@ -96,8 +97,7 @@ void shipment_add(struct spec *spec, json_object *workload, json_object *bootstr
     json_object *shipment = json_set_new_object(bootstrap, "shipment"), *directory = json_get(workload, "directory");
     json_object *services = json_get_array(bootstrap, "services");
     spec->failed |= json_set_int(shipment, "port", spec_use_inner_port(spec, RECEIVER_PORT));
-    if (directory)
-        spec->failed |= json_set(shipment, "directory", json_ref(directory));
+    spec->failed |= json_set_optional_ref(shipment, "directory", directory);
     if (json_get(workload, "release"))
         spec->failed |= add_release(shipment, workload, find_application(services));
     if (directory && !json_get(workload, "jobs") && !json_each_text(bootstrap, NULL, names_directory, NULL))

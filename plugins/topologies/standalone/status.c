@@ -323,10 +323,9 @@ static int add_deadline(const struct probe *probe, json_object *document)
 static int add_awaited_service(json_object *spec, json_object *bootstrap, json_object *awaited)
 {
     json_object *shipment = json_get_object(bootstrap, "shipment");
-    json_object *services = json_get_array(shipment ? shipment : bootstrap, "services");
     const char *chosen = json_get_string(json_get(spec, "overlap"), "service"), *last = NULL;
     size_t count = 0;
-    json_each(services, service) {
+    json_each(json_get_array(shipment ? shipment : bootstrap, "services"), service) {
         const char *name = json_get_string(service, "name");
         const char *port = json_get_string(json_get(service, "environment"), "PORT");
         if (text_begins_with(name, "memories-"))
