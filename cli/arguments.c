@@ -6,9 +6,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "cli/help.h"
 #include "cli/report.h"
-#include "cli/terminal/moment.h"
 #include "cli/terminal/when.h"
 #include "common/base/array.h"
 #include "common/base/clock.h"

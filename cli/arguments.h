@@ -13,4 +13,12 @@ bool arguments_have(int argc, char **argv, const char *option);
 bool settings_add(struct settings *settings, enum option_id id, const char *value);
 void settings_free(struct settings *settings);
 
+/* ---- help.c: the texts of --help, from the descriptions in commands.c and options.c ---- */
+
+void help_program(void);
+void help_command(const struct command *command);
+
+/* suggest.c: reports a command that there is not, with those that were probably meant. Returns the exit code. */
+int help_refuse_command(const struct program *program, const char *problem, const char *typed);
+
 #endif

@@ -1,5 +1,5 @@
-/* background.c - lets work go on after the program has ended, see background.h */
-#include "cli/background.h"
+/* background.c - lets work go on after the program has ended, see work.h */
+#include "cli/work.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -11,7 +11,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "cli/interrupt.h"
 #include "cli/passphrase.h"
 #include "cli/report.h"
 #include "common/base/cleanup.h"

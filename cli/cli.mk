@@ -2,16 +2,16 @@
 noinst_LTLIBRARIES += cli/libcli.la
 cli_libcli_la_SOURCES = \
 	cli/arguments.c cli/arguments.h \
-	cli/background.c cli/background.h \
+	cli/background.c \
 	cli/command.h \
 	cli/commands.c \
 	cli/configuration.c cli/configuration.h \
 	cli/confirm.c cli/confirm.h \
-	cli/help.c cli/help.h \
-	cli/interrupt.c cli/interrupt.h \
+	cli/help.c \
+	cli/interrupt.c \
 	cli/main.c \
 	cli/options.c \
-	cli/origin.c cli/origin.h \
+	cli/origin.c \
 	cli/passphrase.c cli/passphrase.h \
 	cli/progress.c cli/progress.h \
 	cli/report.c cli/report.h \
@@ -48,7 +48,7 @@ cli_libcli_la_SOURCES = \
 	cli/init/project.c cli/init/project.h \
 	cli/init/rules.c \
 	cli/init/variables.c \
-	cli/terminal/moment.c cli/terminal/moment.h \
+	cli/terminal/moment.c \
 	cli/terminal/option_table.c cli/terminal/option_table.h \
 	cli/terminal/plot.c cli/terminal/plot.h \
 	cli/terminal/screen.c cli/terminal/screen.h \

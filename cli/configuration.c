@@ -9,7 +9,6 @@
 
 #include <memories/environments.h>
 
-#include "cli/origin.h"
 #include "cli/report.h"
 #include "common/base/cleanup.h"
 #include "common/base/path.h"

@@ -1,5 +1,5 @@
 /* help.c - the texts of --help, from the descriptions in commands.c and options.c */
-#include "cli/help.h"
+#include "cli/arguments.h"
 
 #include <stdio.h>
 

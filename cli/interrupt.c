@@ -1,5 +1,5 @@
-/* interrupt.c - handles Ctrl-C while work goes on, see interrupt.h */
-#include "cli/interrupt.h"
+/* interrupt.c - handles Ctrl-C while work goes on, see work.h */
+#include "cli/work.h"
 
 #include <errno.h>
 #include <signal.h>

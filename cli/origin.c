@@ -1,16 +1,15 @@
-/* origin.c - where restored data come from, see origin.h */
-#include "cli/origin.h"
+/* origin.c - where restored data come from, see configuration.h */
+#include "cli/configuration.h"
 
 #include <string.h>
 #include <sys/stat.h>
 
 #include <memories/backups.h>
 
-#include "cli/configuration.h"
 #include "cli/passphrase.h"
 #include "cli/report.h"
-#include "cli/terminal/moment.h"
 #include "cli/terminal/screen.h"
+#include "cli/terminal/when.h"
 #include "common/base/clock.h"
 #include "common/base/encoding.h"
 #include "common/base/json.h"

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "cli/work.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/fnv.h"

@@ -9,9 +9,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "cli/interrupt.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
+#include "cli/work.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/base/variadic.h"

@@ -1,8 +1,8 @@
 /* suggest.c - what to tell somebody who has typed a command that there is not */
 #include <string.h>
 
+#include "cli/arguments.h"
 #include "cli/command.h"
-#include "cli/help.h"
 #include "cli/report.h"
 
 /* What docker, kubectl, terraform and their like call our commands. */

@@ -3,8 +3,6 @@
 
 #include <memories/state.h>
 
-#include "cli/background.h"
-#include "cli/interrupt.h"
 #include "cli/report.h"
 
 /* On a terminal the line already has "^C" in it, and the thread that draws writes the first message. */

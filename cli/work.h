@@ -10,6 +10,8 @@
 #ifndef CLI_WORK_H
 #define CLI_WORK_H
 
+#include <memories/memories.h>
+
 #include "cli/command.h"
 
 void work_begin(struct program *program);
@@ -30,5 +32,30 @@ int work_end(struct program *program, const memories_deployment *deployment, mem
 /* work_end, and then prints the result and frees it (commands/work.c). done: a word such as "Stopped", to print only
  * one line; NULL: all fields are printed. */
 int work_finish(struct program *program, memories_deployment *deployment, const char *done, memories_error *error);
+
+/* ---- background.c: lets work go on after the program has ended ---- */
+
+/* Starts `memories --quiet resume ID` apart from this terminal and its signals. Returns when it has begun the work, and
+ * tells the user how to follow it. Returns the exit code; errors have been printed. The context must exist. */
+int background_resume(struct program *program, const char *id);
+
+/* ---- interrupt.c: handles Ctrl-C while work goes on ----
+ *
+ * The first SIGINT, SIGTERM or SIGHUP asks the library to stop at the next safe point. The second one ends the process
+ * at once. This is safe too, because the journal has what was being done. */
+
+#define INTERRUPT_NOTICE "stopping after the operations under way (once more: at once)"
+
+/* Begins to handle the signals. The texts are constants that end with a newline. They are written to standard error at
+ * the first and at the second signal; NULL: nothing is written. A signal that was ignored before, as under nohup or in
+ * a script's background, stays ignored. */
+void interrupt_catch(memories_context *context, const char *first_notice, const char *second_notice);
+
+/* The signal that has come, or 0. */
+int interrupt_signal(void);
+
+/* Cancels again if a signal has come. Otherwise a signal just before a call of the library would be lost, because the
+ * call forgets earlier cancellations. */
+void interrupt_repeat(void);
 
 #endif

@@ -17,6 +17,8 @@
 #ifndef AGENT_BACKUPS_BACKUPS_H
 #define AGENT_BACKUPS_BACKUPS_H
 
+#include <pthread.h>
+
 #include "agent/visit/visit.h"
 
 #define BACKUP_DUTY "backup"
@@ -69,5 +71,31 @@ char *copy_expand(const char *word, const char *path);
 /* Whether the last backup is one to prove. */
 bool proof_is_due(json_object *wish, json_object *done);
 bool archive_proof_is_due(json_object *wish, json_object *state, int64_t now_ms);
+
+/* ---- report.c: keeps what programs have printed when they failed: it may contain secrets, so no incident can have
+ * it ---- */
+
+/* act_fail, with the name of a file that gets `output` if there is any. why: NULL if memory has run out. */
+void report_failure(struct visit *visit, const char *why, const char *output);
+/* act_forget, and that file goes. */
+void report_forget(struct visit *visit);
+
+/* ---- slots.c: keeps all deployments from beginning the same costly work at once, as they would after a downtime ----
+ *
+ * A few may work at a time. Slow ones don't hold up the rest: one more may begin whenever none has for a while. */
+
+struct slots {
+    pthread_mutex_t lock;
+    unsigned taken;
+    int64_t taken_ms; /* of the last */
+};
+#define SLOTS_INIT                        \
+    {                                     \
+        .lock = PTHREAD_MUTEX_INITIALIZER \
+    }
+
+/* false: not now; the visit is repeated soon. */
+bool slots_take(struct slots *slots, struct visit *visit);
+void slots_give_back(struct slots *slots);
 
 #endif

@@ -7,9 +7,9 @@ agent_sources += \
 	%D%/overdue.c \
 	%D%/proof.c \
 	%D%/replica.c %D%/replica.h \
-	%D%/report.c %D%/report.h \
-	%D%/sandbox.c %D%/sandbox.h \
+	%D%/report.c \
+	%D%/sandbox.c \
 	%D%/series.c %D%/series.h \
-	%D%/slots.c %D%/slots.h \
-	%D%/stall.c %D%/stall.h \
-	%D%/thinning.c %D%/thinning.h
+	%D%/slots.c \
+	%D%/stall.c \
+	%D%/thinning.c

@@ -11,9 +11,7 @@
 
 #include "agent/backups/backups.h"
 #include "agent/backups/command.h"
-#include "agent/backups/report.h"
 #include "agent/backups/series.h"
-#include "agent/backups/slots.h"
 #include "agent/visit/act.h"
 #include "common/base/buffer.h"
 #include "common/base/clock.h"

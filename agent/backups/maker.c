@@ -17,7 +17,7 @@
 
 #include <memories/backups.h>
 
-#include "agent/backups/stall.h"
+#include "agent/backups/directory.h"
 #include "agent/base/process.h"
 #include "common/base/io.h"
 #include "common/base/spawn.h"

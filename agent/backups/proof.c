@@ -12,8 +12,6 @@
 #include "agent/backups/backups.h"
 #include "agent/backups/directory.h"
 #include "agent/backups/replica.h"
-#include "agent/backups/report.h"
-#include "agent/backups/sandbox.h"
 #include "agent/backups/series.h"
 #include "agent/visit/act.h"
 #include "common/base/path.h"

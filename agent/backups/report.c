@@ -1,5 +1,5 @@
-/* report.c - keeps what programs have printed when they failed, see report.h */
-#include "agent/backups/report.h"
+/* report.c - keeps what programs have printed when they failed, see backups.h */
+#include "agent/backups/backups.h"
 
 #include "agent/base/files.h"
 #include "agent/visit/act.h"

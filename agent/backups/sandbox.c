@@ -1,5 +1,5 @@
-/* sandbox.c - the state directory in which proofs are made, see sandbox.h */
-#include "agent/backups/sandbox.h"
+/* sandbox.c - the state directory in which proofs are made, see replica.h */
+#include "agent/backups/replica.h"
 
 #include <errno.h>
 #include <poll.h>

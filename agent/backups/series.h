@@ -17,6 +17,8 @@
 
 #include <memories/memories.h>
 
+#include "agent/visit/visit.h"
+
 struct series_file {
     char *path;
     int64_t number;
@@ -44,5 +46,23 @@ void series_clear(struct series *series);
 /* New string; NULL: no memory. */
 char *series_path(const char *directory, json_object *record, int64_t number, int64_t time_ms, bool is_empty,
                   int64_t losses);
+
+/* ---- thinning.c: removes the backups that a new one has made superfluous ---- */
+
+/* To be called when the last backup is whole. result: that of memories_backup. */
+void thinning_run(struct visit *visit, json_object *result);
+/* No backups are asked for any more. */
+void thinning_forget(struct visit *visit);
+
+struct retention {
+    int64_t keep;
+    int64_t proven_number; /* 0 if there is none */
+    bool are_lost;         /* the new backup lacks data that are lost, and nobody has given them up */
+    int64_t keep_s;        /* 0: none is kept for its age */
+    json_object *keep_by;  /* {"hourly", "daily", …}, or NULL */
+};
+
+/* Sets is_kept for each file of a series that ends with the new backup. */
+void thinning_choose(const struct series *series, const struct retention *retention, bool *is_kept);
 
 #endif

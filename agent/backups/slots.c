@@ -1,5 +1,5 @@
-/* slots.c - limits how many deployments do the same costly work at once, see slots.h */
-#include "agent/backups/slots.h"
+/* slots.c - limits how many deployments do the same costly work at once, see backups.h */
+#include "agent/backups/backups.h"
 
 #define SLOT_COUNT 4
 #define ONE_MORE_AFTER_MS (15 * SECOND_MS)

@@ -1,5 +1,5 @@
-/* stall.c - finds out whether the disk of a directory answers, see stall.h */
-#include "agent/backups/stall.h"
+/* stall.c - finds out whether the disk of a directory answers, see directory.h */
+#include "agent/backups/directory.h"
 
 #include <fcntl.h>
 #include <limits.h>

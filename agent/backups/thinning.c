@@ -1,5 +1,5 @@
-/* thinning.c - removes the backups that a new one has made superfluous, see thinning.h */
-#include "agent/backups/thinning.h"
+/* thinning.c - removes the backups that a new one has made superfluous, see series.h */
+#include "agent/backups/series.h"
 
 #include <sys/param.h>
 #include <sys/stat.h>

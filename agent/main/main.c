@@ -8,7 +8,7 @@
 #include <sys/signalfd.h>
 
 #include "agent/backups/maker.h"
-#include "agent/backups/sandbox.h"
+#include "agent/backups/replica.h"
 #include "agent/main/options.h"
 #include "agent/notices/couriers.h"
 #include "agent/schedule/board.h"

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "cli/command.h"
-#include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/work.h"

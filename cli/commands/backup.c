@@ -5,11 +5,10 @@
 #include <unistd.h>
 
 #include "cli/command.h"
+#include "cli/configuration.h"
 #include "cli/confirm.h"
-#include "cli/origin.h"
 #include "cli/passphrase.h"
 #include "cli/report.h"
-#include "cli/terminal/moment.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/when.h"
 #include "cli/work.h"

@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "cli/command.h"
-#include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "cli/work.h"
 #include "common/base/json.h"
 #include "common/product/wrap.h"
 

@@ -6,9 +6,9 @@
 #include <unistd.h>
 
 #include "cli/command.h"
-#include "cli/interrupt.h"
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "cli/work.h"
 #include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "common/base/json.h"

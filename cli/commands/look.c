@@ -7,7 +7,6 @@
 
 #include "cli/command.h"
 #include "cli/report.h"
-#include "cli/terminal/moment.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/when.h"

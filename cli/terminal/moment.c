@@ -1,5 +1,5 @@
-/* moment.c - the moment to which data are restored, see moment.h */
-#include "cli/terminal/moment.h"
+/* moment.c - the moment to which data are restored, see when.h */
+#include "cli/terminal/when.h"
 
 #include <ctype.h>
 #include <stdio.h>

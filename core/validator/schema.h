@@ -44,7 +44,7 @@ unsigned schema_check(const struct schema *schema, json_object *value, const cha
  * MEMORIES_NO_MEMORY. */
 int schema_require(const struct schema *schema, json_object *value, const char *root, memories_error **error);
 
-/* Whether a value of this type may stand at a path (key_path.h). Conditions (`if`, `not`) are not looked at. */
+/* Whether a value of this type may stand at a path (config.h). Conditions (`if`, `not`) are not looked at. */
 bool schema_takes(const struct schema *schema, json_object *steps, json_type type);
 
 /* The texts with the format "bundle" or "file-bundle", as [{"path", "value", "is_file"}]. Each "value" is a part of

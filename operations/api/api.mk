@@ -2,4 +2,4 @@ operations_sources += \
 	%D%/context.c \
 	%D%/export.c %D%/export.h \
 	%D%/outcome.c %D%/outcome.h \
-	%D%/result.c %D%/result.h
+	%D%/result.c

@@ -12,7 +12,6 @@
 #include "core/validator/schema.h"
 #include "core/validator/schema_node.h"
 #include "operations/packing/packing.h"
-#include "operations/packing/sources.h"
 #include "operations/record/find.h"
 #include "operations/record/pending.h"
 

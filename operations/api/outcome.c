@@ -6,7 +6,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/api/result.h"
 #include "operations/record/names.h"
 #include "operations/record/pending.h"
 #include "operations/record/record.h"

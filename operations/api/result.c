@@ -1,5 +1,5 @@
-/* result.c - typed accessors for result documents, see result.h */
-#include "operations/api/result.h"
+/* result.c - typed accessors for result documents, see outcome.h */
+#include "operations/api/outcome.h"
 
 #include <stdlib.h>
 

@@ -15,7 +15,7 @@
 #include "operations/backup/backup_secrets.h"
 #include "operations/backup/restore_record.h"
 #include "operations/converge/admit.h"
-#include "operations/place/address.h"
+#include "operations/place/place.h"
 #include "operations/record/care.h"
 
 static int put_address(json_object *request, const char *source, const struct memories_archive_options *options,

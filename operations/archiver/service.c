@@ -15,7 +15,7 @@
 #include "operations/bundle/bundle.h"
 #include "operations/node/node_command.h"
 #include "operations/record/care.h"
-#include "operations/session/verdict.h"
+#include "operations/session/topology_request.h"
 
 #define SHORT_LOGIN_MS 15000
 /* A new machine of a cloud may take its login key after its services have started. */

@@ -1,15 +1,15 @@
 operations_sources += \
-	%D%/backup_data.c %D%/backup_data.h \
-	%D%/backup_lineage.c %D%/backup_lineage.h \
+	%D%/backup_data.c \
+	%D%/backup_lineage.c \
 	%D%/backup_output.c %D%/backup_output.h \
-	%D%/backup_room.c %D%/backup_room.h \
+	%D%/backup_room.c \
 	%D%/backup_secrets.c %D%/backup_secrets.h \
 	%D%/hooks.c %D%/hooks.h \
 	%D%/node_data.c %D%/node_data.h \
 	%D%/offsite.h \
 	%D%/offsite_download.c \
 	%D%/offsite_object.c %D%/offsite_object.h \
-	%D%/offsite_passphrase.c %D%/offsite_passphrase.h \
+	%D%/offsite_passphrase.c \
 	%D%/offsite_upload.c \
 	%D%/restore.c %D%/restore.h \
 	%D%/restore_files.c \

@@ -1,5 +1,5 @@
-/* backup_data.c - reads the data of a deployment's nodes into a backup, see backup_data.h */
-#include "operations/backup/backup_data.h"
+/* backup_data.c - reads the data of a deployment's nodes into a backup, see backup_output.h */
+#include "operations/backup/backup_output.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/* backup_lineage.c - which data a backup has, see backup_lineage.h */
-#include "operations/backup/backup_lineage.h"
+/* backup_lineage.c - which data a backup has, see backup_output.h */
+#include "operations/backup/backup_output.h"
 
 #include <stdlib.h>
 

@@ -12,7 +12,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/archive/bundles.h"
-#include "operations/backup/backup_room.h"
 #include "operations/backup/backup_secrets.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/shared/shared.h"

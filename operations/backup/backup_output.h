@@ -6,9 +6,29 @@
 #include "operations/archive/glance.h"
 #include "operations/archive/target.h"
 #include "operations/archive/writer.h"
-#include "operations/backup/backup_lineage.h"
 #include "operations/backup/offsite.h"
+#include "operations/node/way_back.h"
 #include "operations/session/session.h"
+
+/* ---- backup_lineage.c: which data a backup has: those on record, or what came after their loss ---- */
+
+struct backup_lineage {
+    json_object *data; /* {name: {"lineage", "revision"}}; the backup has at least this revision. NULL: unknown */
+    int64_t losses;    /* how often data were lost before these, and not restored */
+    char *loss;        /* if it lacks data that are on record: the status's words for that; else NULL */
+    /* The data have a revision, and no copy was seen to be current: an earlier backup may have more. */
+    bool is_unconfirmed;
+};
+
+/* Looks at the nodes, before their data are read. The caller has to call backup_lineage_clear in any case. */
+int backup_lineage_find(struct backup_lineage *lineage, struct session *session, memories_error **error);
+void backup_lineage_clear(struct backup_lineage *lineage);
+/* Adds "data" and "losses" to the backup's header or result. 0 or MEMORIES_NO_MEMORY. */
+int backup_lineage_put(const struct backup_lineage *lineage, json_object *document);
+/* Records it as the last backup of its data. path: NULL if it has none. */
+void backup_lineage_note(const struct backup_lineage *lineage, struct session *session, const char *path);
+
+/* ---- backup_output.c ---- */
 
 struct backup_output {
     struct session *session;
@@ -45,5 +65,23 @@ int backup_output_complete(struct backup_output *output, memories_error **error)
 /* To be called when nothing waits for the backup any more: hands a complete file to the reader of a descriptor or
  * uploads it, and records it. Returns the result of memories_backup. */
 char *backup_output_deliver(struct backup_output *output, memories_error **error);
+
+/* ---- backup_data.c: reads the data of a deployment's nodes into a backup, and completes its file ---- */
+
+/* For data that stand still, or that the topology sends out of its running nodes (slot `backup`). way: that of what
+ * was stopped for it, or NULL. */
+int backup_data_read(struct session *session, struct way_back *way, struct backup_output *output,
+                     memories_error **error);
+/* The workload is not stopped: its own commands (hooks.h) make its data stand still, and release them afterwards. */
+int backup_data_read_held(struct session *session, struct backup_output *output, memories_error **error);
+
+/* ---- backup_room.c: whether the state directory can hold a backup that passes through it ---- */
+
+/* For a new backup, before services stop for it. It passes if none will, or if the size of the data is not known. */
+int backup_room_for_data(struct session *session, memories_error **error);
+/* For a file of so many bytes at `url`, and its decrypted copy. */
+int backup_room_for_download(const memories_context *context, int64_t bytes, const char *url, memories_error **error);
+/* For the decrypted copy of a file that was downloaded from `url`. */
+int backup_room_for_copy(const memories_context *context, const char *file, const char *url, memories_error **error);
 
 #endif

@@ -1,5 +1,5 @@
-/* backup_room.c - whether the state directory can hold a backup that passes through it, see backup_room.h */
-#include "operations/backup/backup_room.h"
+/* backup_room.c - whether the state directory can hold a backup that passes through it, see backup_output.h */
+#include "operations/backup/backup_output.h"
 
 #include <inttypes.h>
 #include <sys/param.h>

@@ -11,7 +11,7 @@
 #include "operations/archive/source.h"
 #include "operations/backup/offsite.h"
 #include "operations/blueprint/used.h"
-#include "operations/config/environments.h"
+#include "operations/config/config.h"
 
 /* ---- Writing ---- */
 

@@ -31,4 +31,14 @@ char *offsite_team_open(memories_context *context, const char *sealed);
 int offsite_check_config(memories_context *context, const struct plugin *topology, const struct plugin *provider,
                          json_object *config, memories_error **error);
 
+/* ---- offsite_passphrase.c: encrypts backups for a team ----
+ *
+ * A machine that has joined does not know the team's passphrase. Its keys have a secret in place of it, which follows
+ * from the passphrase alone, so a backup outlives the shared state. They also have those of the former passphrases. */
+
+/* The present secret. New string, for text_wipe. */
+char *backup_team_secret(memories_context *context, memories_error **error);
+/* Tries each secret. It is no failure if there is no team, or none fits. */
+int backup_team_unseal(memories_context *context, memories_backup_file *source, memories_error **error);
+
 #endif

@@ -2,10 +2,9 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/archive/source.h"
-#include "operations/backup/backup_room.h"
+#include "operations/backup/backup_output.h"
 #include "operations/backup/offsite.h"
 #include "operations/backup/offsite_object.h"
-#include "operations/backup/offsite_passphrase.h"
 #include "operations/backup/restore_record.h"
 
 /* If the place does not tell the size by then, the download does. */

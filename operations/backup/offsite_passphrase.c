@@ -1,5 +1,5 @@
-/* offsite_passphrase.c - encrypts backups for a team, see offsite_passphrase.h */
-#include "operations/backup/offsite_passphrase.h"
+/* offsite_passphrase.c - encrypts backups for a team, see offsite.h */
+#include "operations/backup/offsite.h"
 
 #include <openssl/sha.h>
 #include <string.h>
@@ -10,7 +10,6 @@
 #include "core/base/error.h"
 #include "operations/archive/source.h"
 #include "operations/backup/backup_secrets.h"
-#include "operations/backup/offsite.h"
 #include "operations/log/envelope.h"
 #include "operations/shared/state.h"
 

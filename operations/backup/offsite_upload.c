@@ -14,7 +14,6 @@
 #include "core/base/json.h"
 #include "operations/backup/offsite.h"
 #include "operations/backup/offsite_object.h"
-#include "operations/backup/offsite_passphrase.h"
 #include "operations/config/care_keys.h"
 #include "operations/shared/shared.h"
 

@@ -1,5 +1,5 @@
-/* architecture.c - whether the nodes' processors can run what a spec brings to them, see architecture.h */
-#include "operations/bootstrap/architecture.h"
+/* architecture.c - whether the nodes' processors can run what a spec brings to them, see bootstrap.h */
+#include "operations/bootstrap/bootstrap.h"
 
 #include <fnmatch.h>
 #include <string.h>
@@ -12,8 +12,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/gateway.h"
-#include "operations/bootstrap/notes.h"
 #include "operations/bootstrap/shipment.h"
 
 struct knowledge {

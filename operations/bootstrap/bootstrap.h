@@ -7,6 +7,8 @@
 
 #include <memories/memories.h>
 
+#include "core/base/json.h"
+
 /* A copy of `spec` in which %n, %a, %r and %{NAME} of every bootstrap are replaced, with the help of choices.nodes.
  * Directories and %% are left to the provider. For an unknown node or specifier the error names the node and the text.
  */
@@ -25,5 +27,39 @@ int bootstrap_keep_root(json_object *spec, json_object *earlier);
 
 /* Whether a service runs under an account that is not root. */
 bool bootstrap_has_users(json_object *spec);
+
+/* ---- Adds to what the operator is told about a configuration: [{"where", "text", "warning"}] ---- */
+
+/* where: a place in the configuration, or NULL. text: NULL without memory. 0 or MEMORIES_NO_MEMORY. */
+static inline int notes_add(json_object *notes, const char *where, const char *text)
+{
+    json_object *note = text ? json_object_new_object() : NULL;
+    if (!note || json_add(notes, note) || json_set_string(note, "where", where))
+        return MEMORIES_NO_MEMORY;
+    return json_set_string(note, "text", text);
+}
+
+/* The same for a note that is shown as a warning. */
+static inline int notes_warn(json_object *notes, const char *where, const char *text)
+{
+    int failed = notes_add(notes, where, text);
+    return failed ? failed : json_set_bool(json_object_array_get_idx(notes, json_count(notes) - 1), "warning", true);
+}
+
+/* ---- architecture.c: whether the nodes' processors can run a spec's `executables`, and what the core ships ---- */
+
+/* Fails with MEMORIES_INVALID if a node is known to have another architecture; for a program that has a stand-in it
+ * adds a note. description: the provider's. choices: its choices; with NULL only what the description tells is known.
+ * is_first: the deployment is about to be created, so a program that is not installed counts too
+ * (MEMORIES_UNSUPPORTED). */
+int architecture_check(json_object *config, json_object *spec, json_object *description, json_object *choices,
+                       bool is_first, json_object *notes, memories_error **error);
+
+/* The architecture that all nodes will have, going by the choices (or NULL) and the provider's description. NULL: they
+ * differ, or neither tells. Borrowed. */
+const char *architecture_expected(json_object *spec, json_object *description, json_object *choices);
+
+/* Adds `lacking` to the request of a provider's doctor (docs/documents.md). 0 or non-zero. */
+int architecture_tell_lacking(json_object *request);
 
 #endif

@@ -1,11 +1,10 @@
 operations_sources += \
-	%D%/architecture.c %D%/architecture.h \
+	%D%/architecture.c \
 	%D%/archive_service.c %D%/archive_service.h \
 	%D%/bootstrap.c %D%/bootstrap.h \
 	%D%/explicit.c %D%/explicit.h \
-	%D%/gateway.c %D%/gateway.h \
+	%D%/gateway.c \
 	%D%/legacy.c %D%/legacy.h \
-	%D%/notes.h \
 	%D%/shipment.c %D%/shipment.h \
 	%D%/stand_in.c \
 	%D%/users.c

@@ -1,5 +1,5 @@
-/* gateway.c - how the gateway of a load balancer gets to a node, see gateway.h */
-#include "operations/bootstrap/gateway.h"
+/* gateway.c - how the gateway of a load balancer gets to a node, see shipment.h */
+#include "operations/bootstrap/shipment.h"
 
 #include <string.h>
 
@@ -7,7 +7,6 @@
 #include "common/product/gateway.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/shipment.h"
 
 #define MEMBER "memories_gateway"
 #define PROGRAM_PATH "%c/gateway/" GATEWAY_PROGRAM

@@ -29,7 +29,7 @@ json_object *shipment_of(json_object *node);
 json_object *shipment_stand_in(json_object *shipment);
 /* Whether the topology ships just the `files` that it lists there, and the services of the bootstrap wait for these. */
 bool shipment_has_only_files(json_object *shipment);
-/* Whether one of its services is the gateway of a load balancer (gateway.h). */
+/* Whether one of its services is the gateway of a load balancer (gateway.c). */
 bool shipment_has_gateway(json_object *shipment);
 
 /* The parts of a node whose shipment is put together outside of shipments_split. */
@@ -57,5 +57,27 @@ int shipments_name_users(json_object *spec);
 int shipment_rename_user(json_object *node, const char *service, const char *user);
 /* Takes the shipments out of the copy of a spec that a provider gets. */
 void shipments_strip(json_object *spec);
+
+/* ---- gateway.c: how the gateway of a load balancer gets to a node (docs/load-balancer.md) ----
+ *
+ * A topology names the gateway's files in "memories_gateway" of a bootstrap. The service is made here, since its
+ * options depend on the provider's choices. It is always shipped, so that new routes and certificates restart no node.
+ */
+
+/* Whether a node of a spec asks for a gateway that it has not got yet. */
+bool gateway_is_wanted(json_object *node);
+
+/* After shipments_place_stand_ins: adds the gateways to the nodes' shipments. 0 or MEMORIES_NO_MEMORY. */
+int gateways_place(json_object *spec, json_object *choices);
+
+/* Adds the command that installs HAProxy, once, unless the node has this machine's programs. 0 or non-zero. */
+int gateway_install_haproxy(json_object *shipment, json_object *choices);
+
+/* In a shipment that is about to be sent: tells a gateway that orders certificates where to keep them, and where their
+ * names have to point. 0 or MEMORIES_NO_MEMORY. */
+int gateway_complete_acme(json_object *shipment, json_object *addresses);
+
+/* How long the balancer needs to follow a gateway's health check. */
+int64_t gateway_drain_s(json_object *spec, json_object *choices);
 
 #endif

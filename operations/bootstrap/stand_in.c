@@ -7,7 +7,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/gateway.h"
 #include "operations/bootstrap/shipment.h"
 
 #define GATEWAY_PAIR "secret:gateway/"

@@ -11,7 +11,7 @@
 #include "operations/realize/realize.h"
 #include "operations/realize/release.h"
 #include "operations/record/record.h"
-#include "operations/status/unattended.h"
+#include "operations/status/report.h"
 
 /* The network and who is let in are the provider's business. */
 static bool has_programs_of(json_object *spec, json_object *other)

@@ -10,10 +10,9 @@
 #include "core/base/json.h"
 #include "core/engine/graph.h"
 #include "operations/blueprint/kept.h"
-#include "operations/bootstrap/notes.h"
+#include "operations/bootstrap/bootstrap.h"
 #include "operations/pki/sites.h"
-#include "operations/session/kept_advice.h"
-#include "operations/session/static_ips.h"
+#include "operations/session/addresses.h"
 
 #define SWITCH "keep_named_addresses"
 

@@ -13,7 +13,6 @@
 #include "core/base/json.h"
 #include "core/validator/schema.h"
 #include "operations/config/config.h"
-#include "operations/config/key_path.h"
 
 /* ---- Into the tree ---- */
 

@@ -24,7 +24,6 @@
 #include "core/base/json.h"
 #include "core/validator/schema_problem.h"
 #include "operations/archive/source.h"
-#include "operations/config/environments.h"
 
 #define DEFAULT_PROVIDER "local"
 

@@ -9,7 +9,9 @@
 
 #include <json-c/json.h>
 #include <stdbool.h>
+#include <stddef.h>
 
+#include <memories/environments.h>
 #include <memories/memories.h>
 
 struct plugin;
@@ -103,5 +105,37 @@ void config_locate(const memories_config *config, memories_error *error);
 /* check.c: finds everything that is wrong with the tree. *error: the first problem, with the others chained to it.
  * Returns 0 if there is none. */
 int config_check(const memories_config *config, const struct schema *schema, memories_error **error);
+
+/* ---- resolve.c: gives a configuration the form that plugins expect, where users may write one value in several
+ * ways ---- */
+
+/* A copy of the configuration for topologies. In config.network, the protocols of firewall rules become tcp, udp, icmp,
+ * all, or a number as text. CIDRs are written as in RFC 5952 ("2001:db8::/32", not "2001:DB8:0:0::/32"). Clouds answer
+ * in this form, and two texts for one value would look like a change. NULL without memory. */
+json_object *config_resolve(json_object *config);
+
+/* ---- environments.c: the environment of a configuration. It is one of its keys, so records and backups have it
+ * too. ---- */
+
+#define ENVIRONMENT_KEY "environment_name"
+
+/* Refuses a configuration of another environment than the tree `other`, which belongs to `owner`. way_out: the advice
+ * for those who mean to cross environments. */
+int environment_require_same(const memories_config *config, json_object *other, const char *owner, const char *way_out,
+                             memories_error **error);
+/* Refuses a file with environments of which none was chosen. */
+int environment_require_chosen(const memories_config *config, memories_error **error);
+
+/* ---- key_path.c: the path of a value in a configuration, such as node_specs[0].zone ----
+ *
+ * A key with dots or other odd characters stands in brackets, as errors write it: environment["log.level"]. Shells
+ * remove quotes, so they may be missing. environment.log\.level means the same. */
+
+/* *steps: a new array with a string for each key and a number for each index. A leading "config" is left out. */
+int key_path_parse(const char *text, json_object **steps, memories_error **error);
+/* The length of the path in "path=value". */
+size_t key_path_length(const char *assignment);
+/* Whether one of them is the other, or leads to it. */
+bool key_path_overlaps(json_object *one, json_object *other);
 
 #endif

@@ -4,14 +4,14 @@ operations_sources += \
 	%D%/check.c \
 	%D%/combine.c \
 	%D%/config.c %D%/config.h \
-	%D%/environments.c %D%/environments.h \
+	%D%/environments.c \
 	%D%/foreign.c \
-	%D%/key_path.c %D%/key_path.h \
+	%D%/key_path.c \
 	%D%/lines.c \
 	%D%/locate.c \
 	%D%/parse.c \
-	%D%/resolve.c %D%/resolve.h \
+	%D%/resolve.c \
 	%D%/scalar.c %D%/scalar.h \
 	%D%/secrets.c \
-	%D%/surrogates.c %D%/surrogates.h \
+	%D%/surrogates.c \
 	%D%/write.c

@@ -1,5 +1,5 @@
-/* environments.c - chooses one of a file's environments, and keeps them apart, see environments.h */
-#include "operations/config/environments.h"
+/* environments.c - chooses one of a file's environments, and keeps them apart, see config.h */
+#include "operations/config/config.h"
 
 #include "common/base/buffer.h"
 #include "core/base/argument.h"

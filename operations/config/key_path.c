@@ -1,5 +1,5 @@
-/* key_path.c - the path of a value in a configuration, see key_path.h */
-#include "operations/config/key_path.h"
+/* key_path.c - the path of a value in a configuration, see config.h */
+#include "operations/config/config.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -16,7 +16,6 @@
 #include "core/base/json.h"
 #include "operations/config/config.h"
 #include "operations/config/scalar.h"
-#include "operations/config/surrogates.h"
 
 #define AUTO_EVENT __attribute__((cleanup(yaml_event_delete)))
 

@@ -1,5 +1,5 @@
-/* resolve.c - gives a configuration the form that plugins expect, see resolve.h */
-#include "operations/config/resolve.h"
+/* resolve.c - gives a configuration the form that plugins expect, see config.h */
+#include "operations/config/config.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"

@@ -1,5 +1,5 @@
-/* surrogates.c - joins the escapes of JSON that YAML does not know, see surrogates.h */
-#include "operations/config/surrogates.h"
+/* surrogates.c - joins the escapes of JSON that YAML does not know, see scalar.h */
+#include "operations/config/scalar.h"
 
 #include <stdlib.h>
 #include <string.h>

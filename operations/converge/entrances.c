@@ -8,8 +8,7 @@
 #include "core/base/json.h"
 #include "operations/blueprint/kept.h"
 #include "operations/pki/sites.h"
-#include "operations/session/balancer.h"
-#include "operations/session/kept_advice.h"
+#include "operations/session/addresses.h"
 
 static const char *record_type(const char *host)
 {

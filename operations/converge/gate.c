@@ -9,8 +9,8 @@
 #include "core/base/json.h"
 #include "operations/converge/repeat.h"
 #include "operations/session/topology_request.h"
-#include "operations/status/members.h"
 #include "operations/status/programs.h"
+#include "operations/status/report.h"
 
 /* During an election no member votes. A majority that stays away for longer is lost, and then the change may be what
  * brings it back. */

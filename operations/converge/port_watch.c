@@ -10,7 +10,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/node/listeners.h"
-#include "operations/session/balancer.h"
+#include "operations/session/addresses.h"
 
 /* Enough for a lost packet to be sent again. */
 #define CONNECT_MS 2500

@@ -12,7 +12,7 @@
 #include "operations/converge/port_watch.h"
 #include "operations/converge/watch.h"
 #include "operations/logs/consoles.h"
-#include "operations/session/balancer.h"
+#include "operations/session/addresses.h"
 
 /* How many seconds a topology may take to converge, if the provider's node type does not say. */
 #define CONVERGE_S 300

@@ -13,7 +13,7 @@
 #include "operations/converge/watch.h"
 #include "operations/data/data_disks.h"
 #include "operations/node/watchdog.h"
-#include "operations/session/balancer.h"
+#include "operations/session/addresses.h"
 #include "operations/session/topology_request.h"
 
 /* The programs are first looked at after this time, so that a deployment which works sooner needs no such call. */

@@ -13,10 +13,9 @@
 #include "operations/converge/port_watch.h"
 #include "operations/converge/repeat.h"
 #include "operations/node/receiver.h"
-#include "operations/session/balancer.h"
+#include "operations/session/addresses.h"
 #include "operations/session/topology_request.h"
-#include "operations/status/addresses.h"
-#include "operations/status/gateways.h"
+#include "operations/status/report.h"
 
 #define POLL_MS 200
 /* For a provider whose reading costs calls. */

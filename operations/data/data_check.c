@@ -9,7 +9,7 @@
 #include "operations/data/data_disks.h"
 #include "operations/record/lineage.h"
 #include "operations/session/lineages.h"
-#include "operations/session/verdict.h"
+#include "operations/session/topology_request.h"
 #include "operations/shared/shared.h"
 
 static bool tells_data(const struct session *session)

@@ -7,7 +7,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/effect.h"
-#include "operations/session/verdict.h"
+#include "operations/session/topology_request.h"
 
 static bool is_gone(json_object *resource)
 {

@@ -1,5 +1,5 @@
-/* model_files.c - looks into the files that server.models names, see model_files.h */
-#include "operations/packing/model_files.h"
+/* model_files.c - looks into the files that server.models names, see packing.h */
+#include "operations/packing/packing.h"
 
 #include <fcntl.h>
 #include <string.h>
@@ -10,7 +10,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/config/config.h"
-#include "operations/packing/packing.h"
 
 #define GGUF_MAGIC "GGUF"
 /* The metadata come first in a file. Those of the largest vocabularies take about half of this. */

@@ -23,8 +23,6 @@
 #include "operations/bundle/sweep.h"
 #include "operations/config/care_keys.h"
 #include "operations/config/config.h"
-#include "operations/packing/model_files.h"
-#include "operations/packing/sources.h"
 #include "operations/shared/shared.h"
 
 /* What was built for this machine. */

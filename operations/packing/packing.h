@@ -6,6 +6,8 @@
 #ifndef OPERATIONS_PACKING_PACKING_H
 #define OPERATIONS_PACKING_PACKING_H
 
+#include <json-c/json.h>
+
 #include "operations/bundle/scan.h"
 #include "operations/context/context.h"
 
@@ -16,7 +18,7 @@ struct packing {
     enum packing_purpose purpose;
     struct intake *intake; /* open from the first bundle that is kept; it holds off the sweeping */
     struct packed *packed; /* the paths that have been read */
-    json_object *sources;  /* of these, see sources.h; or NULL */
+    json_object *sources;  /* of these, see sources.c; or NULL */
     json_object *secrets;  /* {a secret's value or the configuration's text: its name}; or NULL */
     size_t secret_bytes;   /* a longer file has none of them, in any encoding */
 };
@@ -55,5 +57,29 @@ int packing_tell_files(const memories_context *context, json_object *request);
 /* Removes the bundles that no configuration on record refers to, as the end of a call with PACK_TO_KEEP does. A failure
  * is a warning. */
 void packing_sweep(memories_context *context);
+
+/* ---- sources.c: the files behind a deployment's references, as far as they were named by absolute paths ----
+ *
+ * An update without a configuration takes such a file again if it has changed since it was read: scripts build an
+ * image's archive in its place, and then run `memories update ID`. The record has them as {"PLACE REFERENCE": path,
+ * path: its stamp}, where PLACE is such as config.services[0].image_archive. */
+
+/* Notes that the file was just read, and has this reference at this place. 0 or MEMORIES_NO_MEMORY. */
+int sources_note(json_object *sources, const char *place, const char *path, const char *reference);
+/* Those on record (may be NULL) with those of this call (may be NULL), without the oldest of very many. *merged: a new
+ * reference; NULL if there are none. 0 or MEMORIES_NO_MEMORY. */
+int sources_merge(json_object *recorded, json_object *read, json_object **merged);
+/* Puts the path in place of each reference in a configuration whose file has changed. 0 or MEMORIES_NO_MEMORY. */
+int sources_put_changed(json_object *sources, json_object *config);
+
+/* ---- model_files.c: looks into the files that server.models names, which a topology can't do ---- */
+
+/* For a valid configuration whose paths are packed. Refuses a file that is not GGUF or has another sha256, and a
+ * directory without llama-server. */
+int model_files_check(const memories_context *context, const memories_config *config, memories_error **error);
+
+/* Adds "without_pooling" to a request of `plan`: {reference: true} of the files for embeddings that do not say how the
+ * vectors of a text's tokens become one. 0 or MEMORIES_NO_MEMORY. */
+int model_files_tell(const memories_context *context, json_object *request);
 
 #endif

@@ -1,5 +1,5 @@
 operations_sources += \
-	%D%/model_files.c %D%/model_files.h \
+	%D%/model_files.c \
 	%D%/packing.c %D%/packing.h \
 	%D%/private_files.c \
-	%D%/sources.c %D%/sources.h
+	%D%/sources.c

@@ -1,5 +1,5 @@
-/* sources.c - the files behind a deployment's references, see sources.h */
-#include "operations/packing/sources.h"
+/* sources.c - the files behind a deployment's references, see packing.h */
+#include "operations/packing/packing.h"
 
 #include <string.h>
 #include <sys/stat.h>

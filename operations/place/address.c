@@ -1,5 +1,5 @@
-/* address.c - the syntax of a place's address, and of the names below it, see address.h */
-#include "operations/place/address.h"
+/* address.c - the syntax of a place's address, and of the names below it, see place.h */
+#include "operations/place/place.h"
 
 #include <errno.h>
 #include <limits.h>

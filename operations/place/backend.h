@@ -2,6 +2,8 @@
 #ifndef OPERATIONS_PLACE_BACKEND_H
 #define OPERATIONS_PLACE_BACKEND_H
 
+#include "core/loader/call.h"
+#include "operations/context/context.h"
 #include "operations/place/place.h"
 
 /* The requests of one try. */
@@ -34,5 +36,22 @@ int place_add_object(struct place_request *listing, const char *name, int64_t by
 void place_sort_objects(struct place_request *listing);
 
 int place_check_cancel(const struct place *place, struct place_limits limits, memories_error **error);
+
+/* ---- scheme.c: finds the provider that serves an address ---- */
+
+/* The first provider on the plugin path whose description has the scheme of this URL. The context owns it. */
+const struct plugin *scheme_provider(memories_context *context, const char *url, memories_error **error);
+
+/* ---- provided.c: a place of a given provider, for those who have no context ---- */
+
+struct place_provider {
+    const struct plugin *plugin;
+    struct call_environment environment; /* but for `cancel`, which comes with each request */
+    const char *state_dir;
+    size_t page_objects; /* the most that one listing asks for; 0: 1000 */
+};
+
+/* address: in its normal form. */
+struct place *place_open_provided(const struct place_provider *provider, const char *address, memories_error **error);
 
 #endif

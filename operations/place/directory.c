@@ -16,8 +16,8 @@
 #include "common/base/io.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "operations/place/address.h"
 #include "operations/place/backend.h"
+#include "operations/place/place.h"
 
 #define DRAFT_PREFIX ".memories-draft-"
 /* A draft that has not grown for so long was left by a writer that was killed. */

@@ -7,10 +7,7 @@
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "operations/place/address.h"
 #include "operations/place/backend.h"
-#include "operations/place/provided.h"
-#include "operations/place/scheme.h"
 
 #define DEFAULT_TIMEOUT_MS 30000
 #define PAUSE_MAX_MS 2000

@@ -89,4 +89,15 @@ void place_requests_clear(struct place_request *requests, size_t count);
  * replaced an object, or an object was not seen at once. */
 int place_probe(struct place *place, struct place_limits limits, memories_error **error);
 
+/* ---- address.c: the syntax of a place's address, and of the names below it ---- */
+
+/* "/path" for a directory, otherwise "scheme://authority/path?query"; without repeated slashes, or one at the path's
+ * end. New string. An address that seems to hold a secret is refused, and no error repeats what was given. */
+char *place_normal_address(const char *address, memories_error **error);
+
+/* By the rules of place.h. */
+bool place_is_name(const char *name);
+/* "", or a name with a slash behind it. */
+bool place_is_folder(const char *folder);
+
 #endif

@@ -1,5 +1,5 @@
 /* provided.c - a place that a provider serves: asks its slot `objects`, and checks the answers */
-#include "operations/place/provided.h"
+#include "operations/place/backend.h"
 
 #include <string.h>
 
@@ -8,8 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
-#include "operations/place/address.h"
-#include "operations/place/backend.h"
+#include "operations/place/place.h"
 
 #define PAGE_OBJECTS 1000
 #define PAGES_MAX (10 * PLACE_OBJECTS_MAX / PAGE_OBJECTS) /* pages may be short, or empty */

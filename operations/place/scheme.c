@@ -1,5 +1,5 @@
-/* scheme.c - finds the provider that serves an address, see scheme.h */
-#include "operations/place/scheme.h"
+/* scheme.c - finds the provider that serves an address, see backend.h */
+#include "operations/place/backend.h"
 
 #include <dirent.h>
 #include <string.h>

@@ -11,8 +11,8 @@
 #include "operations/realize/release.h"
 #include "operations/realize/revive.h"
 #include "operations/realize/ship.h"
+#include "operations/session/addresses.h"
 #include "operations/session/secrets.h"
-#include "operations/session/static_ips.h"
 
 static int record_design(struct session *session, const struct blueprint *blueprint, memories_error **error)
 {

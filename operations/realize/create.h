@@ -15,7 +15,7 @@ int create_before_revoking(struct session *session, memories_error **error);
 /* Whether there are such nodes. They restart in turns, which needs waiting for the topology. */
 int create_is_in_turns(struct session *session, bool *is_in_turns, memories_error **error);
 
-/* ---- reservation.c: the step that reserves the nodes' public addresses (operations/session/static_ips.h) ---- */
+/* ---- reservation.c: the step that reserves the nodes' public addresses (operations/session/addresses.h) ---- */
 
 /* Reserves the addresses that the record wants and that do not exist, and puts them into the certificates. */
 int reservation_make(struct session *session, memories_error **error);

@@ -29,7 +29,7 @@
 #include "operations/realize/restarts.h"
 #include "operations/realize/revive.h"
 #include "operations/realize/ship.h"
-#include "operations/session/kept_advice.h"
+#include "operations/session/addresses.h"
 #include "operations/session/secrets.h"
 #include "operations/shared/shared.h"
 #include "operations/status/programs.h"

@@ -8,8 +8,8 @@
 #include "core/base/json.h"
 #include "core/engine/graph.h"
 #include "operations/converge/run.h"
+#include "operations/session/addresses.h"
 #include "operations/session/secrets.h"
-#include "operations/session/static_ips.h"
 
 /* A desired state that creates the missing addresses, and changes nothing that exists. */
 struct reservation {

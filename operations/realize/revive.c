@@ -12,8 +12,8 @@
 #include "operations/realize/power.h"
 #include "operations/realize/turns.h"
 #include "operations/status/inspect.h"
-#include "operations/status/members.h"
 #include "operations/status/programs.h"
+#include "operations/status/report.h"
 
 /* A program that has not answered for this long hangs: a busy program or an election takes less time. */
 #define SILENCE_MS 10000

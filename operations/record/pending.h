@@ -24,7 +24,7 @@ enum pending {
     PENDING_RESTART,     /* {"service", "nodes", …}, see operations/realize/restarts.h */
     PENDING_UNTRIED,     /* {"roll_back", …}: the configuration has not worked yet (operations/change/last_good.h) */
     PENDING_ROLLED_BACK, /* why the last update was rolled back: to be told until the next one */
-    PENDING_SOURCES,     /* files that the next update reads if they have changed (operations/packing/sources.h) */
+    PENDING_SOURCES,     /* files that the next update reads if they have changed (operations/packing/packing.h) */
     PENDING_SHIPPED,     /* the reverse: goes when the nodes may lack their shipments (operations/realize/ship.h) */
     PENDING_ARRIVED,     /* true: nodes have got a shipment that has a stand-in (operations/realize/ship.h) */
     PENDING_TOOLS,       /* {tool and range: version} that a node has chosen for builds (operations/realize/ship.h) */

@@ -1,12 +1,12 @@
-/* balancer.c - a deployment's load balancer on record, see balancer.h */
-#include "operations/session/balancer.h"
+/* balancer.c - a deployment's load balancer on record, see report.h */
+#include "operations/session/addresses.h"
 
 #include <string.h>
 
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/gateway.h"
+#include "operations/bootstrap/shipment.h"
 
 json_object *balancer_of(json_object *record)
 {

@@ -1,5 +1,5 @@
-/* environment.c - the environment variables that programs need to connect to a deployment, see environment.h */
-#include "operations/session/environment.h"
+/* environment.c - the environment variables that programs need to connect to a deployment, see report.h */
+#include "operations/session/addresses.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -13,7 +13,6 @@
 #include "core/base/secret.h"
 #include "operations/pki/client_links.h"
 #include "operations/pki/tokens.h"
-#include "operations/session/static_ips.h"
 #include "operations/session/topology_request.h"
 
 struct environment {

@@ -1,12 +1,12 @@
-/* kept_advice.c - says which DNS records have to move where, see kept_advice.h */
-#include "operations/session/kept_advice.h"
+/* kept_advice.c - says which DNS records have to move where, see report.h */
+#include "operations/session/addresses.h"
 
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/blueprint/kept.h"
-#include "operations/session/verdict.h"
+#include "operations/session/topology_request.h"
 
 #define LISTED_MAX 5
 

@@ -14,8 +14,7 @@
 #include "operations/pki/gateway.h"
 #include "operations/pki/sites.h"
 #include "operations/pki/tokens.h"
-#include "operations/session/balancer.h"
-#include "operations/session/static_ips.h"
+#include "operations/session/addresses.h"
 #include "operations/shared/shared.h"
 
 /* Clients refuse certificates that are much longer. */

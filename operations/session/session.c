@@ -16,7 +16,6 @@
 #include "operations/bootstrap/legacy.h"
 #include "operations/context/care_lock.h"
 #include "operations/packing/packing.h"
-#include "operations/packing/sources.h"
 #include "operations/record/find.h"
 #include "operations/session/login.h"
 #include "operations/session/topology_request.h"

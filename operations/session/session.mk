@@ -1,9 +1,9 @@
 operations_sources += \
-	%D%/balancer.c %D%/balancer.h \
+	%D%/balancer.c %D%/addresses.h \
 	%D%/discover.c %D%/discover.h \
-	%D%/environment.c %D%/environment.h \
+	%D%/environment.c \
 	%D%/filter.c \
-	%D%/kept_advice.c %D%/kept_advice.h \
+	%D%/kept_advice.c \
 	%D%/lease.c \
 	%D%/lease_renewer.c %D%/lease_renewer.h \
 	%D%/lineages.c %D%/lineages.h \
@@ -11,6 +11,6 @@ operations_sources += \
 	%D%/login.c %D%/login.h \
 	%D%/secrets.c %D%/secrets.h \
 	%D%/session.c %D%/session.h \
-	%D%/static_ips.c %D%/static_ips.h \
+	%D%/static_ips.c \
 	%D%/topology_request.c %D%/topology_request.h \
-	%D%/verdict.c %D%/verdict.h
+	%D%/verdict.c

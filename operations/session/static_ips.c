@@ -1,5 +1,5 @@
-/* static_ips.c - public addresses that are reserved before their nodes are created, see static_ips.h */
-#include "operations/session/static_ips.h"
+/* static_ips.c - public addresses that are reserved before their nodes are created, see report.h */
+#include "operations/session/addresses.h"
 
 #include <string.h>
 

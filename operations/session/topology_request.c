@@ -7,7 +7,7 @@
 #include "core/base/json.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/packing/packing.h"
-#include "operations/session/balancer.h"
+#include "operations/session/addresses.h"
 #include "operations/session/lineages.h"
 #include "operations/session/secrets.h"
 

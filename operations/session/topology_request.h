@@ -2,6 +2,8 @@
 #ifndef OPERATIONS_SESSION_TOPOLOGY_REQUEST_H
 #define OPERATIONS_SESSION_TOPOLOGY_REQUEST_H
 
+#include <json-c/json.h>
+
 #include "operations/session/session.h"
 
 /* The nodes among the resources, as topologies get them: first in the order of the spec, then those that the spec does
@@ -32,5 +34,18 @@ json_object *session_topology_verify(struct session *session, json_object *resou
                                      unsigned depth, memories_error **error);
 /* The same within the few seconds that requests get after a time limit. NULL: it has failed. */
 json_object *session_topology_glance(struct session *session, json_object *resources);
+
+/* ---- verdict.c: lowers what a topology has said in a status, where the core knows better; 0 or
+ * MEMORIES_NO_MEMORY ---- */
+
+/* A status that is "running" becomes `word`, with `why` as its message. Another one stays, and `why` is put before its
+ * message. why: NULL if there was no memory for it. */
+int verdict_lower(json_object *status, const char *word, const char *why);
+
+/* The member is not healthy, and `why` is put before its message. */
+int verdict_blame(json_object *member, const char *why);
+
+/* Adds to the "warnings" of a status, which stays as it is. text: NULL if there was no memory for it. */
+int verdict_warn(json_object *status, const char *text);
 
 #endif

@@ -1,5 +1,5 @@
-/* verdict.c - lowers what a topology has said in a status, see verdict.h */
-#include "operations/session/verdict.h"
+/* verdict.c - lowers what a topology has said in a status, see topology_request.h */
+#include "operations/session/topology_request.h"
 
 #include <memories/plugin.h>
 

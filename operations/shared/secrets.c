@@ -16,7 +16,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/store/replica.h"
-#include "operations/place/address.h"
+#include "operations/place/place.h"
 #include "operations/shared/replica.h"
 #include "operations/shared/shared.h"
 

@@ -1,5 +1,5 @@
-/* addresses.c - connects to the addresses that clients are given, see addresses.h */
-#include "operations/status/addresses.h"
+/* addresses.c - connects to the addresses that clients are given, see report.h */
+#include "operations/status/report.h"
 
 #include <stdio.h>
 
@@ -7,8 +7,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/validator/address.h"
-#include "operations/session/balancer.h"
-#include "operations/session/verdict.h"
+#include "operations/session/addresses.h"
+#include "operations/session/topology_request.h"
 
 /* Enough for a lost packet to be sent again. */
 #define CONNECT_MS 2500

@@ -13,7 +13,7 @@
 #include "operations/node/units.h"
 #include "operations/record/care.h"
 #include "operations/record/warnings.h"
-#include "operations/session/verdict.h"
+#include "operations/session/topology_request.h"
 
 #define LOGINS_MS 10000
 #define OUTPUT_BYTES_MAX 65536

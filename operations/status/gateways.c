@@ -1,5 +1,5 @@
-/* gateways.c - the state of the nodes' gateways, see gateways.h */
-#include "operations/status/gateways.h"
+/* gateways.c - the state of the nodes' gateways, see report.h */
+#include "operations/status/report.h"
 
 #include <string.h>
 
@@ -12,10 +12,8 @@
 #include "core/base/true_clock.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/record/names.h"
-#include "operations/session/balancer.h"
-#include "operations/session/verdict.h"
-#include "operations/status/members.h"
-#include "operations/status/report.h"
+#include "operations/session/addresses.h"
+#include "operations/session/topology_request.h"
 
 #define ANSWER_MS 3000
 #define ANSWER_BYTES_MAX 262144

@@ -10,7 +10,6 @@
 #include "operations/data/data_check.h"
 #include "operations/data/data_disks.h"
 #include "operations/session/topology_request.h"
-#include "operations/status/members.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
 

@@ -8,7 +8,7 @@
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
 #include "operations/node/receiver.h"
-#include "operations/session/verdict.h"
+#include "operations/session/topology_request.h"
 
 #define ANSWER_MS 5000
 

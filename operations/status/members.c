@@ -1,10 +1,10 @@
-/* members.c - what the core adds to the members of a status, see members.h */
-#include "operations/status/members.h"
+/* members.c - what the core adds to the members of a status, see report.h */
+#include "operations/status/report.h"
 
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/session/verdict.h"
+#include "operations/session/topology_request.h"
 #include "operations/status/programs.h"
 
 static bool is_unhealthy(json_object *member)

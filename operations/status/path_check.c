@@ -6,7 +6,6 @@
 #include "core/base/json.h"
 #include "operations/session/login.h"
 #include "operations/session/topology_request.h"
-#include "operations/session/verdict.h"
 #include "operations/status/programs.h"
 #include "operations/tunnel/tunnels.h"
 

@@ -9,8 +9,6 @@
 #include "core/base/json.h"
 #include "operations/node/units.h"
 #include "operations/session/topology_request.h"
-#include "operations/session/verdict.h"
-#include "operations/status/members.h"
 #include "operations/status/report.h"
 
 /* The last lines of this many programs are shown, and this many lines of each. */

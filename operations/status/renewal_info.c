@@ -17,7 +17,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/bundle/manifest.h"
-#include "operations/session/balancer.h"
+#include "operations/session/addresses.h"
 
 #define ANSWERS_FILE "%s/.renewal-info" /* among the secrets; with its dot it stays out of a shared state */
 #define TIMEOUT_MS 1500

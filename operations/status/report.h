@@ -3,6 +3,7 @@
 #define OPERATIONS_STATUS_REPORT_H
 
 #include "operations/session/session.h"
+#include "operations/status/site_probe.h"
 
 /* ---- alerts.c: what nodes report of the alerts in `monitoring` ---- */
 
@@ -55,5 +56,79 @@ void renewal_info_follow(struct session *session, json_object *items, int64_t no
 /* path_check.c: a login that works makes a silent member look hung, though only the way to its ports may be blocked.
  * Gives such members "path_fault". programs: what the logins have told. 0 or non-zero. */
 int path_check(struct session *session, json_object *resources, json_object *programs, json_object *status);
+
+/* ---- members.c: what the core adds to the members of a status, so that a program can tell why one is not healthy ----
+ *
+ * docs/documents.md has the meaning of each field. The functions return 0 or MEMORIES_NO_MEMORY. */
+
+/* For members that are not healthy: "reached", and "program" or "starting", by what their nodes have told of
+ * `programs`. */
+int members_add_programs(json_object *status, json_object *programs);
+
+/* What is not known to be well is not healthy: the nodes in `silent` (names, as the slot `programs` tells them), and
+ * those whose state the provider can't tell, unless the topology has heard from them itself. */
+int members_doubt(const struct session *session, json_object *resources, json_object *silent, json_object *status);
+
+/* Adds the nodes that are wanted and have no machine, of which the topology knows nothing: their creation was refused,
+ * or has not begun. With them the status is not "running". */
+int members_add_missing(const struct session *session, json_object *resources, json_object *status);
+
+/* For a status that is complete otherwise: each member's "state", and what provider and load balancer know of those
+ * that are not healthy. The keys of what belongs to no node go to "stopped_resources" if it is off, or to "hung". */
+int members_add_states(const struct session *session, json_object *resources, json_object *status);
+
+/* Of a resource that belongs to no node: why it does not work although it is on, by its provider; or NULL. */
+const char *resource_hang(json_object *resource);
+
+/* ---- unattended.c: tells a person how a deployment is looked after, and when it needs an agent and has none ---- */
+
+/* Adds the agent's warnings to a status, or that none runs; and "last_backup" if backups are asked for. */
+int unattended_report(const struct session *session, json_object *status, memories_error **error);
+
+/* Sends a note if a change ends backups or notifications, and one that no agent runs, unless that held before too.
+ * before: the record at that time, of which the members "config" and "spec" count; NULL: the deployment is new. */
+void unattended_say(struct session *session, json_object *before);
+
+/* ---- gateways.c: what the gateways of nodes say of themselves, and what the balancer says of them ---- */
+
+/*
+ * Asks the gateways of these nodes (array of names) at the same time. Returns for each of them
+ *
+ *     {"node", "address", "health", "reason", "gateway", "since_ms", "message", "routes"}
+ *
+ * `address` is null unless the node runs. `health` and `reason` are the balancer's, as `resources` have them, and null
+ * if the node is not its member. The others are the gateway's /status (docs/gateway.md), whose state is `gateway`; that
+ * is "down" without an answer, and then "check_port" is "open", "closed" or "filtered". New reference.
+ */
+json_object *gateways_ask(struct session *session, json_object *names, json_object *resources, memories_error **error);
+
+/* Why a gateway that answers can't serve all of its ports: a new string; NULL if it can. */
+char *gateway_fault(json_object *entry);
+
+/* Whether a gateway that does not answer is known not to work, wherever one asks from. */
+bool gateway_is_down(const struct session *session, json_object *entry);
+
+/* Adds "load_balancer" to a status, if the deployment has one. Lowers the status if the balancer or any gateway does
+ * not work. */
+int gateways_report(struct session *session, json_object *resources, json_object *status, memories_error **error);
+
+/* ---- addresses.c: connects to the addresses that clients are given, where no health check does ---- */
+
+/* The ports of the balancer, and "ports_to_check" of a topology's answer (docs/documents.md), in the
+ * form of these. New reference; NULL without memory. */
+json_object *addresses_list(const struct session *session, json_object *resources, json_object *answer);
+
+/* Begins to ask the sites among these ports, which a topology's answer does not change. 0 or non-zero. */
+int addresses_begin(struct site_probe *probe, json_object *ports);
+
+/* Connects to all of these ports at the same time. Returns "address_checks" of docs/documents.md, with an entry for
+ * each port. New reference. begun: by addresses_begin, or NULL. */
+json_object *addresses_check(struct session *session, json_object *ports, struct site_probe *begun,
+                             memories_error **error);
+
+/* Puts "address_checks" in place of the "ports_to_check" of a status that is "running", and lowers it if one has
+ * failed. Another status has a cause already, which tells more. */
+int addresses_report(struct session *session, json_object *resources, struct site_probe *begun, json_object *status,
+                     memories_error **error);
 
 #endif

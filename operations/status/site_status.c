@@ -5,7 +5,7 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/session/verdict.h"
+#include "operations/session/topology_request.h"
 
 /* A renewal is due when a third of the life is left, or earlier. At a sixth it is overdue. */
 #define OVERDUE_DIVISOR 6

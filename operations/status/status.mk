@@ -1,17 +1,17 @@
 operations_sources += \
-	%D%/addresses.c %D%/addresses.h \
+	%D%/addresses.c \
 	%D%/alerts.c \
 	%D%/disk_space.c \
 	%D%/due_restarts.c \
-	%D%/gateways.c %D%/gateways.h \
+	%D%/gateways.c \
 	%D%/host_changes.c \
 	%D%/inspect.c %D%/inspect.h \
 	%D%/jobs.c \
-	%D%/members.c %D%/members.h \
+	%D%/members.c \
 	%D%/path_check.c \
 	%D%/programs.c %D%/programs.h \
 	%D%/renewal_info.c \
 	%D%/report.h \
 	%D%/site_probe.c %D%/site_probe.h \
 	%D%/site_status.c \
-	%D%/unattended.c %D%/unattended.h
+	%D%/unattended.c

@@ -1,5 +1,5 @@
-/* unattended.c - tells a person how a deployment is looked after, see unattended.h */
-#include "operations/status/unattended.h"
+/* unattended.c - tells a person how a deployment is looked after, see report.h */
+#include "operations/status/report.h"
 
 #include <string.h>
 
@@ -12,7 +12,7 @@
 #include "operations/context/care_lock.h"
 #include "operations/record/care.h"
 #include "operations/record/warnings.h"
-#include "operations/session/verdict.h"
+#include "operations/session/topology_request.h"
 #include "operations/team/sharing.h"
 
 #define WARNING "no agent runs to act on %s; start one with: memories agent --install"

@@ -2,9 +2,9 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/notes.h"
+#include "operations/bootstrap/bootstrap.h"
 #include "operations/record/find.h"
-#include "operations/session/environment.h"
+#include "operations/session/addresses.h"
 #include "operations/uses/uses.h"
 
 #define WHERE "config.uses"

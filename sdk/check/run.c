@@ -10,7 +10,7 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/loader/name.h"
-#include "operations/place/address.h"
+#include "operations/place/place.h"
 #include "sdk/check/run.h"
 #include "sdk/tool/child.h"
 

@@ -36,7 +36,7 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "operations/api/result.h"
+#include "operations/api/outcome.h"
 #include "tests/cli/fake_core.h"
 
 struct memories_config {

@@ -6,7 +6,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/api/result.h"
+#include "operations/api/outcome.h"
 #include "tests/cli/fake_core.h"
 
 /* A minute: a test that fails leaves nothing that runs for ever. */

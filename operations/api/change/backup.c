@@ -7,7 +7,6 @@
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "operations/backup/backup_data.h"
 #include "operations/backup/backup_output.h"
 #include "operations/backup/hooks.h"
 #include "operations/backup/node_data.h"

@@ -14,7 +14,6 @@
 #include "operations/backup/offsite.h"
 #include "operations/backup/restore.h"
 #include "operations/backup/restore_record.h"
-#include "operations/bootstrap/architecture.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/config/config.h"
 #include "operations/logs/kept_logs.h"
@@ -23,7 +22,7 @@
 #include "operations/realize/deletion.h"
 #include "operations/realize/realize.h"
 #include "operations/shared/shared.h"
-#include "operations/status/unattended.h"
+#include "operations/status/report.h"
 #include "operations/team/sharing.h"
 #include "operations/uses/uses.h"
 

@@ -11,7 +11,7 @@
 #include "operations/change/redesign.h"
 #include "operations/change/rollback.h"
 #include "operations/change/update.h"
-#include "operations/config/environments.h"
+#include "operations/config/config.h"
 #include "operations/packing/packing.h"
 #include "operations/preview/service_changes.h"
 #include "operations/record/find.h"

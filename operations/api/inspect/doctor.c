@@ -4,7 +4,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call.h"
-#include "operations/bootstrap/architecture.h"
+#include "operations/bootstrap/bootstrap.h"
 #include "operations/config/config.h"
 #include "operations/context/context.h"
 

@@ -1,5 +1,5 @@
 /* environment.c - memories_environment: the variables with which this machine's programs connect to a deployment */
-#include "operations/session/environment.h"
+#include "operations/session/addresses.h"
 
 #include "core/base/cleanup.h"
 #include "core/base/json.h"

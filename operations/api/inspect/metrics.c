@@ -15,7 +15,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/api/result.h"
+#include "operations/api/outcome.h"
 
 static const struct metric {
     const char *name;

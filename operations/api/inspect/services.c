@@ -5,7 +5,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/api/result.h"
+#include "operations/api/outcome.h"
 #include "operations/node/units.h"
 #include "operations/session/topology_request.h"
 #include "operations/status/programs.h"

@@ -9,7 +9,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/outcome.h"
-#include "operations/api/result.h"
 #include "operations/archiver/archiver.h"
 #include "operations/blueprint/certificates.h"
 #include "operations/blueprint/given_secrets.h"
@@ -19,14 +18,10 @@
 #include "operations/converge/admit.h"
 #include "operations/logs/service_tail.h"
 #include "operations/record/find.h"
-#include "operations/session/kept_advice.h"
-#include "operations/status/addresses.h"
-#include "operations/status/gateways.h"
+#include "operations/session/addresses.h"
 #include "operations/status/inspect.h"
-#include "operations/status/members.h"
 #include "operations/status/programs.h"
 #include "operations/status/report.h"
-#include "operations/status/unattended.h"
 #include "operations/uses/uses.h"
 
 /* The status that the nodes' states tell, for a deployment that nobody works on. */

@@ -8,7 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/api/inspect/show.h"
-#include "operations/api/result.h"
+#include "operations/api/outcome.h"
 #include "operations/record/find.h"
 
 /* The pause between two looks. It is longer if each look calls a cloud. */

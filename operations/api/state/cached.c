@@ -1,5 +1,5 @@
-/* cached.c - holds this machine's cache against a shared state, see cached.h; and memories_state_reset */
-#include "operations/api/state/cached.h"
+/* cached.c - holds this machine's cache against a shared state, see verb.h; and memories_state_reset */
+#include "operations/api/state/verb.h"
 
 #include <dirent.h>
 #include <string.h>
@@ -7,7 +7,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
-#include "operations/api/state/verb.h"
 #include "operations/record/find.h"
 #include "operations/shared/bundles.h"
 #include "operations/shared/cache.h"

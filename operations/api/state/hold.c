@@ -1,5 +1,5 @@
-/* hold.c - the lease of a deployment, see hold.h */
-#include "operations/api/state/hold.h"
+/* hold.c - the lease of a deployment, see verb.h */
+#include "operations/api/state/verb.h"
 
 #include "common/base/clock.h"
 #include "core/base/cleanup.h"

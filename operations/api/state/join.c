@@ -6,7 +6,6 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "operations/api/state/cached.h"
 #include "operations/api/state/verb.h"
 #include "operations/packing/packing.h"
 #include "operations/record/find.h"

@@ -16,8 +16,6 @@
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "operations/api/export.h"
-#include "operations/api/state/cached.h"
-#include "operations/api/state/hold.h"
 #include "operations/api/state/verb.h"
 #include "operations/bundle/intake.h"
 #include "operations/realize/own_programs.h"

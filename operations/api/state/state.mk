@@ -1,8 +1,8 @@
 operations_sources += \
 	%D%/backups.c \
-	%D%/cached.c %D%/cached.h \
+	%D%/cached.c \
 	%D%/forget.c \
-	%D%/hold.c %D%/hold.h \
+	%D%/hold.c \
 	%D%/join.c \
 	%D%/move.c \
 	%D%/rekey.c \

@@ -5,7 +5,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "operations/place/provided.h"
+#include "operations/place/backend.h"
 #include "sdk/check/check.h"
 
 #define WRITERS 8

@@ -6,7 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "cli/terminal/moment.h"
+#include "cli/terminal/when.h"
 #include "common/base/cleanup.h"
 
 #define NOW_US INT64_C(1772033696000000) /* Wednesday, 2026-02-25T15:34:56Z */

@@ -9,8 +9,7 @@
 #include "agent/backups/command.h"
 #include "agent/backups/directory.h"
 #include "agent/backups/replica.h"
-#include "agent/backups/slots.h"
-#include "agent/backups/thinning.h"
+#include "agent/backups/series.h"
 #include "common/base/fs.h"
 
 #define TEST_TIMEOUT_S 120

@@ -9,7 +9,6 @@
 #include "common/base/fs.h"
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "operations/place/address.h"
 #include "operations/place/place.h"
 
 #define ROOT "it's $HOME \\n" /* which no shell may interpret */

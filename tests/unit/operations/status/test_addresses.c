@@ -9,7 +9,7 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/status/addresses.h"
+#include "operations/status/report.h"
 
 static struct plugin provider;
 static struct session session = { .provider = &provider };

@@ -17,7 +17,6 @@
 #include "core/engine/graph.h"
 #include "core/validator/schema.h"
 #include "operations/bootstrap/bootstrap.h"
-#include "operations/bootstrap/gateway.h"
 #include "operations/bootstrap/shipment.h"
 #include "plugins/providers/local/definition.h"
 #include "plugins/providers/local/fabric.h"
