@@ -12,7 +12,7 @@ srcdir=${srcdir:-$(dirname "$0")/..}
 cd "$test_dir"
 count=$((${FILES_MB:-5000} * 4)) # of 250,000 bytes
 
-write_shop 1 "to: $test_dir/archive"
+write_shop 1 "to: $test_dir/archive" 'isolation: process'
 expect 0 memories deploy shop.yaml $secrets
 expect 0 memories deploy shop.yaml --name plain --set backup=null
 /usr/bin/python3 - "$MEMORIES_STATE_DIR" >memory <<'END' &

@@ -179,8 +179,7 @@ static PRINTF_LIKE(4, 0) int report_formatted(const struct program *program, int
 
 int report_problem(const struct program *program, int exit_code, const char *hint, const char *format, ...)
 {
-    int code = VARIADIC_RESULT(format, report_formatted, program, exit_code, hint);
-    return code;
+    return VARIADIC_RESULT(format, report_formatted, program, exit_code, hint);
 }
 
 int report_usage(const struct program *program, const char *format, ...)
@@ -190,8 +189,7 @@ int report_usage(const struct program *program, const char *format, ...)
         snprintf(hint, sizeof hint, "memories %s --help says how it is used", program->command->name);
     else
         snprintf(hint, sizeof hint, "memories --help lists the commands");
-    int code = VARIADIC_RESULT(format, report_formatted, program, EXIT_USAGE, hint);
-    return code;
+    return VARIADIC_RESULT(format, report_formatted, program, EXIT_USAGE, hint);
 }
 
 int report_no_memory(const struct program *program)

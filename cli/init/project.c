@@ -49,8 +49,7 @@ static PRINTF_LIKE(2, 0) const char *keep_text(struct project *project, const ch
 
 const char *project_format(struct project *project, const char *format, ...)
 {
-    const char *text = VARIADIC_RESULT(format, keep_text, project);
-    return text;
+    return VARIADIC_RESULT(format, keep_text, project);
 }
 
 void project_say(struct project *project, const char *file, const char *format, ...)

@@ -47,11 +47,7 @@ static bool read_form(const char **at, const char *form, struct tm *tm)
 
 static int read_fraction_us(const char **at)
 {
-    int us = 0;
-    if ((**at == '.' || **at == ',') && isdigit((unsigned char)(*at)[1]))
-        for (int weight = 100000; isdigit((unsigned char)*++*at); weight /= 10)
-            us += (**at - '0') * weight;
-    return us;
+    return (**at == '.' || **at == ',') && isdigit((unsigned char)(*at)[1]) ? clock_read_fraction_us(at) : 0;
 }
 
 /* "1h30m", "-1h", "1 hour 30 min ago" */
@@ -262,18 +258,9 @@ struct moment_text moment_utc(int64_t us)
     return format(gmtime_r(&(time_t){ us / SECOND_US }, &(struct tm){ 0 }), "T", (int)(us % SECOND_US), "Z");
 }
 
-/* -1 if it is not RFC 3339. clock_parse alone would lose the microseconds. */
-static int64_t us_of(const char *rfc3339)
-{
-    int64_t ms;
-    if (!rfc3339 || clock_parse(rfc3339, &ms))
-        return -1;
-    return ms / 1000 * SECOND_US + read_fraction_us(&(const char *){ strchrnul(rfc3339, '.') });
-}
-
 struct moment_text moment_local(const char *rfc3339)
 {
-    int64_t us = us_of(rfc3339);
+    int64_t us = clock_parse_us(rfc3339);
     struct tm tm;
     char zone[32];
     if (us < 0 || !localtime_r(&(time_t){ us / SECOND_US }, &tm) ||
@@ -285,7 +272,7 @@ struct moment_text moment_local(const char *rfc3339)
 struct moment_text moment_in_full(const char *rfc3339, int64_t now_us)
 {
     struct moment_text result = { "an unknown time" };
-    int64_t us = us_of(rfc3339);
+    int64_t us = clock_parse_us(rfc3339);
     if (us >= 0)
         snprintf(result.text, sizeof result.text, "%.64s (%.32s, %.32s ago)", moment_local(rfc3339).text,
                  moment_utc(us).text, moment_duration(MAX(now_us - us, 0) / SECOND_US).text);

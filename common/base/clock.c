@@ -65,15 +65,12 @@ void clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES])
         snprintf(text + length, CLOCK_TEXT_BYTES - length, "Z");
 }
 
-/* ".25" -> 250; moves *at after it. */
-static int parse_fraction(const char **at)
+int clock_read_fraction_us(const char **at)
 {
-    int ms = 0, weight = 100;
-    if (**at != '.')
-        return 0;
-    for (++*at; isdigit((unsigned char)**at); ++*at, weight /= 10)
-        ms += (**at - '0') * weight;
-    return ms;
+    int us = 0;
+    for (int weight = 100000; isdigit((unsigned char)*++*at); weight /= 10)
+        us += (**at - '0') * weight;
+    return us;
 }
 
 /* "Z" or "+01:30" -> minutes east; -1 when neither. */
@@ -104,7 +101,7 @@ int clock_parse(const char *text, int64_t *ms)
         if (!strchr("Tt ", *at++) || !digits_read(&at, 2, &parts.tm_hour) || *at++ != ':' ||
             !digits_read(&at, 2, &parts.tm_min) || *at++ != ':' || !digits_read(&at, 2, &parts.tm_sec))
             return -1;
-        fraction = parse_fraction(&at);
+        fraction = *at == '.' ? clock_read_fraction_us(&at) / 1000 : 0;
         if (parse_offset(at, &offset))
             return -1;
     }
@@ -118,4 +115,12 @@ int clock_parse(const char *text, int64_t *ms)
         return -1;
     *ms = ((int64_t)seconds - offset * 60) * 1000 + fraction;
     return 0;
+}
+
+int64_t clock_parse_us(const char *text)
+{
+    const char *dot = text ? strchr(text, '.') : NULL;
+    int64_t ms;
+    return !text || clock_parse(text, &ms) || ms < 0 ? -1
+                                                     : ms / 1000 * 1000000 + (dot ? clock_read_fraction_us(&dot) : 0);
 }

@@ -24,5 +24,9 @@ void clock_wait(int64_t ms, const atomic_int *cancel);
 void clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES]);
 /* 0, or -1 if the text is not an RFC 3339 time. A time needs "Z" or an offset. A date alone means midnight UTC. */
 int clock_parse(const char *text, int64_t *ms);
+/* The same in microseconds, as PostgreSQL dates its commits. -1 also for NULL, and before 1970. */
+int64_t clock_parse_us(const char *text);
+/* *at points to the mark before a second's fraction, and is moved behind its digits. */
+int clock_read_fraction_us(const char **at);
 
 #endif

@@ -1,7 +1,6 @@
 /* moment.c - reads an archive: what it can restore, and one moment of it as a backup; see archiver.h */
 #include "operations/archiver/archiver.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "common/base/clock.h"
@@ -72,16 +71,11 @@ json_object *archiver_describe(memories_context *context, const char *source,
 
 /* ---- A moment ---- */
 
-/* In microseconds, as PostgreSQL dates its commits. */
 static int put_time(json_object *request, const char *at, memories_error **error)
 {
-    int64_t time_ms;
-    if (clock_parse(at, &time_ms) || time_ms <= 0)
+    int64_t time_us = clock_parse_us(at);
+    if (time_us <= 0)
         return error_with_hint(error, MEMORIES_INVALID, "write it as 2026-02-25T12:34:56Z", "\"%s\" is not a time", at);
-    int64_t time_us = time_ms / 1000 * 1000000;
-    const char *digit = strchr(at, '.');
-    for (int64_t unit = 100000; digit && isdigit((unsigned char)*++digit); unit /= 10)
-        time_us += (*digit - '0') * unit;
     return json_set_int(request, "at_us", time_us) ? error_no_memory(error) : 0;
 }
 
