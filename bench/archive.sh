@@ -12,13 +12,14 @@ srcdir=${srcdir:-$(dirname "$0")/..}
 cd "$test_dir"
 count=$((${FILES_MB:-5000} * 4)) # of 250,000 bytes
 
-write_shop 1 "to: $test_dir/archive" 'isolation: process'
+write_shop 1 "to: $test_dir/archive"
 expect 0 memories deploy shop.yaml $secrets
 expect 0 memories deploy shop.yaml --name plain --set backup=null
 /usr/bin/python3 - "$MEMORIES_STATE_DIR" >memory <<'END' &
 import contextlib, psutil, sys, time
 service = next(one for one in psutil.process_iter(["cmdline"]) if one.info["cmdline"][-1:] == ["serve"]
-               and one.info["cmdline"][-2].startswith(sys.argv[1]) and one.info["cmdline"][-2].endswith("archiver.py"))
+               and one.info["cmdline"][-2].endswith("archiver.py")
+               and any(sys.argv[1] in " ".join(parent.cmdline()) for parent in one.parents()))
 while service.is_running():
     with contextlib.suppress(psutil.Error):
         print(sum(one.memory_full_info().pss for one in [service, *service.children(True)]) // 10**6, flush=True)
@@ -33,6 +34,7 @@ for number in range(0, int(sys.argv[1]), int(sys.argv[2])):
     open(f"uploads/{number // 100}/{number}", "wb").write(os.urandom(250000))' $count "$1"
     wait_until 1800 archive_has shop "$(date +%s)"
 }
+wait_until 10 test -s memory
 write_files 1
 touch stamp
 write_files 100

@@ -69,7 +69,7 @@ class Archiver:
         self.database = self.settings["layout"].get("database")
         self.slot = Slot(self.database)
         self.shipper: Optional[Shipper] = None
-        self.catalog: Settings = {}  # empty while another node may write it
+        self.catalog: Settings = {}  # as this process has claimed it, and goes on with it
         self.snapshots, self.backups, self.heartbeats = (
             Task(partial(self.attempt, what)) for what in ("files", "base backup", "heartbeat"))
         self.problems: dict[str, tuple[str, float]] = {}  # by what has failed: why, and since when
@@ -195,7 +195,7 @@ class Archiver:
         """The files are read behind the log's mark, so that rows find theirs."""
         self.refuse_loss()
         self.hold_catalog()
-        catalog, horizon = self.catalog, self.status.get("horizon", 0)
+        catalog, horizon = self.catalog, min(self.catalog["horizon"], self.status.get("horizon", 0))
         shipper = self.shipper if self.database and self.attempt("database", self.mark_log) else None
         self.snapshots.begin(partial(self.take_snapshots, catalog, horizon), is_urgent)
         self.backups.begin(partial(self.take_base_backup, shipper, catalog, horizon))
