@@ -7,6 +7,8 @@
 . "$srcdir/tests/end_to_end/lib/postgres.sh"
 
 older=$(basename "$(printf '%s\n' /usr/lib/postgresql/* | sed -n 1p)")
+! grep -q pg_attver "/usr/lib/postgresql/$older/bin/postgres" || grep -q pg_attver "$newer_files/bin/postgres" ||
+    skip "this PostgreSQL $newer_version is from before the machine's minor release of $older, and can't take its option pg_attver"
 major="SELECT current_setting('server_version_num')::int / 10000"
 deploy_db "version: $older, locale: de-DE, extensions: [pg_trgm, pg_stat_statements]"
 sql "CREATE TABLE words AS SELECT unnest('{Zoo,apple,Banana}'::text[]) word; CREATE INDEX ON words USING gin (word gin_trgm_ops)"
