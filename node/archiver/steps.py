@@ -164,6 +164,9 @@ def fetch(repository: Repository, recipe: Settings) -> None:
         except Failure:
             raise Failure(f"only PostgreSQL {version} can replay this log. Install it on the node, or deploy with "
                           f"--set postgres.version={version} --set postgres.repository=pgdg")
+        if "seed" in recipe["layout"]["database"] and Server(Path("/nonexistent"), 0, "", recipe).version() != version:
+            raise Failure(f"the data of that moment need a cluster of PostgreSQL {version}: memories deploy --from "
+                          f"ADDRESS --at TIME --name NEW --set postgres.version={version}")
     require_space(Path(), data_bytes(recipe) * (1 if recipe["files"] else 2), "the restored data")
     if recipe["files"]:
         restore_files(repository, recipe)

@@ -142,7 +142,9 @@ static int fetch(struct session *session, const struct backup_file *file, const 
     if (!recipe)
         return error_set(error, MEMORIES_DENIED, "the archive was opened with another state directory");
     bool is_shipped = shipment_of(json_at(record_nodes(session->record), 0));
-    if (json_set_bool(recipe, "awaits_release", is_shipped && restore_changes_release(session, whole)))
+    if (json_set_bool(recipe, "awaits_release", is_shipped && restore_changes_release(session, whole)) ||
+        json_take_members(recipe, json_get(record_spec(session->record), "postgres"),
+                          (const char *const[]){ "version", NULL }))
         return error_no_memory(error);
     if (truncate(staged, EMPTY_TAR_BYTES))
         return error_set_errno(error, errno, "can't write %s", staged);

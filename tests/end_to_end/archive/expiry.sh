@@ -10,7 +10,8 @@ first_backup=$(ls -d archive/database/*/backup/db/*F) first_segment=$(find archi
 test -f "$first_segment"
 
 has_expired() {
-    sql_of shop 'INSERT INTO orders (item) VALUES (now())' && date +%s >>commits
+    sql_of shop 'INSERT INTO orders (item) VALUES (now())' || return
+    date +%s >>commits
     [ ! -e "$first_backup" ] && [ ! -e "$first_segment" ]
 }
 wait_until 120 has_expired
