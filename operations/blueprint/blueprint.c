@@ -25,16 +25,17 @@
 #include "operations/blueprint/login_plan.h"
 #include "operations/blueprint/secret_values.h"
 #include "operations/blueprint/used.h"
+#include "operations/bootstrap/archive_service.h"
 #include "operations/bootstrap/bootstrap.h"
 #include "operations/bootstrap/explicit.h"
-#include "operations/bootstrap/shipment.h"
 #include "operations/bootstrap/legacy.h"
+#include "operations/bootstrap/notes.h"
+#include "operations/bootstrap/shipment.h"
 #include "operations/config/config.h"
 #include "operations/packing/packing.h"
 #include "operations/pki/pki.h"
 #include "operations/pki/sites.h"
 #include "operations/record/record.h"
-#include "operations/bootstrap/archive_service.h"
 
 /* Moved ports stay below those that Linux gives to outgoing connections. */
 #define PORT_OFFSET_MAX 20000

@@ -8,7 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
-#include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/notes.h"
 #include "operations/config/care_keys.h"
 #include "operations/place/place.h"
 #include "operations/shared/state.h"

@@ -10,7 +10,7 @@
 #include "core/base/secret.h"
 #include "core/base/true_clock.h"
 #include "operations/blueprint/secret_values.h"
-#include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/notes.h"
 #include "operations/pki/gateway.h"
 #include "operations/pki/sites.h"
 

@@ -8,7 +8,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/secret.h"
-#include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/notes.h"
 #include "operations/config/config.h"
 
 /* The ARN of a secret at AWS has the same look. */

@@ -5,7 +5,7 @@
 #include "common/product/gateway.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/notes.h"
 #include "operations/pki/sites.h"
 
 static int add_warnings(struct blueprint *blueprint)

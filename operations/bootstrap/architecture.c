@@ -1,5 +1,6 @@
 /* architecture.c - whether the nodes' processors can run what a spec brings to them, see bootstrap.h */
 #include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/notes.h"
 
 #include <fnmatch.h>
 #include <string.h>

@@ -4,7 +4,7 @@ operations_sources += \
 	%D%/bootstrap.c %D%/bootstrap.h \
 	%D%/explicit.c %D%/explicit.h \
 	%D%/gateway.c \
-	%D%/legacy.c %D%/legacy.h \
+	%D%/legacy.c %D%/legacy.h %D%/notes.h \
 	%D%/shipment.c %D%/shipment.h \
 	%D%/stand_in.c \
 	%D%/users.c

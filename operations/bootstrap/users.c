@@ -11,6 +11,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/notes.h"
 
 static json_object *index_nodes(json_object *spec)
 {

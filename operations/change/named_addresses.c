@@ -10,7 +10,7 @@
 #include "core/base/json.h"
 #include "core/engine/graph.h"
 #include "operations/blueprint/kept.h"
-#include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/notes.h"
 #include "operations/pki/sites.h"
 #include "operations/session/addresses.h"
 

@@ -2,7 +2,7 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "operations/bootstrap/bootstrap.h"
+#include "operations/bootstrap/notes.h"
 #include "operations/record/find.h"
 #include "operations/session/addresses.h"
 #include "operations/uses/uses.h"
