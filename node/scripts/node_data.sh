@@ -169,7 +169,7 @@ refuse_mounts() {
 }
 
 receive() {
-    moves_as_one || [ "$1" != . ] || refuse_mounts
+    moves_as_one || [ "${1:-.}" != . ] || refuse_mounts
     forget
     moves_as_one || mkdir -m 0700 "$area"
     mkdir -m 0700 "$coming"
