@@ -177,7 +177,7 @@ class Archiver:
 
     def mark_log(self) -> None:
         if not (server := find_primary(self.database)):
-            raise Pending("it does not run")
+            raise Failure("it does not run")
         if not (self.shipper and self.shipper.is_current()):
             self.shipper, self.slot.needed = None, 0
             self.shipper = Shipper(self.repository, server, self.catalog)

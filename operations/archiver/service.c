@@ -29,9 +29,8 @@ static json_object *layout_of(const struct session *session)
 
 static void warn(struct session *session, const memories_error *problem)
 {
-    const char *cause = memories_error_cause(problem);
-    session_printf(session, MEMORIES_EVENT_WARNING, "archive", "backup.archive: %s%s%s",
-                   memories_error_message(problem), cause ? ": " : "", cause ? cause : "");
+    AUTO_FREE char *reason = error_reason(problem);
+    session_printf(session, MEMORIES_EVENT_WARNING, "archive", "backup.archive: %s", reason ? reason : "out of memory");
 }
 
 /* ---- Supplying it ---- */

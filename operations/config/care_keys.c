@@ -7,6 +7,7 @@
 
 #include "common/base/path.h"
 #include "common/base/text.h"
+#include "common/product/names.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -105,8 +106,9 @@ static int name_secrets(json_object *archive)
     const char *to = json_get_string(archive, "to");
     bool needs_keys = to && path_is_url(to) && !text_after(to, "file:");
     return (to && !json_get(archive, "passphrase") &&
-            json_set_string(archive, "passphrase", "secret:archive-passphrase")) ||
-           (needs_keys && !json_get(archive, "keys") && json_set_string(archive, "keys", "secret:archive-keys"));
+            json_set_string(archive, "passphrase", "secret:" ARCHIVE_PASSPHRASE_SECRET)) ||
+           (needs_keys && !json_get(archive, "keys") &&
+            json_set_string(archive, "keys", "secret:" ARCHIVE_KEYS_SECRET));
 }
 
 int care_keys_settle(const memories_config *config, json_object *topology, json_object *provider,
