@@ -21,17 +21,30 @@ static int add_block(json_object *blocks, const char *address)
     return !block || (!json_has_string(blocks, block) && json_add_string(blocks, block));
 }
 
+/* A node on this machine calls from its access address. If that is one of loopback, it can't be told from the machine
+ * itself, which alone reaches the nodes of such a provider. */
+static int add_local_block(json_object *blocks, const char *address)
+{
+    if (!text_begins_with(address, "127."))
+        return add_block(blocks, address);
+    return !json_count(blocks) && json_add_string(blocks, "0.0.0.0/0");
+}
+
 /* A private address says nothing outside of a network that was made for the deployment. New reference. */
 static json_object *list_blocks(struct session *session, memories_error **error)
 {
     bool shares_network = json_get_bool(session->provider->description, "shares_hosts", false);
     AUTO_JSON json_object *resources = session_recorded(session, error), *blocks = json_object_new_array();
     int failed = !resources || !blocks;
-    json_each_while(resources, resource, !failed && !blueprint_is_on_this_machine(session->provider)) {
+    json_each_while(resources, resource, !failed) {
         json_object *outputs = json_get(resource, "outputs");
         const char *node = json_get_string(resource, "node");
         json_object *choice = node ? json_get(json_get(record_choices(session->record), "nodes"), node) : NULL;
-        if (session_type_is(session, resource, "is_node"))
+        if (!session_type_is(session, resource, "is_node"))
+            continue;
+        if (blueprint_is_on_this_machine(session->provider))
+            failed = add_local_block(blocks, json_get_string(outputs, "address"));
+        else
             failed = add_block(blocks, json_get_string(outputs, "public_ip")) ||
                      add_block(blocks, json_get_string(choice, "second_address")) ||
                      (shares_network && add_block(blocks, json_get_string(outputs, "private_address")));
@@ -143,11 +156,14 @@ static int change(struct session *other, const struct pass *pass, memories_error
 /* Returns what has gone wrong, or NULL. */
 static memories_error *admit(struct session *session, const char *id, json_object *blocks, json_object *account)
 {
-    const struct pass pass = { session->id, blocks, account };
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_JSON json_object *record = find_record(session->context, id, &problem);
     if (!record && memories_error_code(problem) != MEMORIES_NOT_FOUND)
         return STEAL(problem);
+    if (blueprint_is_on_this_machine(session->provider) &&
+        !text_equals(record_provider(record), session->provider->name))
+        blocks = NULL; /* elsewhere these nodes have the address of an operator */
+    const struct pass pass = { session->id, blocks, account };
     if (!record && json_count(blocks) && store_is_shared(session->store))
         session_printf(session, MEMORIES_EVENT_WARNING, "admit",
                        "%s is not on record here, so its firewall stays as it is; if another machine has it, run "
@@ -173,7 +189,7 @@ static int refuse(const char *id, const memories_error *problem, memories_error 
     return MEMORIES_FAILED;
 }
 
-/* Nodes on this machine come by a join, or with its own address. What repairs a deployment is not held up by others. */
+/* What repairs a deployment is not held up by others. */
 int uses_enter(struct session *session, memories_error **error)
 {
     json_object *used = uses_get(record_spec(session->record), "used"), *ids = json_get(used, "ids");
