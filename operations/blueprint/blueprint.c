@@ -264,6 +264,8 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     failed = blueprint->read_used ? blueprint->read_used(blueprint, provider, error) : 0;
     if (!failed)
         failed = ask_topology(topology, provider, environment, blueprint, error);
+    if (!failed && (blueprint->is_new_config || !blueprint->earlier))
+        failed = needs_check(provider, blueprint, error);
     if (failed) {
         config_locate(config, error ? *error : NULL);
         return failed;

@@ -7,6 +7,7 @@ operations_sources += \
 	%D%/joins.c %D%/joins.h \
 	%D%/kept.c %D%/kept.h \
 	%D%/login_plan.c %D%/login_plan.h \
+	%D%/needs.c \
 	%D%/secret_values.c %D%/secret_values.h \
 	%D%/text_check.c \
 	%D%/used.c %D%/used.h \

@@ -21,6 +21,11 @@ int care_check(const struct plugin *topology, const struct plugin *provider, con
 /* Refuses a blueprint in which such a null is left. */
 int care_require_secrets(const struct blueprint *blueprint, memories_error **error);
 
+/* ---- needs.c: what a topology needs of a provider ---- */
+
+/* After `plan`. Refuses each of the `needs` in the topology's description and in the spec that the provider lacks. */
+int needs_check(const struct plugin *provider, const struct blueprint *blueprint, memories_error **error);
+
 /* ---- warnings.c: what a deployment will not do as its configuration suggests ---- */
 
 /* They add to the blueprint's notes, after `plan` and after `prepare`. Non-zero: no memory. */

@@ -1,0 +1,79 @@
+/* needs.c - what a topology needs of a provider, see checks.h */
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "core/loader/slot.h"
+#include "operations/blueprint/checks.h"
+#include "operations/context/context.h"
+
+/* Each is named after a slot, or a member of a provider's description. */
+static const struct feature {
+    const char *name, *ability;
+} features[] = {
+    { "enter", "run commands on its nodes" },
+    { "power", "switch nodes off and on" },
+    { "update", "change a node without replacing it" },
+    { "logs", "read the nodes' logs" },
+    { "metrics", "measure the nodes' load" },
+    { "changes_bootstraps", "run changed commands on a node that exists" },
+    { "restarts_services", "restart a single service" },
+    { "service_units", "promise nodes with systemd" },
+    { "local_data", "keep the nodes' data on this machine" },
+    { "load_balancer", "create load balancers" },
+    { "static_ips", "keep the nodes' public addresses" },
+    { "joins", "join the networks of deployments" },
+};
+
+static bool has_feature(const struct plugin *provider, const char *name)
+{
+    const struct slot *slot = slot_find(MEMORIES_PLUGIN_PROVIDER, name);
+    return slot ? slot_is_filled(provider, slot) : json_object_get_boolean(json_get(provider->description, name));
+}
+
+/* "local, ssh": the installed providers with a feature. New string; NULL without memory. */
+static char *list_providers(const char *path, const char *feature)
+{
+    AUTO_JSON json_object *plugins = loader_list(path, NULL), *names = json_object_new_array();
+    json_each(plugins, plugin) {
+        if (!json_says(plugin, "kind", "provider") || !json_says(plugin, "status", "ok"))
+            continue;
+        const char *name = json_get_string(plugin, "name");
+        const struct plugin *provider = loader_open(MEMORIES_PLUGIN_PROVIDER, name, path, NULL, NULL);
+        if (provider && has_feature(provider, feature) && json_add_string(names, name))
+            return NULL;
+    }
+    return json_join(names, NULL, ", ", SIZE_MAX);
+}
+
+static int require(const struct plugin *provider, const struct blueprint *blueprint, const char *name,
+                   memories_error **error)
+{
+    const struct feature *feature = features, *end = features + ARRAY_COUNT(features);
+    while (feature < end && !text_equals(feature->name, name))
+        feature++;
+    if (feature == end)
+        return error_with_hint(error, MEMORIES_INVALID, "it is misspelt in the plugin, or comes with a later version",
+                               "topology %s needs `%s`, which is not a feature of providers", blueprint->topology->name,
+                               name);
+    if (has_feature(provider, name))
+        return 0;
+    AUTO_FREE char *others = list_providers(blueprint->context ? blueprint->context->plugin_path : NULL, name);
+    error_set(error, MEMORIES_INVALID, "topology %s needs `%s`, but provider %s can't %s", blueprint->topology->name,
+              name, provider->name, feature->ability);
+    error_hint(error, "use a provider that has it: %s", text_or_null(others) ? others : "none is installed");
+    return MEMORIES_INVALID;
+}
+
+int needs_check(const struct plugin *provider, const struct blueprint *blueprint, memories_error **error)
+{
+    json_object *lists[] = { json_get(blueprint->topology->description, "needs"), json_get(blueprint->spec, "needs") };
+    memories_error *all = NULL;
+    for (size_t i = 0; i < ARRAY_COUNT(lists); i++) {
+        json_each_string(lists[i], name) {
+            memories_error *one = NULL;
+            if (!(i && json_has_string(lists[0], name)) && require(provider, blueprint, name, &one))
+                error_chain(&all, one);
+        }
+    }
+    return all ? error_move(error, all) : 0;
+}
