@@ -183,13 +183,10 @@ static void note_made(struct visit *visit, const struct draft *draft, int64_t by
     if (!is_same_directory(backups_wish(visit), visit->state)) /* the new one is to have a proven backup too */
         json_object_object_del(visit->state, "proven_of_ms");
     incident_end(visit_subject(visit), DIRECTORY_INCIDENT); /* of the former one */
-    json_set_string(visit->state, "directory", draft->directory);
-    json_set_int(visit->state, "last_ms", draft->began_ms);
-    json_set_string(visit->state, "last_file", draft->path);
-    json_set_int(visit->state, "last_bytes", bytes);
-    json_set_int(visit->state, "last_number", draft->number);
-    json_set_bool(visit->state, "last_is_empty", is_empty);
-    json_set_int(visit->state, "losses", draft->losses);
+    json_fill(visit->state, JSON_TEXT("directory", draft->directory), JSON_INT("last_ms", draft->began_ms),
+              JSON_TEXT("last_file", draft->path), JSON_INT("last_bytes", bytes),
+              JSON_INT("last_number", draft->number), JSON_BOOL("last_is_empty", is_empty),
+              JSON_INT("losses", draft->losses));
 }
 
 /* Tells what `memories backup` prints as "Keep Too", when it is news. */

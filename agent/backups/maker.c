@@ -81,10 +81,9 @@ static bool work_until_told(struct work *work)
 
 static bool write_answer(const struct work *work)
 {
-    AUTO_JSON json_object *answer = json_object_new_object();
     AUTO_FREE char *why = work->error ? text_of_error(work->error) : NULL;
-    int failed = json_set_string(answer, "result", work->result) || json_set_string(answer, "why", why) ||
-                 json_set_int(answer, "code", memories_error_code(work->error));
+    AUTO_JSON json_object *answer = json_build(JSON_TEXT("result", work->result), JSON_TEXT("why", why));
+    int failed = !answer || json_set_int(answer, "code", memories_error_code(work->error));
     return !failed && json_object_to_fd(ANSWER_FD, answer, JSON_C_TO_STRING_PLAIN) == 0;
 }
 
@@ -113,15 +112,13 @@ int maker_main(const char *id)
 
 static char *write_order(const struct visit *visit, const struct making *making)
 {
-    AUTO_JSON json_object *order = json_object_new_object();
-    int failed =
-        json_set_int(order, "parent", getpid()) || json_set_string(order, "state_dir", visit->settings->state_dir) ||
-        json_set_string(order, "plugin_path", visit->settings->plugin_path) ||
-        json_set_string(order, "state_passphrase", visit->settings->state_passphrase) ||
-        json_set_string(order, "reason", visit->reason) ||
-        json_set_int(order, "revision", json_get_int(visit->record, "revision", 0)) ||
-        json_set_string(order, "path", making->path) || json_set_string(order, "passphrase", making->passphrase);
-    const char *text = failed ? NULL : json_object_to_json_string(order); /* a path need not be UTF-8 */
+    AUTO_JSON json_object *order =
+        json_build(JSON_INT("parent", getpid()), JSON_TEXT("state_dir", visit->settings->state_dir),
+                   JSON_TEXT("plugin_path", visit->settings->plugin_path),
+                   JSON_TEXT("state_passphrase", visit->settings->state_passphrase), JSON_TEXT("reason", visit->reason),
+                   JSON_INT("revision", json_get_int(visit->record, "revision", 0)), JSON_TEXT("path", making->path),
+                   JSON_TEXT("passphrase", making->passphrase));
+    const char *text = order ? json_object_to_json_string(order) : NULL; /* a path need not be UTF-8 */
     return text ? strdup(text) : NULL;
 }
 

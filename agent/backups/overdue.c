@@ -47,8 +47,7 @@ static void judge(struct visit *visit, const struct promise *promise)
         if (!promise->is_wanted || !promise->is_due)
             return;
         wait = json_set_new_object(visit->state, promise->key);
-        json_set_int(wait, "since_ms", visit->now_ms);
-        json_set_int(wait, "after", promise->last_number);
+        json_fill(wait, JSON_INT("since_ms", visit->now_ms), JSON_INT("after", promise->last_number));
     }
     visit_again_within(visit, BACKUPS_RETRY_MS);
     int64_t since_ms = json_get_int(wait, "since_ms", visit->now_ms);

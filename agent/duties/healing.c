@@ -128,8 +128,7 @@ static bool note_losses(const struct visit *visit, const struct triage *triage, 
 static void replace_now(struct visit *visit, const struct triage *triage, const struct memories_heal_options *options)
 {
     count_remedies(triage, DECISION_REPLACE, 1);
-    json_set_int(visit->state, "resumes_left", REPLACEMENT_RESUMES);
-    json_set_bool(visit->state, "is_replacing", true);
+    json_fill(visit->state, JSON_INT("resumes_left", REPLACEMENT_RESUMES), JSON_BOOL("is_replacing", true));
     visit_save(visit);
     memories_error *error = NULL;
     memories_deployment_free(memories_heal(visit->context, visit->id, options, 0, &error));

@@ -49,11 +49,10 @@ void history_count_remedy(const struct patient *patient, int count)
         [DECISION_REPLACE] = "replacements",
     };
     const char *key = keys[patient->decision];
-    json_set_int(patient->history, key, count_of(patient, key) + count);
-    json_set_bool(patient->history, "is_treated", true);
+    json_fill(patient->history, JSON_INT(key, count_of(patient, key) + count), JSON_BOOL("is_treated", true));
     json_object_object_del(patient->history, "told");
-    json_set_int(patient->history, "for_ms", count > 0 ? 0 : patient->for_ms);
-    json_set_string(patient->history, "group", group_name(count > 0 ? GROUP_UNCLEAR : group_of(patient->finding)));
+    json_fill(patient->history, JSON_INT("for_ms", count > 0 ? 0 : patient->for_ms),
+              JSON_TEXT("group", group_name(count > 0 ? GROUP_UNCLEAR : group_of(patient->finding))));
 }
 
 void history_note_only_copy(const struct patient *patient, int64_t now_ms)
@@ -68,8 +67,7 @@ static int64_t add_evidence(json_object *history, enum finding_group group, int6
     if (group == GROUP_UNCLEAR)
         return 0;
     int64_t for_ms = former && strcmp(former, name) == 0 ? json_get_int(history, "for_ms", 0) + look_ms : 0;
-    json_set_string(history, "group", name);
-    json_set_int(history, "for_ms", for_ms);
+    json_fill(history, JSON_TEXT("group", name), JSON_INT("for_ms", for_ms));
     return for_ms;
 }
 

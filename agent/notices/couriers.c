@@ -119,9 +119,8 @@ int courier_start(struct courier *courier, size_t place, int receipts, const cha
 
 int courier_start_heartbeat(struct courier *courier, const char *url)
 {
-    AUTO_JSON json_object *order = json_object_new_object();
-    int failed = json_set_string(order, "url", url) || json_set_int(order, "timeout_ms", WEBHOOK_TIMEOUT_MS);
-    AUTO_FREE char *text = failed ? NULL : json_write(order, JSON_C_TO_STRING_PLAIN);
+    AUTO_JSON json_object *order = json_build(JSON_TEXT("url", url), JSON_INT("timeout_ms", WEBHOOK_TIMEOUT_MS));
+    AUTO_FREE char *text = order ? json_write(order, JSON_C_TO_STRING_PLAIN) : NULL;
     return run(courier, text, -1);
 }
 

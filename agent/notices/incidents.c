@@ -164,12 +164,11 @@ static json_object *incident_new(struct subject subject, const char *key, const 
         return NULL;
     hex_write(random, sizeof random, id);
     text_shorten(line, TEXT_BYTES_MAX);
-    AUTO_JSON json_object *incident = json_object_new_object();
-    int failed = json_set_string(incident, "incident", id) ||
-                 json_set_string(incident, "deployment_id", json_get_string(subject.record, "id")) ||
-                 json_set_string(incident, "name", json_get_string(subject.record, "name")) ||
-                 json_set_string(incident, "key", key) || json_set_string(incident, "text", line) ||
-                 json_set_int(incident, "since_ms", clock_ms()) || !json_set_new_array(incident, "routes");
+    AUTO_JSON json_object *incident =
+        json_build(JSON_TEXT("incident", id), JSON_TEXT("deployment_id", json_get_string(subject.record, "id")),
+                   JSON_TEXT("name", json_get_string(subject.record, "name")), JSON_TEXT("key", key),
+                   JSON_TEXT("text", line), JSON_INT("since_ms", clock_ms()));
+    int failed = !incident || !json_set_new_array(incident, "routes");
     return failed ? NULL : STEAL(incident);
 }
 
@@ -179,8 +178,7 @@ static void tell(json_object *incident, size_t first, bool is_over, const char *
     AUTO_JSON json_object *notice = copy_of(incident);
     json_object *routes = json_get_array(notice, "routes");
     book.has_changed = true;
-    if (!routes ||
-        (is_over && (json_set_int(notice, "until_ms", clock_ms()) || json_set_string(notice, "ending", ending))))
+    if (!routes || (is_over && json_fill(notice, JSON_INT("until_ms", clock_ms()), JSON_TEXT("ending", ending))))
         return;
     if (is_over)
         log_notice(notice);
@@ -358,8 +356,7 @@ void incidents_report_route(const char *route, json_object *notice, const char *
     const char *id = json_get_string(notice, "deployment_id");
     AUTO_FREE char *key = text_format(ROUTE_KEY_PREFIX "%s", route);
     AUTO_JSON json_object *record = id ? json_object_new_object() : NULL;
-    if (!key ||
-        (id && (json_set_string(record, "id", id) || json_set_string(record, "name", json_get_string(notice, "name")))))
+    if (!key || (id && json_fill(record, JSON_TEXT("id", id), JSON_TEXT("name", json_get_string(notice, "name")))))
         return;
     incident_begin((struct subject){ .record = record }, key, "%s", text);
 }

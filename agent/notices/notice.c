@@ -85,14 +85,13 @@ char *notice_json(json_object *notice, const char *host)
     AUTO_BUFFER struct buffer text = { 0 };
     add_chat_text(&text, line);
     bool is_over = notice_is_over(notice);
-    int failed = text.failed || json_set_string(body, "text", text.data) || json_set_string(body, "id", id);
+    int failed = text.failed || json_fill(body, JSON_TEXT("text", text.data), JSON_TEXT("id", id));
     for (size_t i = 0; i < ARRAY_COUNT(copied); i++)
         failed |= json_set_string(body, copied[i], json_get_string(notice, copied[i]));
-    failed |= json_set_string(body, "state", is_over ? "over" : "begun");
-    failed |= json_set_string(body, "message", json_get_string(notice, "text"));
-    failed |= json_set_string(body, "since", time_of(notice, "since_ms").text);
-    failed |= json_set_string(body, "until", is_over ? time_of(notice, "until_ms").text : NULL);
-    failed |= json_set_string(body, "host", host);
+    failed |= json_fill(body, JSON_TEXT("state", is_over ? "over" : "begun"),
+                        JSON_TEXT("message", json_get_string(notice, "text")),
+                        JSON_TEXT("since", time_of(notice, "since_ms").text),
+                        JSON_TEXT("until", is_over ? time_of(notice, "until_ms").text : NULL), JSON_TEXT("host", host));
     return failed ? NULL : json_write(body, JSON_C_TO_STRING_PLAIN | JSON_C_TO_STRING_NOSLASHESCAPE);
 }
 

@@ -25,12 +25,9 @@ void board_put_visit(const char *id, enum lane lane, const struct lane_memory *m
     LOCK_SCOPE(&lock);
     json_object *visit = json_ensure_object(visits, id);
     json_set_string(visit, lane_name(lane), memory->saved.text);
-    if (memory->status_ms) {
-        json_set_string(visit, "seen", memory->status);
-        json_set_string(visit, "error", memory->error);
-        json_set_int(visit, "seen_ms", memory->status_ms);
-        json_set_bool(visit, "is_cheap", !memory->is_costly);
-    }
+    if (memory->status_ms)
+        json_fill(visit, JSON_TEXT("seen", memory->status), JSON_TEXT("error", memory->error),
+                  JSON_INT("seen_ms", memory->status_ms), JSON_BOOL("is_cheap", !memory->is_costly));
 }
 
 void board_clear(void)

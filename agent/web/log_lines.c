@@ -26,10 +26,9 @@ int log_write_line(const struct memories_log_line *line, void *writer)
 {
     bool is_cut = line->length > LOG_TEXT_BYTES_MAX;
     size_t length = is_cut ? utf8_uncut_bytes(line->text, LOG_TEXT_BYTES_MAX) : line->length;
-    AUTO_JSON json_object *object = json_object_new_object();
-    return json_set_string(object, "node", line->node) || json_set_string(object, "log", line->log) ||
-           json_set_new(object, "text", json_object_new_string_len(line->text, (int)length)) ||
-           (line->time_ms && json_set_int(object, "time_ms", line->time_ms)) ||
+    AUTO_JSON json_object *object = json_build(JSON_TEXT("node", line->node), JSON_TEXT("log", line->log),
+                                               JSON_NEW("text", json_object_new_string_len(line->text, (int)length)));
+    return !object || (line->time_ms && json_set_int(object, "time_ms", line->time_ms)) ||
            (is_cut && json_set_bool(object, "is_cut", true)) || write_object(writer, object);
 }
 

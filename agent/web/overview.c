@@ -12,8 +12,7 @@ static int count_members(json_object *entry, json_object *members)
     int64_t healthy = 0;
     json_each(members, member)
         healthy += json_get_bool(member, "healthy", false);
-    return json_set_int(entry, "member_count", (int64_t)json_count(members)) ||
-           json_set_int(entry, "healthy_count", healthy);
+    return json_fill(entry, JSON_INT("member_count", (int64_t)json_count(members)), JSON_INT("healthy_count", healthy));
 }
 
 int overview_judge(json_object *entry)
@@ -65,10 +64,9 @@ static int send_view(struct request *request, const char *key, json_object *valu
 {
     char host[HOST_NAME_MAX + 1] = "";
     gethostname(host, sizeof host - 1);
-    AUTO_JSON json_object *view = json_object_new_object();
-    int failed = json_set_new(view, key, value) || json_set_new(view, "incidents", incidents_list()) ||
-                 json_set_string(view, "host", host) || json_set_int(view, "now_ms", clock_ms());
-    AUTO_FREE char *text = failed ? NULL : json_write(view, JSON_C_TO_STRING_PLAIN);
+    AUTO_JSON json_object *view = json_build(JSON_NEW(key, value), JSON_NEW("incidents", incidents_list()),
+                                             JSON_TEXT("host", host), JSON_INT("now_ms", clock_ms()));
+    AUTO_FREE char *text = view ? json_write(view, JSON_C_TO_STRING_PLAIN) : NULL;
     if (!text)
         return problem_no_memory(&request->problem);
     buffer_add(&request->answer, text);

@@ -50,9 +50,8 @@ struct line {
 static void print_object(struct printer *printer, const struct line *line)
 {
     AUTO_JSON json_object *json = json_object_new_object();
-    json_set_optional_string(json, "time", line->time);
-    json_set_string(json, "node", line->node);
-    json_set_optional_string(json, "log", line->log);
+    json_fill(json, JSON_OPTIONAL_TEXT("time", line->time), JSON_TEXT("node", line->node),
+              JSON_OPTIONAL_TEXT("log", line->log));
     json_set(json, "line", json_object_new_string_len(line->text, (int)line->length));
     if (printer->is_array)
         fputs(printer->first ? "[\n  " : ",\n  ", stdout);

@@ -29,6 +29,7 @@ base_sources += %D%/io.c
 base_sources += %D%/io.h
 base_sources += %D%/json.c
 base_sources += %D%/json.h
+base_sources += %D%/json_build.c
 base_sources += %D%/json_list.c
 base_sources += %D%/json_strict.c
 base_sources += %D%/json_strict.h

@@ -62,6 +62,45 @@ struct json_loop {
         for (type name; (condition) && at_##name.next < json_count(at_##name.elements) &&            \
                         (name = read(at_##name.elements, at_##name.next++), true);)
 
+/* ---- Objects from lists of members, in their order:
+ *
+ *     json_build(JSON_TEXT("name", name), JSON_OBJECT("check", JSON_INT("port", 80), JSON_BOOL("tls", false)))
+ *
+ * All values are evaluated first, in no certain order. ---- */
+
+/* A new reference; NULL without memory. */
+#define json_build(...) json_build_pairs(JSON_PAIRS(__VA_ARGS__))
+/* Set them in an object, or in a new last element of an array. 0 or MEMORIES_NO_MEMORY, also for NULL. */
+#define json_fill(object, ...) json_fill_pairs(object, JSON_PAIRS(__VA_ARGS__))
+#define json_add_object(array, ...) json_fill(json_add_new_object(array), __VA_ARGS__)
+
+/* NULL gives null, or no member if it is optional. JSON_REF takes another reference. */
+#define JSON_TEXT(key, value) JSON_PAIR(JSON_PAIR_TEXT, key, .text = (value))
+#define JSON_REF(key, value) JSON_PAIR(JSON_PAIR_REF, key, .json = (value))
+#define JSON_OPTIONAL_TEXT(key, value) JSON_PAIR(JSON_PAIR_TEXT, key, .text = (value), .is_optional = true)
+#define JSON_OPTIONAL_REF(key, value) JSON_PAIR(JSON_PAIR_REF, key, .json = (value), .is_optional = true)
+#define JSON_INT(key, value) JSON_PAIR(JSON_PAIR_INT, key, .number = (value))
+#define JSON_BOOL(key, value) JSON_PAIR(JSON_PAIR_BOOL, key, .flag = (value))
+/* As json_set_new: the value is taken over, also after a failure, and NULL is a failure. */
+#define JSON_NEW(key, value) JSON_PAIR(JSON_PAIR_NEW, key, .json = (value))
+#define JSON_OBJECT(key, ...) JSON_NEW(key, json_build(__VA_ARGS__))
+
+struct json_pair {
+    enum { JSON_PAIRS_END, JSON_PAIR_TEXT, JSON_PAIR_INT, JSON_PAIR_BOOL, JSON_PAIR_REF, JSON_PAIR_NEW } kind;
+    bool is_optional;
+    const char *key;
+    union {
+        const char *text;
+        int64_t number;
+        bool flag;
+        json_object *json;
+    };
+};
+#define JSON_PAIR(type, name, ...) ((struct json_pair){ .kind = (type), .key = (name), __VA_ARGS__ })
+#define JSON_PAIRS(...) ((const struct json_pair[]){ __VA_ARGS__, { .kind = JSON_PAIRS_END } })
+int json_fill_pairs(json_object *object, const struct json_pair *pairs);
+json_object *json_build_pairs(const struct json_pair *pairs);
+
 /* ---- New references. NULL without memory. ---- */
 
 /* A number with as few digits as needed to read the same value again: 0.1, not 0.10000000000000001. */

@@ -49,13 +49,12 @@ static int adopt(struct adoption *adoption, const struct plan_operation *operati
 {
     json_object *resource = json_object_new_object();
     bool pending = !strcmp(state, "pending");
-    int failed = json_add(adoption->adopted, resource) || json_set_string(resource, "key", operation->key) ||
-                 json_set_string(resource, "type", operation->type) ||
-                 json_set_string(resource, "node", operation->node) || json_set_string(resource, "state", state) ||
-                 json_set_int(resource, "generation", adoption->engine->generation_floor) ||
-                 json_set(resource, "inputs", json_ref(inputs)) || json_set(resource, "outputs", json_ref(outputs)) ||
-                 json_set(resource, "depends_on", json_ref(operation->depends_on_keys)) ||
-                 json_set_string(resource, "doubt", pending ? operation_name(OPERATION_CREATE) : NULL) ||
+    int failed = json_add(adoption->adopted, resource) ||
+                 json_fill(resource, JSON_TEXT("key", operation->key), JSON_TEXT("type", operation->type),
+                           JSON_TEXT("node", operation->node), JSON_TEXT("state", state),
+                           JSON_INT("generation", adoption->engine->generation_floor), JSON_REF("inputs", inputs),
+                           JSON_REF("outputs", outputs), JSON_REF("depends_on", operation->depends_on_keys),
+                           JSON_TEXT("doubt", pending ? operation_name(OPERATION_CREATE) : NULL)) ||
                  (outputs && json_set(adoption->outputs, operation->key, json_ref(outputs)));
     return failed ? error_no_memory(adoption->error) : 0;
 }

@@ -79,8 +79,7 @@ static int note_found(struct refresh *refresh, struct task *task, const struct o
                 (keep_doubt || !json_get_string(resource, "doubt"));
     if (same)
         return 0;
-    if (json_set_string(resource, "state", state) ||
-        (answer->outputs && json_set(resource, "outputs", json_ref(answer->outputs))) ||
+    if (json_fill(resource, JSON_TEXT("state", state), JSON_OPTIONAL_REF("outputs", answer->outputs)) ||
         (!keep_doubt && json_set(resource, "doubt", NULL)))
         return error_no_memory(refresh->error);
     refresh->changes[refresh->change_count++] = (struct journal_outcome){ .key = task->key,

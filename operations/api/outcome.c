@@ -18,11 +18,10 @@ static int put_summary(json_object *target, const char *id_name, const char *oth
     char created_at[CLOCK_TEXT_BYTES];
     clock_format(record_created_at_ms(record), false, created_at);
     const char *name = record_name(record);
-    if (json_set_string(target, id_name, record_id(record)) || json_set_string(target, other_name, record_id(record)) ||
-        (name && json_set_string(target, "name", name)) || json_set_string(target, "type", record_topology(record)) ||
-        json_set_string(target, "topology", record_topology(record)) ||
-        json_set_string(target, "provider", record_provider(record)) || json_set_string(target, "status", status) ||
-        json_set_string(target, "created_at", created_at))
+    if (json_fill(target, JSON_TEXT(id_name, record_id(record)), JSON_TEXT(other_name, record_id(record)),
+                  JSON_OPTIONAL_TEXT("name", name), JSON_TEXT("type", record_topology(record)),
+                  JSON_TEXT("topology", record_topology(record)), JSON_TEXT("provider", record_provider(record)),
+                  JSON_TEXT("status", status), JSON_TEXT("created_at", created_at)))
         return MEMORIES_NO_MEMORY;
     return 0;
 }

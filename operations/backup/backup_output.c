@@ -19,22 +19,19 @@
 int backup_output_put_header(struct session *session, json_object *header, memories_error **error)
 {
     const char *host = json_get_string(json_get(record_spec(session->record), "health"), "host");
-    if (json_set_string(header, "deployment_id", session->id) ||
-        json_set_string(header, "name", record_name(session->record)) ||
-        json_set_string(header, "topology", session->topology->name) ||
-        json_set_string(header, "provider", session->provider->name) ||
-        (host && json_set_string(header, "health_host", host)))
+    if (json_fill(header, JSON_TEXT("deployment_id", session->id), JSON_TEXT("name", record_name(session->record)),
+                  JSON_TEXT("topology", session->topology->name), JSON_TEXT("provider", session->provider->name),
+                  JSON_OPTIONAL_TEXT("health_host", host)))
         return error_no_memory(error);
     return backup_secrets_put(session, header, error);
 }
 
 static json_object *make_header(const struct backup_output *output, bool is_sealed, memories_error **error)
 {
-    AUTO_JSON json_object *header = json_object_new_object();
     char now[CLOCK_TEXT_BYTES];
     clock_format(clock_now_ms(), false, now);
-    if (json_set_string(header, "memories", PACKAGE_VERSION) || json_set_string(header, "created_at", now) ||
-        backup_lineage_put(&output->lineage, header))
+    AUTO_JSON json_object *header = json_build(JSON_TEXT("memories", PACKAGE_VERSION), JSON_TEXT("created_at", now));
+    if (!header || backup_lineage_put(&output->lineage, header))
         return error_null(error);
     if (backup_output_put_header(output->session, header, error) ||
         (!is_sealed && backup_secrets_seal(output->session, header, error)))
@@ -286,20 +283,18 @@ static json_object *list_kept(const struct backup_output *output)
 /* What the core knows, and then what the topology says about the data. */
 static json_object *describe(const struct backup_output *output, int64_t bytes)
 {
-    AUTO_JSON json_object *result = json_object_new_object();
-    int failed =
-        json_set_string(result, "deployment_id", output->session->id) ||
-        json_set_string(result, "file", output->file) || json_set_int(result, "bytes", bytes) ||
-        json_set_bool(result, "sealed", output->passphrase != NULL) ||
-        json_set_new(result, "keep", list_kept(output)) || json_set(result, "warnings", json_ref(output->warnings)) ||
-        (output->is_empty && json_set_bool(result, "empty", true)) ||
-        (output->lineage.is_unconfirmed && json_set_bool(result, "unconfirmed", true)) ||
-        (output->lineage.loss && json_set_bool(result, "lost", true)) || backup_lineage_put(&output->lineage, result);
+    AUTO_JSON json_object *result =
+        json_build(JSON_TEXT("deployment_id", output->session->id), JSON_TEXT("file", output->file),
+                   JSON_INT("bytes", bytes), JSON_BOOL("sealed", output->passphrase != NULL),
+                   JSON_NEW("keep", list_kept(output)), JSON_REF("warnings", output->warnings));
+    int failed = !result || (output->is_empty && json_set_bool(result, "empty", true)) ||
+                 (output->lineage.is_unconfirmed && json_set_bool(result, "unconfirmed", true)) ||
+                 (output->lineage.loss && json_set_bool(result, "lost", true)) ||
+                 backup_lineage_put(&output->lineage, result);
     if (output->told) {
-        json_each_member(output->told, name, value) {
+        json_each_member(output->told, name, value)
             failed =
                 failed || (!json_object_object_get_ex(result, name, NULL) && json_set(result, name, json_ref(value)));
-        }
     }
     return failed ? NULL : STEAL(result);
 }

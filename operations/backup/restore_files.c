@@ -50,8 +50,7 @@ static int make_data(struct session *session, const char *staged, const char *to
     AUTO_JSON json_object *request = session_topology_request(session, "restore", NULL, error);
     if (!request)
         return MEMORIES_FAILED;
-    if (json_set(request, "targets", json_ref(targets)) || json_set_string(request, "file", staged) ||
-        json_set_string(request, "token", token))
+    if (json_fill(request, JSON_REF("targets", targets), JSON_TEXT("file", staged), JSON_TEXT("token", token)))
         return error_no_memory(error);
     return call_document(session->topology, &session->environment, "restore", session->topology->ops.topology.restore,
                          request, &answer, error);

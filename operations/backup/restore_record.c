@@ -41,8 +41,7 @@ static int note_origin(json_object *state, const memories_backup_file *source)
     if (!at || !path || (!is_url && (stat(path, &info) || !S_ISREG(info.st_mode))) ||
         !utf8_is_valid(path, strlen(path)))
         return 0;
-    json_object *origin = json_set_new_object(state, "origin");
-    return json_set_string(origin, "file", path) | json_set_string(origin, "at", at);
+    return json_fill(state, JSON_OBJECT("origin", JSON_TEXT("file", path), JSON_TEXT("at", at)));
 }
 
 /* They tell a node which version the data have worked with, and whose archive it may go on with. A file that can't be

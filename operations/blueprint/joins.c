@@ -21,9 +21,8 @@ static bool is_called(json_object *record, const char *text)
 
 static int add_one(json_object *joined, json_object *record, const char *name)
 {
-    json_object *one = json_add_new_object(joined);
-    return json_set_string(one, "name", name) || json_set_string(one, "id", record_id(record)) ||
-           json_set_string(one, "provider", record_provider(record));
+    return json_add_object(joined, JSON_TEXT("name", name), JSON_TEXT("id", record_id(record)),
+                           JSON_TEXT("provider", record_provider(record)));
 }
 
 json_object *joins_complete(const struct plugin *topology, const struct plugin *provider, json_object *config)

@@ -62,9 +62,8 @@ int login_plan_complete(struct blueprint *blueprint)
         return 0;
     int failed = !login_is_planned(spec) &&
                  (open_port(spec, json_get_array(network, "operators")) || json_set_bool(spec, LOGIN_KEY, true));
-    json_each_while(nodes, node, !failed) {
-        json_object *login = json_set_new_object(json_get(node, "bootstrap"), "login");
-        failed = json_set_string(login, "user", LOGIN_USER) || json_set_string(login, "secret", SECRET_LOGIN);
-    }
+    json_each_while(nodes, node, !failed)
+        failed = json_fill(json_get(node, "bootstrap"),
+                           JSON_OBJECT("login", JSON_TEXT("user", LOGIN_USER), JSON_TEXT("secret", SECRET_LOGIN)));
     return failed;
 }

@@ -66,11 +66,10 @@ static bool has_named_account(json_object *node, json_object *choices)
 static int add_service(json_object *node, json_object *gateway, json_object *options, json_object *choices)
 {
     const char *settings = json_get_string(json_at(json_get_array(gateway, "files"), 0), "path");
-    AUTO_JSON json_object *service = json_object_new_object();
-    if (json_set_string(service, "name", GATEWAY_SERVICE) || json_set_string(service, "restart", "always") ||
-        json_set_string(service, has_named_account(node, choices) ? "user" : "default_user", "own") ||
-        json_set_bool(service, "apart", true) ||
-        (json_get_bool(gateway, "low_ports", false) && json_set_bool(service, "low_ports", true)))
+    AUTO_JSON json_object *service = json_build(
+        JSON_TEXT("name", GATEWAY_SERVICE), JSON_TEXT("restart", "always"),
+        JSON_TEXT(has_named_account(node, choices) ? "user" : "default_user", "own"), JSON_BOOL("apart", true));
+    if (!service || (json_get_bool(gateway, "low_ports", false) && json_set_bool(service, "low_ports", true)))
         return MEMORIES_NO_MEMORY;
     json_object *command = json_set_new_array(service, "command");
     return json_add_string(command, PROGRAM_PATH) || add_option(command, "--ingress", settings) ||
@@ -84,12 +83,11 @@ static int add_files(json_object *shipment, json_object *given)
     int failed = 0;
     for (size_t i = 0; !failed && i < json_count(given); i++) {
         json_object *file = json_copy(json_object_array_get_idx(given, i));
-        failed = json_add(files, file) || json_set_string(file, "mode", "0600") ||
-                 json_set_string(file, "service", GATEWAY_SERVICE);
+        failed =
+            json_add(files, file) || json_fill(file, JSON_TEXT("mode", "0600"), JSON_TEXT("service", GATEWAY_SERVICE));
     }
     json_object *program = json_add_new_object(files);
-    return failed || json_set_string(program, "path", PROGRAM_PATH) ||
-           json_set_string(program, "program", GATEWAY_PROGRAM);
+    return failed || json_fill(program, JSON_TEXT("path", PROGRAM_PATH), JSON_TEXT("program", GATEWAY_PROGRAM));
 }
 
 /* A node that exists already may have an address that its cloud has picked, which the choices do not tell. Then none of

@@ -17,15 +17,13 @@ extern const char bootstrap_server_script[];
 
 static int add_program(json_object *files, const char *program)
 {
-    json_object *file = json_add_new_object(files);
-    return json_set_string(file, "path", SHIPPED_PATH) || json_set_string(file, "program", program);
+    return json_add_object(files, JSON_TEXT("path", SHIPPED_PATH), JSON_TEXT("program", program));
 }
 
 static int describe_stand_in(json_object *shipment)
 {
-    json_object *stand_in = json_set_new_object(shipment, "stand_in");
-    return json_set_string(stand_in, "for", TITLE) || json_set_string(stand_in, "where", "config.server") ||
-           json_set_string(stand_in, "lack", "answers only /healthz and /v1/info");
+    return json_fill(shipment, JSON_OBJECT("stand_in", JSON_TEXT("for", TITLE), JSON_TEXT("where", "config.server"),
+                                           JSON_TEXT("lack", "answers only /healthz and /v1/info")));
 }
 
 /* ---- "memories_server" of a planned bootstrap ---- */
@@ -111,12 +109,11 @@ int legacy_translate(json_object *spec)
 /* The script needs Python in the package's place. */
 static int replace_package(json_object *bootstrap, json_object *package)
 {
-    json_object *file = json_add_new_object(json_ensure_array(bootstrap, "files"));
     json_object_object_del(package, "hint");
     return json_set_string(package, "name", "python3") ||
            json_add_string(json_set_new_array(package, "commands"), "python3") ||
-           json_set_string(file, "path", "/usr/local/bin/" SERVER) ||
-           json_set_string(file, "content", bootstrap_server_script) || json_set_string(file, "mode", "0755");
+           json_add_object(json_ensure_array(bootstrap, "files"), JSON_TEXT("path", "/usr/local/bin/" SERVER),
+                           JSON_TEXT("content", bootstrap_server_script), JSON_TEXT("mode", "0755"));
 }
 
 int legacy_replace_package(json_object *spec, json_object *description)

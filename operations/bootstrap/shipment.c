@@ -71,9 +71,8 @@ static int move_commands(json_object *bootstrap, json_object *shipment)
 static int become_launcher(json_object *service)
 {
     const char *name = json_get_string(service, "name");
-    json_object *variables = json_set_new_object(service, "environment");
-    return json_set_string(variables, "MEMORIES_CONFIGURATION", "%c") ||
-           json_set_string(variables, "MEMORIES_SERVICE", name) ||
+    return json_fill(service, JSON_OBJECT("environment", JSON_TEXT("MEMORIES_CONFIGURATION", "%c"),
+                                          JSON_TEXT("MEMORIES_SERVICE", name))) ||
            set_command(service, (const char *const[]){ SCRIPT, "launch", "%c", name, NULL });
 }
 

@@ -79,8 +79,7 @@ static int note_untried(const struct session *session, const struct update *upda
     return !untried || pending_put(changes, session->record, PENDING_UNTRIED, untried) ||
            (is_new && json_set_bool(untried, "new_programs", true)) ||
            (is_former && json_set_bool(untried, "former_programs", true)) ||
-           json_set_string(untried, "roll_back", wish_of(session, update)) ||
-           json_set_string(untried, "failure", update->failure);
+           json_fill(untried, JSON_TEXT("roll_back", wish_of(session, update)), JSON_TEXT("failure", update->failure));
 }
 
 static int keep_recorded(struct session *session, const struct update *update, memories_error **error)

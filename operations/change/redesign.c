@@ -281,12 +281,9 @@ static json_object *scaled_after(json_object *record, const struct blueprint *bl
 {
     size_t before = node_count(record_choices(record)), after = node_count(blueprint->choices);
     json_object *scaled = record_scaled(record);
-    AUTO_JSON json_object *changed = json_object_new_object();
     int64_t now = clock_now_ms();
-    if (json_set_int(changed, "up_ms", after > before ? now : json_get_int(scaled, "up_ms", 0)) ||
-        json_set_int(changed, "down_ms", after < before ? now : json_get_int(scaled, "down_ms", 0)))
-        return NULL;
-    return STEAL(changed);
+    return json_build(JSON_INT("up_ms", after > before ? now : json_get_int(scaled, "up_ms", 0)),
+                      JSON_INT("down_ms", after < before ? now : json_get_int(scaled, "down_ms", 0)));
 }
 
 static json_object *changes_of(const struct redesign *redesign)

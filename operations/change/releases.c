@@ -42,13 +42,10 @@ int64_t releases_number(json_object *release)
 
 static json_object *new_origin(int64_t number, int64_t at_ms, const char *actor, const char *reason)
 {
-    AUTO_JSON json_object *origin = json_object_new_object();
     char at[CLOCK_TEXT_BYTES];
     clock_format(at_ms, false, at);
-    if (json_set_int(origin, "number", number) || json_set_string(origin, "at", at) ||
-        json_set_string(origin, "actor", actor) || json_set_string(origin, "reason", reason))
-        return NULL;
-    return STEAL(origin);
+    return json_build(JSON_INT("number", number), JSON_TEXT("at", at), JSON_TEXT("actor", actor),
+                      JSON_TEXT("reason", reason));
 }
 
 /* The last entry of an audit trail that has brought a configuration, or NULL. Borrowed. */

@@ -159,13 +159,9 @@ static json_object *environments_schema(void)
 
 static json_object *file_properties(const char *topology, const char *provider, json_object *config)
 {
-    AUTO_JSON json_object *properties = json_object_new_object();
-    if (json_set_new(properties, "topology", fixed("How the nodes form a whole", topology)) ||
-        json_set_new(properties, "provider", fixed("Where the nodes run", provider)) ||
-        json_set_new(properties, "name", name_schema()) || json_set_new(properties, "config", json_ref(config)) ||
-        json_set_new(properties, "environments", environments_schema()))
-        return NULL;
-    return STEAL(properties);
+    return json_build(JSON_NEW("topology", fixed("How the nodes form a whole", topology)),
+                      JSON_NEW("provider", fixed("Where the nodes run", provider)), JSON_NEW("name", name_schema()),
+                      JSON_NEW("config", json_ref(config)), JSON_NEW("environments", environments_schema()));
 }
 
 /* Fills `file` with the schema of a whole file. The definitions move from `config` to `file`. */

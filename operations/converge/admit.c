@@ -105,8 +105,7 @@ static json_object *with_openings(json_object *resources, json_object *openings)
 static json_object *choices_with(struct session *session, const struct admission_change *change)
 {
     AUTO_JSON json_object *choices = json_copy(record_choices(session->record));
-    int failed = json_set(choices, "operators", json_ref(change->blocks)) ||
-                 (change->team && json_set(choices, "team", json_ref(change->team)));
+    int failed = json_fill(choices, JSON_REF("operators", change->blocks), JSON_OPTIONAL_REF("team", change->team));
     return failed ? NULL : STEAL(choices);
 }
 

@@ -220,9 +220,8 @@ int copies_add_doubts(struct session *session, json_object *replaced, json_objec
         if (!json_has_string(holders, node) || !session_type_is(session, resource, "is_node") ||
             json_says(resource, "state", "lost") || json_find(losses, "node", node))
             continue;
-        json_object *loss = json_add_new_object(losses);
-        failed = json_set_string(loss, "node", node) |
-                 json_set_string(loss, "reason", "its topology does not tell whether another node has its data");
+        failed = json_add_object(losses, JSON_TEXT("node", node),
+                                 JSON_TEXT("reason", "its topology does not tell whether another node has its data"));
     }
     return !failed ? 0 : resources ? error_no_memory(error) : MEMORIES_FAILED;
 }

@@ -24,9 +24,8 @@ static int add_records(json_object *records, const char *name, json_object *host
         const char *type = record_type(host);
         bool is_one_of_many = !strcmp(type, "CNAME") && json_count(hosts) > 1;
         AUTO_FREE char *value = text_format("%s%s", is_one_of_many ? "the address of " : "", host);
-        json_object *entry = json_add_new_object(records);
-        if (!value || json_set_string(entry, "name", name) ||
-            json_set_string(entry, "type", is_one_of_many ? "A" : type) || json_set_string(entry, "value", value))
+        if (!value || json_add_object(records, JSON_TEXT("name", name), JSON_TEXT("type", is_one_of_many ? "A" : type),
+                                      JSON_TEXT("value", value)))
             return MEMORIES_NO_MEMORY;
     }
     return 0;

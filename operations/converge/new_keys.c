@@ -28,9 +28,8 @@ static json_object *find_successors(const struct plan *plan)
 /* The spec with only these nodes. New reference. */
 static json_object *spec_of(json_object *spec, json_object *names)
 {
-    AUTO_JSON json_object *part = json_object_new_object();
-    int failed = json_set_new(part, "nodes", json_only(json_get(spec, "nodes"), "name", names)) ||
-                 json_take_members(part, spec, (const char *const[]){ "topology", "certificate_name", NULL });
+    AUTO_JSON json_object *part = json_build(JSON_NEW("nodes", json_only(json_get(spec, "nodes"), "name", names)));
+    int failed = !part || json_take_members(part, spec, (const char *const[]){ "topology", "certificate_name", NULL });
     return failed ? NULL : STEAL(part);
 }
 

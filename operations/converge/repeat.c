@@ -151,9 +151,8 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
     while (!atomic_load(&session->context->cancel)) {
         AUTO_JSON json_object *answer = NULL;
         int64_t now = clock_monotonic_ms();
-        if (json_set_int(steps->request, "elapsed_ms", now - began) ||
-            json_set_string(steps->request, "waiting_for", waiting.message) ||
-            json_set_int(steps->request, "waiting_ms", waiting.message ? now - waiting.since_ms : 0))
+        if (json_fill(steps->request, JSON_INT("elapsed_ms", now - began), JSON_TEXT("waiting_for", waiting.message),
+                      JSON_INT("waiting_ms", waiting.message ? now - waiting.since_ms : 0)))
             return error_no_memory(error);
         int failed = take_step(session, steps, &answer, &waiting, error);
         if (failed)

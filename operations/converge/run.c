@@ -69,11 +69,9 @@ static int converge(struct session *session, bool releases_data, json_object *ig
     if ((releases_data && json_set_bool(request, "release_data", true)) ||
         (releases_data && !pending_get(session->record, PENDING_RESTORING) &&
          json_set_bool(request, "for_backup", true)) ||
-        (restart && json_set(request, "restart", json_ref(restart))) ||
-        certificates_tell_authority(session->secrets, request) ||
-        (session->shipped && json_set(request, "shipped", json_ref(session->shipped))) ||
-        (session->stopped && json_set(request, "stopped", json_ref(session->stopped))) ||
-        (unchanged && json_set(request, "unchanged", json_ref(unchanged))) ||
+        json_set_optional_ref(request, "restart", restart) || certificates_tell_authority(session->secrets, request) ||
+        json_fill(request, JSON_OPTIONAL_REF("shipped", session->shipped),
+                  JSON_OPTIONAL_REF("stopped", session->stopped), JSON_OPTIONAL_REF("unchanged", unchanged)) ||
         (!record_has_worked(session->record) && json_set_bool(request, "never_worked", true)) ||
         (is_booting && json_set_bool(request, "booting", true)) ||
         (watch_ms && json_set_int(request, "watch_ms", watch_ms)) ||

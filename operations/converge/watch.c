@@ -171,8 +171,7 @@ static int64_t count_endings(struct watch *watch, json_object *answer, json_obje
         !program_is_in_trouble(program))
         session_printf(watch->session, MEMORIES_EVENT_WARNING, "converge", "%s on %s has ended (%s), and starts again",
                        json_get_string(program, "name"), json_get_string(program, "node"), exit);
-    if (json_set_int(runs, "seen_ms", seen_ms) || json_set_int(runs, "restarts", restarts) ||
-        json_set_int(runs, "endings", endings))
+    if (json_fill(runs, JSON_INT("seen_ms", seen_ms), JSON_INT("restarts", restarts), JSON_INT("endings", endings)))
         return -1;
     return now_ms - seen_ms < LATE_AFTER_MS ? 0 : endings;
 }

@@ -199,12 +199,10 @@ static bool read_hex(const char *digits, void *bytes, size_t count)
 
 json_object *catalog_to_json(const struct catalog *catalog)
 {
-    AUTO_JSON json_object *json = json_object_new_object();
-    int failed = json_set_int(json, "version", catalog->version);
-    failed |= json_set_int(json, "epoch", catalog->epoch);
+    AUTO_JSON json_object *json = json_build(JSON_INT("version", catalog->version), JSON_INT("epoch", catalog->epoch));
+    int failed = !json;
     failed |= set_hex(json, "lock", &catalog->lock, sizeof catalog->lock);
-    failed |= json_set_int(json, "oldest_key", catalog->oldest_key);
-    failed |= json_set_string(json, "dropped", catalog->dropped);
+    failed |= json_fill(json, JSON_INT("oldest_key", catalog->oldest_key), JSON_TEXT("dropped", catalog->dropped));
     json_object *keys = json_set_new_array(json, "keys"), *logs = json_set_new_array(json, "logs");
     for (uint32_t i = 0; i < catalog->key_count; i++) {
         json_object *key = json_add_new_object(keys);
@@ -216,8 +214,7 @@ json_object *catalog_to_json(const struct catalog *catalog)
         failed |= json_set_string(log, "id", row->id);
         if (row->name[0])
             failed |= json_set_string(log, "name", row->name);
-        failed |= json_set_string(log, "mark", row->mark);
-        failed |= json_set_string(log, "state", states[row->end]);
+        failed |= json_fill(log, JSON_TEXT("mark", row->mark), JSON_TEXT("state", states[row->end]));
     }
     return failed ? NULL : STEAL(json);
 }

@@ -45,10 +45,8 @@ static int add_line(json_object *listeners, const char *line)
     if (sscanf(line, "socket %255s %32[0-9A-F]:%4x %8x", service, digits, &port, &queued) != 4 ||
         !read_address(digits, address))
         return 0;
-    json_object *socket = json_add_new_object(json_get(listeners, "sockets"));
-    return json_set_string(socket, "service", strcmp(service, "?") ? service : NULL) |
-           json_set_string(socket, "address", address) | json_set_int(socket, "port", port) |
-           json_set_int(socket, "queued", queued);
+    return json_add_object(json_get(listeners, "sockets"), JSON_TEXT("service", strcmp(service, "?") ? service : NULL),
+                           JSON_TEXT("address", address), JSON_INT("port", port), JSON_INT("queued", queued));
 }
 
 json_object *listeners_parse(char *output)

@@ -30,9 +30,7 @@ static char *key_of(const char *place, const char *reference)
 int sources_note(json_object *sources, const char *place, const char *path, const char *reference)
 {
     AUTO_FREE char *stamp = stamp_of(path), *key = key_of(place, reference);
-    return stamp && (!key || json_set_string(sources, key, path) || json_set_string(sources, path, stamp))
-               ? MEMORIES_NO_MEMORY
-               : 0;
+    return stamp && (!key || json_fill(sources, JSON_TEXT(key, path), JSON_TEXT(path, stamp))) ? MEMORIES_NO_MEMORY : 0;
 }
 
 int sources_merge(json_object *recorded, json_object *read, json_object **merged)

@@ -60,14 +60,13 @@ static int add_operation(const struct exchange *exchange, json_object *operation
                          const char *cursor)
 {
     json_object *operation = json_add_new_object(operations);
-    int failed = json_set_string(operation, "operation", verb_names[request->verb]);
-    failed |= json_set_string(operation, request->verb == PLACE_LIST ? "prefix" : "name", request->name);
+    int failed = json_fill(operation, JSON_TEXT("operation", verb_names[request->verb]),
+                           JSON_TEXT(request->verb == PLACE_LIST ? "prefix" : "name", request->name));
     if (request->verb == PLACE_CREATE)
         failed |= set_content(operation, request);
     if (request->verb == PLACE_LIST)
         failed |= json_set_int(operation, "limit", (int64_t)page_limit(exchange, request));
-    failed |= json_set_optional_string(operation, "name", request->only);
-    failed |= json_set_optional_string(operation, "cursor", cursor);
+    failed |= json_fill(operation, JSON_OPTIONAL_TEXT("name", request->only), JSON_OPTIONAL_TEXT("cursor", cursor));
     if (request->verb == PLACE_UPLOAD || request->verb == PLACE_DOWNLOAD)
         failed |= set_file(operation, request->file);
     return failed;
@@ -86,8 +85,7 @@ static int ask(const struct exchange *exchange, struct place_request *const *req
                json_object **results, memories_error **error)
 {
     AUTO_JSON json_object *document = json_object_new_object();
-    int failed = json_set_int(document, "version", 1);
-    failed |= json_set_int(document, "timeout_ms", exchange->limits.timeout_ms);
+    int failed = json_fill(document, JSON_INT("version", 1), JSON_INT("timeout_ms", exchange->limits.timeout_ms));
     json_object *operations = json_set_new_array(document, "operations");
     for (size_t i = 0; i < count; i++)
         failed |= add_operation(exchange, operations, requests[i], cursor);

@@ -99,12 +99,11 @@ static int describe_change(struct session *session, const struct plan *plan, con
     json_object *services = failed ? NULL : changed_services(&before, &shown_before, after, shown_after, error);
     json_object *restarts = services ? restarts_of(plan, after->spec) : NULL;
     failed = failed || !services ? MEMORIES_FAILED : 0;
-    if (!failed &&
-        (add_changes(json_get(details, "operations"), session->provider->description, &before, &shown_before, after,
-                     shown_after) ||
-         json_set(details, "data_loss", json_ref(losses)) || json_set(details, "deleted_data", json_ref(deleted)) ||
-         json_set(details, "services", json_ref(services)) || !restarts ||
-         json_set(details, "restarts", json_ref(restarts))))
+    if (!failed && (add_changes(json_get(details, "operations"), session->provider->description, &before, &shown_before,
+                                after, shown_after) ||
+                    json_fill(details, JSON_REF("data_loss", losses), JSON_REF("deleted_data", deleted),
+                              JSON_REF("services", services)) ||
+                    !restarts || json_set(details, "restarts", json_ref(restarts))))
         failed = error_no_memory(error);
     json_object_put(services);
     json_object_put(restarts);
@@ -144,8 +143,7 @@ static int describe_config(struct session *session, const struct blueprint *afte
                       (json_count(keys) && config_changes_programs(session->record, design));
     int has_care = config_changes_care(session, session->record, design);
     if (has_care < 0 || (has_care && !has_effect && json_set_bool(details, "only_care", true)) ||
-        (settings && json_set(details, "settings", json_ref(settings))) ||
-        json_set(details, "config_changes", json_ref(keys)) ||
+        json_fill(details, JSON_OPTIONAL_REF("settings", settings), JSON_REF("config_changes", keys)) ||
         (is_unshipped && json_set_bool(details, "unshipped", true)) ||
         json_set_bool(details, "has_effect", has_effect || has_care) || config_changes_relate(details))
         return error_no_memory(error);

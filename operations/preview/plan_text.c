@@ -13,10 +13,9 @@ static json_object *estimate_request(const struct session *session, const struct
     AUTO_JSON json_object *inputs = plan_details_inputs(blueprint->resources);
     AUTO_JSON json_object *before = plan_details_inputs(recorded);
     json_object *list = json_object_new_array();
-    int failed = json_set(request, "operations", list) || !inputs || !before || json_set_int(request, "version", 1) ||
-                 json_set_bool(request, "change", recorded != NULL) ||
-                 json_set_string(request, "deployment", session->id) ||
-                 json_set(request, "choices", json_ref(blueprint->choices));
+    int failed = json_set(request, "operations", list) || !inputs || !before ||
+                 json_fill(request, JSON_INT("version", 1), JSON_BOOL("change", recorded != NULL),
+                           JSON_TEXT("deployment", session->id), JSON_REF("choices", blueprint->choices));
     for (size_t i = 0; !failed && i < json_count(operations); i++) {
         json_object *operation = json_copy(json_object_array_get_idx(operations, i));
         const char *key = json_get_string(operation, "key");

@@ -71,11 +71,10 @@ static int add_change(const char *name, json_object *before, json_object *after,
     const struct changes *changes = user_data;
     json_object *change = json_object_new_object(), *names = json_object_new_array();
     int failed = json_add(changes->list, change) || json_set(change, "inputs", names) ||
-                 json_set_string(change, "service", name) ||
-                 json_set_string(change, "change",
-                                 !before  ? "add"
-                                 : !after ? "remove"
-                                          : "change");
+                 json_fill(change, JSON_TEXT("service", name),
+                           JSON_TEXT("change", !before  ? "add"
+                                               : !after ? "remove"
+                                                        : "change"));
     if (!failed && before && after)
         failed = each_difference(before, after, add_name, names) ||
                  add_values((struct version){ before, json_get(changes->shown_before, name) },

@@ -12,8 +12,7 @@
 static void audit(struct session *session, const char *state, const memories_error *problem)
 {
     json_object *detail = json_object_new_object();
-    json_set_string(detail, "key", pending_action_name(session->record));
-    json_set_string(detail, "state", state);
+    json_fill(detail, JSON_TEXT("key", pending_action_name(session->record)), JSON_TEXT("state", state));
     if (problem)
         json_set(detail, "error", error_to_json(problem));
     session_audit(session, "action", detail);
@@ -93,8 +92,7 @@ static int record_order(struct session *session, json_object *order, memories_er
 {
     AUTO_FREE char *text = json_text(order), *sealed = text ? store_seal(session->store, text, error) : NULL;
     AUTO_JSON json_object *pending = json_object_new_object();
-    if (!sealed || json_set_string(pending, "name", json_get_string(order, "action")) ||
-        json_set_string(pending, "sealed", sealed))
+    if (!sealed || json_fill(pending, JSON_TEXT("name", json_get_string(order, "action")), JSON_TEXT("sealed", sealed)))
         return error_no_memory(error);
     int failed = session_set_pending(session, PENDING_ACTION, STEAL(pending), error);
     if (!failed)

@@ -183,9 +183,8 @@ static json_object *remains_of(const struct session *session, json_object *resou
     AUTO_FREE char *message = describe(session, resource, reason, secrets);
     AUTO_JSON json_object *entry = json_object_new_object();
     int failed = !message || (has_contents && !secrets) || json_take_members(entry, resource, members) ||
-                 json_set_string(entry, "provider", record_provider(session->record)) ||
-                 json_set_string(entry, "reason", reason) || json_set_string(entry, "message", message) ||
-                 (secrets && json_set(entry, "secret_names", json_ref(secrets)));
+                 json_fill(entry, JSON_TEXT("provider", record_provider(session->record)), JSON_TEXT("reason", reason),
+                           JSON_TEXT("message", message), JSON_OPTIONAL_REF("secret_names", secrets));
     json_object *held = failed ? NULL : json_set_new_array(entry, "may_hold");
     for (size_t i = 0; held && has_contents && i < ARRAY_COUNT(contents); i++)
         failed |= json_add_string(held, contents[i]);

@@ -79,9 +79,8 @@ static int refuse_broken_receiver(const struct delivery *delivery, memories_erro
 static int refuse_blocked_port(struct delivery *delivery, memories_error **error)
 {
     const struct receiver *receiver = &delivery->receiver;
-    AUTO_JSON json_object *awaited = json_object_new_object();
-    if (json_set_string(awaited, "node", receiver->node) ||
-        json_add(json_set_new_array(awaited, "ports"), json_object_new_int(receiver->port)))
+    AUTO_JSON json_object *awaited = json_build(JSON_TEXT("node", receiver->node));
+    if (!awaited || json_add(json_set_new_array(awaited, "ports"), json_object_new_int(receiver->port)))
         return error_no_memory(error);
     return port_watch_look(&delivery->port, receiver->session, delivery->resources, awaited, false, false, error);
 }
@@ -149,11 +148,9 @@ static int add_occasion(json_object *settings, const struct session *session)
     json_object *occasion = json_set_new_object(settings, "occasion");
     json_object *bundles = json_get_array(pending_get(record, PENDING_RESTORING), "bundles");
     int64_t number = json_get_int(pending_get(record, PENDING_ORIGIN), "number", 1);
-    return json_set_int(occasion, "release", number) ||
-           json_set_int(occasion, "oldest_release", number - STORE_RELEASES_MAX - 1) ||
-           json_set_bool(occasion, "is_update", session->reason == FOR_UPDATE) ||
-           json_set_bool(occasion, "may_lose_data", session->may_lose_data) ||
-           (tools && json_set(occasion, "tools", json_ref(tools))) ||
+    return json_fill(occasion, JSON_INT("release", number), JSON_INT("oldest_release", number - STORE_RELEASES_MAX - 1),
+                     JSON_BOOL("is_update", session->reason == FOR_UPDATE),
+                     JSON_BOOL("may_lose_data", session->may_lose_data), JSON_OPTIONAL_REF("tools", tools)) ||
            (pending_is_restoring(record, "check") &&
             json_set_new(occasion, "restored_bundles", bundles ? json_ref(bundles) : json_object_new_array()));
 }
@@ -176,9 +173,8 @@ static json_object *settings_of(const struct delivery *delivery, json_object *sh
 
 static int restart_node(struct session *session, const char *node, memories_error **error)
 {
-    AUTO_JSON json_object *chosen = json_object_new_object();
-    return json_set_bool(chosen, node, true) ? error_no_memory(error)
-                                             : session_restart_nodes(session, chosen, "restarting", error);
+    AUTO_JSON json_object *chosen = json_build(JSON_BOOL(node, true));
+    return chosen ? session_restart_nodes(session, chosen, "restarting", error) : error_no_memory(error);
 }
 
 /* For programs that their supervisor would not start again if the receiver ended them. An update must not depend on a
@@ -310,13 +306,9 @@ static json_object *stamp_of(struct session *session, json_object *resources)
         return json_object_new_int64(sum_generations(resources));
     struct dates dates = { 0 };
     secrets_dates(session->secrets, "secret:" SITES_HOLDER "/certificate", &dates);
-    AUTO_JSON json_object *stamp = json_object_new_object();
-    if (json_set_int(stamp, "generations", sum_generations(resources)) ||
-        json_set_int(stamp, "valid_until_ms", dates.until_ms) ||
-        json_set_string(stamp, "thumbprint", secrets_get(session->secrets, SITES_THUMBPRINT, NULL, NULL)) ||
-        json_set_new(stamp, "addresses", balancer_entrances(session, resources)))
-        return NULL;
-    return STEAL(stamp);
+    return json_build(JSON_INT("generations", sum_generations(resources)), JSON_INT("valid_until_ms", dates.until_ms),
+                      JSON_TEXT("thumbprint", secrets_get(session->secrets, SITES_THUMBPRINT, NULL, NULL)),
+                      JSON_NEW("addresses", balancer_entrances(session, resources)));
 }
 
 /* So a version that is broken gets to one node only, and the others go on serving. */

@@ -7,11 +7,10 @@ int log_request_write(const struct log_request *wanted, json_object *request)
 {
     int failed = json_set_int(request, "lines", wanted->lines);
     if (wanted->console)
-        failed |= json_set_bool(request, "console", true) | json_set_bool(request, "brief", wanted->brief);
+        failed |= json_fill(request, JSON_BOOL("console", true), JSON_BOOL("brief", wanted->brief));
     if (!wanted->timestamps)
         return failed;
-    failed |= json_set_bool(request, "timestamps", true);
-    failed |= json_set_optional_string(request, "service", wanted->service);
+    failed |= json_fill(request, JSON_BOOL("timestamps", true), JSON_OPTIONAL_TEXT("service", wanted->service));
     if (wanted->one_task)
         failed |= json_set_bool(request, "one_task", true);
     if (wanted->since_ms)

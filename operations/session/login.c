@@ -73,12 +73,11 @@ static int ask_slot(struct session *session, const char *name, instance_document
                     const struct login_request *asked, json_object **answer, memories_error **error)
 {
     static pthread_mutex_t schema_lock = PTHREAD_MUTEX_INITIALIZER;
-    if (json_set_int(request, "version", 1) || json_set(request, "resource", json_ref(asked->node)) ||
-        json_set_bool(request, "terminal", asked->has_terminal) ||
-        json_set_bool(request, "unattended", asked->is_unattended) ||
-        json_set_bool(request, "new_machine", asked->is_new_machine) ||
+    if (json_fill(request, JSON_INT("version", 1), JSON_REF("resource", asked->node),
+                  JSON_BOOL("terminal", asked->has_terminal), JSON_BOOL("unattended", asked->is_unattended),
+                  JSON_BOOL("new_machine", asked->is_new_machine)) ||
         (login_has_own_key(session) && add_own_key(request, session, asked->is_optional)) ||
-        (asked->restart && json_set_string(request, "restart", asked->restart)))
+        json_set_optional_string(request, "restart", asked->restart))
         return error_no_memory(error);
     int failed = call_instance_document(session->provider, &session->environment, name, slot, session->instance,
                                         request, answer, error);

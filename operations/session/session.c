@@ -155,10 +155,9 @@ static int open_instance(struct session *session, json_object *given, memories_e
     int failed = config ? joins_add(request, session->context, config, error) : error_no_memory(error);
     if (failed)
         return failed;
-    if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", session->id) ||
-        json_set_string(request, "name", session->name) ||
-        json_set_string(request, "state_dir", session->context->state_dir) ||
-        json_set_int(request, "consistent_after_s", session_consistent_after_ms(session) / 1000) ||
+    if (json_fill(request, JSON_INT("version", 1), JSON_TEXT("deployment", session->id),
+                  JSON_TEXT("name", session->name), JSON_TEXT("state_dir", session->context->state_dir),
+                  JSON_INT("consistent_after_s", session_consistent_after_ms(session) / 1000)) ||
         (care_lock_is_ours() && json_set_bool(request, "may_keep_credentials", true)) ||
         json_set(request, "config", json_ref(config)))
         return error_no_memory(error);

@@ -19,14 +19,13 @@ static const char *role_of(json_object *spec_nodes_by_name, const char *name)
 static json_object *topology_node(const struct session *session, json_object *resource, json_object *by_name)
 {
     const char *name = json_get_string(resource, "node");
-    AUTO_JSON json_object *node = json_object_new_object();
     json_object *outputs = json_get(resource, "outputs");
     bool is_unseen = json_get(resource, "unseen") || json_get(resource, "unread") ||
                      json_get_bool(session->unseen, json_get_string(resource, "key"), false);
-    if (json_set_string(node, "name", name) || json_set_string(node, "role", role_of(by_name, name)) ||
-        json_set_string(node, "state", json_get_string(resource, "state")) ||
-        json_set_string(node, "key", json_get_string(resource, "key")) ||
-        (is_unseen && json_set_bool(node, "unseen", true)) ||
+    AUTO_JSON json_object *node = json_build(JSON_TEXT("name", name), JSON_TEXT("role", role_of(by_name, name)),
+                                             JSON_TEXT("state", json_get_string(resource, "state")),
+                                             JSON_TEXT("key", json_get_string(resource, "key")));
+    if (!node || (is_unseen && json_set_bool(node, "unseen", true)) ||
         json_set(node, "outputs", outputs ? json_ref(outputs) : json_object_new_object()))
         return NULL;
     return STEAL(node);
@@ -92,9 +91,8 @@ json_object *session_refreshed_request(struct session *session, const char *reas
 /* The status of a deployment without nodes: none is created yet, or all are deleted. */
 static json_object *without_nodes(memories_error **error)
 {
-    AUTO_JSON json_object *answer = json_object_new_object();
-    if (!json_set_string(answer, "status", "unavailable") &&
-        !json_set_string(answer, "message", "it has no nodes now") &&
+    AUTO_JSON json_object *answer = json_build(JSON_TEXT("status", "unavailable"));
+    if (answer && !json_set_string(answer, "message", "it has no nodes now") &&
         !json_set(answer, "members", json_object_new_array()) && !json_set(answer, "services", json_object_new_array()))
         return STEAL(answer);
     return error_null(error);

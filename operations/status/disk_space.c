@@ -104,9 +104,8 @@ static size_t ask_others(struct session *session, json_object *resources, json_o
     }
     child_run_all(children, count, results);
     for (size_t i = 0; i < count; i++) {
-        json_object *answer = json_set_new_object(kept, nodes[i]);
-        json_set_int(answer, "time_ms", clock_now_ms());
-        json_set_string(answer, "output", buffer_text(&outputs[i]));
+        json_fill(kept, JSON_OBJECT(nodes[i], JSON_INT("time_ms", clock_now_ms()),
+                                    JSON_TEXT("output", buffer_text(&outputs[i]))));
         buffer_clear(&outputs[i]);
         login_close(&logins[i]);
     }

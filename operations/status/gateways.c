@@ -88,11 +88,10 @@ static int take_answer(json_object *entry, const struct memories_http_response *
     const char *state = json_get_string(body, "state");
     if (!state)
         return take_silence(entry, response);
-    return json_set_string(entry, "gateway", state) ||
-           json_set_int(entry, "since_ms", json_get_int(body, "since_ms", 0)) ||
-           json_set_string(entry, "message", json_get_string(body, "message")) ||
-           json_set(entry, "certificates", json_ref(json_get_array(body, "certificates"))) ||
-           json_set(entry, "routes", json_ref(json_get_array(body, "routes")));
+    return json_fill(entry, JSON_TEXT("gateway", state), JSON_INT("since_ms", json_get_int(body, "since_ms", 0)),
+                     JSON_TEXT("message", json_get_string(body, "message")),
+                     JSON_REF("certificates", json_get_array(body, "certificates")),
+                     JSON_REF("routes", json_get_array(body, "routes")));
 }
 
 json_object *gateways_ask(struct session *session, json_object *names, json_object *resources, memories_error **error)

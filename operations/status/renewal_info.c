@@ -77,11 +77,9 @@ static void take_answer(json_object *answer, const struct memories_http_response
     if (is_sound) {
         const char *wanted = text_find_header(response->headers, "retry-after");
         pause_s = wanted && atoll(wanted) > 0 ? MAX(atoll(wanted), PAUSE_MIN_S) : PAUSE_MAX_S;
-        json_set_int(answer, "start", MAX(start_ms / 1000, 1));
-        json_set_int(answer, "end", MAX(end_ms / 1000, 1));
+        json_fill(answer, JSON_INT("start", MAX(start_ms / 1000, 1)), JSON_INT("end", MAX(end_ms / 1000, 1)));
     }
-    json_set_int(answer, "asked_at", now);
-    json_set_int(answer, "pause_s", MIN(pause_s, PAUSE_MAX_S));
+    json_fill(answer, JSON_INT("asked_at", now), JSON_INT("pause_s", MIN(pause_s, PAUSE_MAX_S)));
 }
 
 /* due: {a certificate's id: its entry among the answers} */

@@ -88,15 +88,14 @@ static json_object *describe_user(const struct reading *reading, struct session 
     const char *id = json_get_string(blueprint->request, "deployment");
     AUTO_JSON json_object *user = json_object_new_object(), *others = uses_find_users(other);
     bool takes_route = json_get_bool(blueprint->topology->description, "used_route", false);
-    int failed = json_set_string(user, "id", id) || json_set_string(user, "name", blueprint->name) ||
-                 json_set_string(user, "database", json_get_string(entry, "database")) ||
-                 json_set_bool(user, "takes_route", takes_route && !json_get(reading->used, "route")) ||
-                 json_set_bool(user, "is_admitted", json_get(uses_get(record_spec(other->record), "users"), id)) ||
-                 json_set_bool(user, "is_alone", !json_count(others) && !uses_find_absent(other, others));
-    json_each_member(json_get(before, "accounts"), keeper, account) {
+    int failed = json_fill(user, JSON_TEXT("id", id), JSON_TEXT("name", blueprint->name),
+                           JSON_TEXT("database", json_get_string(entry, "database")),
+                           JSON_BOOL("takes_route", takes_route && !json_get(reading->used, "route")),
+                           JSON_BOOL("is_admitted", json_get(uses_get(record_spec(other->record), "users"), id)),
+                           JSON_BOOL("is_alone", !json_count(others) && !uses_find_absent(other, others)));
+    json_each_member(json_get(before, "accounts"), keeper, account)
         if (text_equals(keeper, other->id) || !json_get(user, "account"))
             failed |= json_set(user, "account", json_ref(account));
-    }
     json_each_member(json_get(before, "environment"), name, unused)
         failed |= json_add_string(json_ensure_array(user, "variables"), name);
     return failed || !others ? NULL : STEAL(user);

@@ -256,11 +256,9 @@ struct file {
 /* No other service may read the server's keys. */
 static void add_file(struct spec *spec, json_object *bootstrap, json_object *command, const struct file *given)
 {
-    json_object *file = json_add_new_object(json_get(json_get(bootstrap, "shipment"), "files"));
-    spec->failed |= json_set_string(file, "path", given->path);
-    spec->failed |= json_set_string(file, given->member, given->value);
-    spec->failed |= json_set_string(file, "mode", "0600");
-    spec->failed |= json_set_string(file, "service", SERVICE);
+    spec->failed |= json_add_object(json_get(json_get(bootstrap, "shipment"), "files"), JSON_TEXT("path", given->path),
+                                    JSON_TEXT(given->member, given->value), JSON_TEXT("mode", "0600"),
+                                    JSON_TEXT("service", SERVICE));
     SPEC_ADD_WORDS(spec, command, given->option, given->path);
 }
 

@@ -80,8 +80,7 @@ int server_add_copy(json_object *document, const char *node, const struct server
 {
     json_object *set = json_ensure_object(json_ensure_object(document, "data"), SERVER_DATA_SET);
     json_object *entry = json_add_new_object(json_ensure_array(set, "copies"));
-    int failed =
-        json_set_string(entry, "node", node) | json_set_bool(entry, is_primary ? "current" : "backup_only", true);
+    int failed = json_fill(entry, JSON_TEXT("node", node), JSON_BOOL(is_primary ? "current" : "backup_only", true));
     if (copy->lineage || copy->is_absent)
         failed |= json_set_string(entry, "lineage", copy->lineage);
     return copy->lineage ? failed | json_set_int(entry, "revision", copy->revision) : failed;

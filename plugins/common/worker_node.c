@@ -57,9 +57,8 @@ int32_t worker_check_for_nodes(struct spec *spec)
 
 static void add_file(struct spec *spec, json_object *files, const char *path, const char *content)
 {
-    json_object *file = json_add_new_object(files);
-    spec->failed |= json_set_string(file, "path", path) | json_set_string(file, "content", content) |
-                    json_set_string(file, "mode", "0600");
+    spec->failed |=
+        json_add_object(files, JSON_TEXT("path", path), JSON_TEXT("content", content), JSON_TEXT("mode", "0600"));
 }
 
 /* Returns the place of the bundle on the node. */

@@ -61,9 +61,8 @@ char *memories_action(memories_context *context, const char *id, const char *nam
         session_require_running(session, error) || (changes && refuse_pending(session, error)) ||
         session_refuse_lost_secrets(session, error))
         return NULL;
-    AUTO_JSON json_object *answer = json_object_new_object();
-    if (json_set_string(answer, "deployment_id", session->id) || json_set_string(answer, "action", name) ||
-        json_set_new(answer, "result", action_begin(session, order, error)))
+    AUTO_JSON json_object *answer = json_build(JSON_TEXT("deployment_id", session->id), JSON_TEXT("action", name));
+    if (!answer || json_set_new(answer, "result", action_begin(session, order, error)))
         return error_null(error);
     return json_result(answer, error);
 }

@@ -180,15 +180,14 @@ static json_object *decision_json(const struct decision *decision, bool dry_run)
 {
     char at[CLOCK_TEXT_BYTES];
     clock_format(decision->now_ms, false, at);
-    AUTO_JSON json_object *json = json_object_new_object();
-    int failed = json_set_string(json, "at", at) || json_set_string(json, "action", decision->action) ||
-                 json_set_string(json, "reason", decision->reason) || json_set_string(json, "group", decision->group) ||
-                 json_set_int(json, "count", decision->count) || json_set_int(json, "wanted", decision->wanted) ||
-                 json_set_int(json, "min", decision->min) || json_set_int(json, "max", decision->max) ||
-                 json_set(json, "utilization", decision->measured ? percent(decision->utilization) : NULL) ||
+    AUTO_JSON json_object *json = json_build(JSON_TEXT("at", at), JSON_TEXT("action", decision->action),
+                                             JSON_TEXT("reason", decision->reason), JSON_TEXT("group", decision->group),
+                                             JSON_INT("count", decision->count), JSON_INT("wanted", decision->wanted),
+                                             JSON_INT("min", decision->min), JSON_INT("max", decision->max));
+    int failed = !json || json_set(json, "utilization", decision->measured ? percent(decision->utilization) : NULL) ||
                  json_set(json, "target", percent(decision->target)) ||
-                 json_set_int(json, "nodes", (int64_t)decision->measured) ||
-                 json_set_int(json, "period_s", decision->period_s) || json_set_bool(json, "dry_run", dry_run);
+                 json_fill(json, JSON_INT("nodes", (int64_t)decision->measured),
+                           JSON_INT("period_s", decision->period_s), JSON_BOOL("dry_run", dry_run));
     return failed ? NULL : STEAL(json);
 }
 

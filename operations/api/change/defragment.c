@@ -54,11 +54,10 @@ static void note_failure(struct session *session, memories_error *problem, memor
 /* The result: what the topology says, after the deployment's id. */
 static char *describe(struct session *session, json_object *told, memories_error **error)
 {
-    AUTO_JSON json_object *result = json_object_new_object();
-    int failed = json_set_string(result, "deployment_id", session->id);
-    json_each_member(told, name, value) {
+    AUTO_JSON json_object *result = json_build(JSON_TEXT("deployment_id", session->id));
+    int failed = !result;
+    json_each_member(told, name, value)
         failed = failed || json_set(result, name, json_ref(value));
-    }
     session_audit(session, "defragmented", json_ref(told));
     return failed ? error_null(error) : json_result(result, error);
 }

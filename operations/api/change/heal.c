@@ -98,8 +98,7 @@ static json_object *known_losses(struct session *session, json_object *names, co
                                   : "a new node begins without its data, of which there is no other copy";
     json_each(holders, holder) {
         json_object *loss = json_object_new_object();
-        if (json_add(losses, loss) || json_set(loss, "node", json_ref(holder)) ||
-            json_set_string(loss, "reason", reason))
+        if (json_add(losses, loss) || json_fill(loss, JSON_REF("node", holder), JSON_TEXT("reason", reason)))
             return NULL;
     }
     return holders ? STEAL(losses) : NULL;
@@ -278,10 +277,8 @@ char *memories_plan_heal(memories_context *context, const char *id, const struct
     session->reason = FOR_HEAL;
     if (successors_weigh(session, healing.emptied, healing.options.force_new_cluster, healing.losses, error))
         return NULL;
-    AUTO_JSON json_object *plan = json_object_new_object();
-    bool failed = json_set_string(plan, "deployment_id", session->id) ||
-                  json_set(plan, "replaced", json_ref(healing.names)) ||
-                  json_set_new(plan, "keep_data", json_keys(healing.rebuilt)) ||
-                  json_set(plan, "data_loss", json_ref(healing.losses));
-    return failed ? error_null(error) : json_result(plan, error);
+    AUTO_JSON json_object *plan =
+        json_build(JSON_TEXT("deployment_id", session->id), JSON_REF("replaced", healing.names),
+                   JSON_NEW("keep_data", json_keys(healing.rebuilt)), JSON_REF("data_loss", healing.losses));
+    return plan ? json_result(plan, error) : error_null(error);
 }

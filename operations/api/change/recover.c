@@ -433,11 +433,8 @@ static int try_earlier(struct recovery *best, json_object *earlier, bool is_cert
 
 static json_object *spec_with_defaults(json_object *spec, json_object *defaults)
 {
-    AUTO_JSON json_object *earlier = json_object_new_object();
-    int failed = json_set(earlier, "defaults", json_ref(defaults)) ||
-                 json_set_int(earlier, "revision", json_get_int(spec, "revision", 0)) ||
-                 json_set_bool(earlier, LOGIN_KEY, login_is_planned(spec));
-    return failed ? NULL : STEAL(earlier);
+    return json_build(JSON_REF("defaults", defaults), JSON_INT("revision", json_get_int(spec, "revision", 0)),
+                      JSON_BOOL(LOGIN_KEY, login_is_planned(spec)));
 }
 
 /* Nodes that exist tell whether the deployment has a login key, whatever a new one would get. */

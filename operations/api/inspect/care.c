@@ -20,9 +20,8 @@ static json_object *entry_of(json_object *record)
     AUTO_JSON json_object *entry =
         outcome_summary(record, record_is_interrupted(record) ? "interrupted" : record_status(record));
     json_object *last_work = record_last_work(record);
-    if (json_set_string(entry, "goal", record_goal(record)) ||
-        json_set_int(entry, "revision", record_revision(record)) ||
-        (last_work && json_set(entry, "last_work", json_ref(last_work))))
+    if (json_fill(entry, JSON_TEXT("goal", record_goal(record)), JSON_INT("revision", record_revision(record)),
+                  JSON_OPTIONAL_REF("last_work", last_work)))
         return NULL;
     return STEAL(entry);
 }

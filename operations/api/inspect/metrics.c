@@ -249,9 +249,8 @@ static json_object *make_point(int64_t at_ms, double value, const char *unit)
     char timestamp[CLOCK_TEXT_BYTES];
     clock_format(at_ms, false, timestamp);
     /* four decimals are enough for every unit here */
-    AUTO_JSON json_object *point = json_object_new_object();
-    if (json_set_string(point, "timestamp", timestamp) ||
-        json_set(point, "value", json_object_new_double(round(value * 1e4) / 1e4)) ||
+    AUTO_JSON json_object *point = json_build(JSON_TEXT("timestamp", timestamp));
+    if (!point || json_set(point, "value", json_object_new_double(round(value * 1e4) / 1e4)) ||
         json_set_string(point, "unit", unit))
         return NULL;
     return STEAL(point);

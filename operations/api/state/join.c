@@ -38,15 +38,14 @@ char *memories_state(memories_context *context, memories_error **error)
     AUTO_JSON json_object *records = find_all_records(context, error);
     if (!records)
         return NULL;
-    AUTO_JSON json_object *result = json_object_new_object();
-    bool failed = json_set_string(result, "state_dir", context->state_dir) ||
-                  json_set_string(result, "address", state ? place_address(state->place) : NULL) ||
-                  !json_set_new_array(result, "deployments");
+    AUTO_JSON json_object *result = json_build(JSON_TEXT("state_dir", context->state_dir),
+                                               JSON_TEXT("address", state ? place_address(state->place) : NULL));
+    bool failed = !result || !json_set_new_array(result, "deployments");
     json_each_while(records, record, !failed) {
         json_object *row = json_object_new_object();
-        failed = json_add(json_get(result, "deployments"), row) || json_set_string(row, "id", record_id(record)) ||
-                 json_set_string(row, "name", record_name(record)) ||
-                 json_set_bool(row, "shared", store_is_shared(find_store(context, record_id(record))));
+        failed = json_add(json_get(result, "deployments"), row) ||
+                 json_fill(row, JSON_TEXT("id", record_id(record)), JSON_TEXT("name", record_name(record)),
+                           JSON_BOOL("shared", store_is_shared(find_store(context, record_id(record)))));
     }
     return failed ? error_null(error) : json_result(result, error);
 }

@@ -51,9 +51,8 @@ static int make_mark(struct move *move, struct store *from, memories_error **err
         return error_set(error, MEMORIES_FAILED, "can't move %s: there are no random numbers", move->id);
     hex_write(random, sizeof random, token);
     json_replace(&move->mark, json_object_new_object());
-    if (json_set_string(move->mark, "verb", move->verb) ||
-        json_set_string(move->mark, "address", place_address(move->state->place)) ||
-        json_set_string(move->mark, "token", token))
+    if (json_fill(move->mark, JSON_TEXT("verb", move->verb), JSON_TEXT("address", place_address(move->state->place)),
+                  JSON_TEXT("token", token)))
         return error_no_memory(error);
     return store_audit_add(from, move->id, move->verb, move->mark, error);
 }

@@ -180,10 +180,8 @@ static char *answer(struct import *import, json_object *file)
     AUTO_JSON json_object *again =
         yaml ? config_parse_text(yaml, strlen(yaml), "the configuration for it", &import->error) : NULL;
     AUTO_JSON json_object *result = again ? json_object_new_object() : NULL;
-    import_check(import, !result || json_set(result, "configuration", json_ref(file)) ||
-                             json_set_string(result, "yaml", yaml) ||
-                             json_set(result, "notes", json_ref(import->notes)) ||
-                             json_set(result, "secrets", json_ref(import->secrets)));
+    import_check(import, !result || json_fill(result, JSON_REF("configuration", file), JSON_TEXT("yaml", yaml),
+                                              JSON_REF("notes", import->notes), JSON_REF("secrets", import->secrets)));
     return import->error ? NULL : json_result(result, &import->error);
 }
 

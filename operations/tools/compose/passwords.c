@@ -158,10 +158,9 @@ static const char *refer(struct import *import, const struct secret *secret)
         return "";
     const char *reference = import_format(import, "secret:%s", name);
     json_object *entry = json_object_new_object();
-    import_check(import, json_add(import->secrets, entry) || json_set_string(entry, "name", name) ||
-                             json_set_string(entry, "key", secret->key) ||
-                             json_set_bool(entry, "required", secret->is_required) ||
-                             json_set_string(entry, "file", secret->file) ||
+    import_check(import, json_add(import->secrets, entry) ||
+                             json_fill(entry, JSON_TEXT("name", name), JSON_TEXT("key", secret->key),
+                                       JSON_BOOL("required", secret->is_required), JSON_TEXT("file", secret->file)) ||
                              json_set_string(import->references, secret->identity, reference));
     note_secret(import, secret, name);
     return reference;

@@ -178,14 +178,10 @@ static void write_line(const struct trace *trace, json_object *line)
 /* The members that every line begins with. */
 static json_object *line_new(const struct trace *trace, const struct memories_call *call, const char *event)
 {
-    AUTO_JSON json_object *line = json_object_new_object();
     char at[CLOCK_TEXT_BYTES];
     clock_format(clock_now_ms(), true, at);
-    if (json_set_string(line, "at", at) || json_set_string(line, "plugin", trace->plugin) ||
-        json_set_int(line, "call", (int64_t)call->number) || json_set_string(line, "slot", call->slot) ||
-        json_set_string(line, "event", event))
-        return NULL;
-    return STEAL(line);
+    return json_build(JSON_TEXT("at", at), JSON_TEXT("plugin", trace->plugin), JSON_INT("call", (int64_t)call->number),
+                      JSON_TEXT("slot", call->slot), JSON_TEXT("event", event));
 }
 
 static int set_redacted(json_object *line, const char *name, json_object *document)
@@ -247,10 +243,9 @@ static int add_request(json_object *list, const struct memories_http_request *re
 static int add_response(json_object *list, const struct memories_http_response *response)
 {
     json_object *entry = json_object_new_object();
-    return json_add(list, entry) || json_set_int(entry, "status", response->status) ||
-           json_set_int(entry, "body_bytes", response->body_bytes) ||
-           json_set_string(entry, "error", response->error) ||
-           json_set_string(entry, "request_id", response->request_id);
+    return json_add(list, entry) ||
+           json_fill(entry, JSON_INT("status", response->status), JSON_INT("body_bytes", response->body_bytes),
+                     JSON_TEXT("error", response->error), JSON_TEXT("request_id", response->request_id));
 }
 
 static int fill_http(json_object *line, const struct memories_http_request *const *requests, size_t count,

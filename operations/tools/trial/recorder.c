@@ -113,12 +113,10 @@ static json_object *request_of(const struct memories_call *call)
     for (size_t i = 0; i < call->count; i++) {
         const struct memories_operation *operation = call->operations[i];
         json_object *entry = json_add_new_object(operations);
-        if (json_set_string(entry, "key", operation->key) || json_set_string(entry, "type", operation->type) ||
-            json_set_string(entry, "idempotency_key", operation->token) ||
-            json_set_int(entry, "generation", operation->generation) ||
-            json_set_int(entry, "attempt", operation->attempt) ||
-            json_set_int(entry, "power_on", operation->power_on) || set_parsed(entry, "inputs", operation->inputs) ||
-            set_parsed(entry, "outputs", operation->outputs))
+        if (json_fill(entry, JSON_TEXT("key", operation->key), JSON_TEXT("type", operation->type),
+                      JSON_TEXT("idempotency_key", operation->token), JSON_INT("generation", operation->generation),
+                      JSON_INT("attempt", operation->attempt), JSON_INT("power_on", operation->power_on)) ||
+            set_parsed(entry, "inputs", operation->inputs) || set_parsed(entry, "outputs", operation->outputs))
             return NULL;
     }
     return STEAL(operations);
@@ -191,10 +189,9 @@ static void on_exchange(struct http_observer *observer, const struct memories_ca
     if (request->identity || request->unix_socket) /* to a node */
         return;
     LOCK_SCOPE(&recorder->lock);
-    AUTO_JSON json_object *entry = json_object_new_object();
-    if (json_set_int(entry, "at_ms", began_ms - recorder->began_ms) || json_set_int(entry, "ms", took_ms) ||
-        json_set_int(entry, "slot", note_slot(recorder, call, began_ms)) ||
-        exchange_describe(entry, recorder->anonymous, request, response) || keep_call(recorder, entry))
+    AUTO_JSON json_object *entry = json_build(JSON_INT("at_ms", began_ms - recorder->began_ms), JSON_INT("ms", took_ms),
+                                              JSON_INT("slot", note_slot(recorder, call, began_ms)));
+    if (!entry || exchange_describe(entry, recorder->anonymous, request, response) || keep_call(recorder, entry))
         recorder->omitted++;
 }
 
@@ -262,8 +259,7 @@ int recorder_hide_account(struct recorder *recorder, const char *name)
 json_object *recorder_report(struct recorder *recorder, json_object *report)
 {
     AUTO_JSON json_object *copy = anonymous_document(recorder->anonymous, report, ANONYMOUS_PROSE);
-    int failed = json_set_int(copy, "calls_omitted", recorder->omitted) ||
-                 json_set(copy, "calls", json_ref(recorder->calls)) ||
-                 json_set(copy, "slots", json_ref(recorder->slots));
+    int failed = json_fill(copy, JSON_INT("calls_omitted", recorder->omitted), JSON_REF("calls", recorder->calls),
+                           JSON_REF("slots", recorder->slots));
     return failed ? NULL : STEAL(copy);
 }

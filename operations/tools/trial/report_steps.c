@@ -84,9 +84,8 @@ static int on_console_line(const struct memories_log_line *line, void *user_data
         return 0;
     if (json_count(lines) == CONSOLE_LINES_MAX)
         json_object_array_del_idx(lines, 0, 1);
-    json_object *entry = json_add_new_object(lines);
-    return json_set_string(entry, "node", line->node) ||
-           json_set_new(entry, "line", json_object_new_string_len(own, (int)(line->text + line->length - own)));
+    return json_add_object(lines, JSON_TEXT("node", line->node),
+                           JSON_NEW("line", json_object_new_string_len(own, (int)(line->text + line->length - own))));
 }
 
 json_object *trial_console(struct trial *trial, memories_error **error)

@@ -240,8 +240,7 @@ static bool has_error(json_object *entry, int code)
 /* Takes `why` over. */
 static int note_not_tried(json_object *entry, json_object *why, memories_error **error)
 {
-    return json_set_new(entry, "error", why) || json_set_string(entry, "status", "not tried") ? error_no_memory(error)
-                                                                                              : 0;
+    return json_fill(entry, JSON_NEW("error", why), JSON_TEXT("status", "not tried")) ? error_no_memory(error) : 0;
 }
 
 /* A plan can't see every quota, nor what the stage's other deployment will take. Returns the step's error, or NULL. */

@@ -172,8 +172,7 @@ static int count_type(json_object *resources, json_object *types, const char *ty
         return json_set_int(entry, "count", json_get_int(entry, "count", 0) + 1);
     const char *title = json_get_string(json_get_object(types, type), "title");
     entry = json_add_new_object(resources);
-    return json_set_string(entry, "type", type) || json_set_string(entry, "title", title ? title : type) ||
-           json_set_int(entry, "count", 1);
+    return json_fill(entry, JSON_TEXT("type", type), JSON_TEXT("title", title ? title : type), JSON_INT("count", 1));
 }
 
 static int count_resources(json_object *resources, const struct plugin *provider, json_object *plan)

@@ -16,10 +16,8 @@ static int add_resource(json_object *resources, const struct local *local, const
                         uint32_t state, json_object *outputs)
 {
     json_object *resource = json_add_new_object(resources);
-    int failed = json_set_string(resource, "deployment", local->deployment);
-    failed |= json_set_string(resource, "key", key);
-    failed |= json_set_string(resource, "type", type);
-    failed |= json_set_string(resource, "state", state_name(state));
+    int failed = json_fill(resource, JSON_TEXT("deployment", local->deployment), JSON_TEXT("key", key),
+                           JSON_TEXT("type", type), JSON_TEXT("state", state_name(state)));
     return failed | json_set_new(resource, "outputs", outputs);
 }
 

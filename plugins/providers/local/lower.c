@@ -31,10 +31,7 @@ static json_object *subnet_input(json_object *subnet)
     if (!block_parse(json_get_string(subnet, "cidr"), &block))
         return NULL;
     block_address_format(block.address + 1, gateway);
-    AUTO_JSON json_object *input = json_object_new_object();
-    int failed = json_set_string(input, "cidr", json_get_string(subnet, "cidr"));
-    failed |= json_set_string(input, "gateway", gateway);
-    return failed ? NULL : STEAL(input);
+    return json_build(JSON_TEXT("cidr", json_get_string(subnet, "cidr")), JSON_TEXT("gateway", gateway));
 }
 
 static json_object *hosts_input(const struct lowering *lowering)
@@ -69,8 +66,7 @@ static int add_namespace_inputs(const struct lowering *lowering, json_object *in
         failed |= subnet ? json_add(subnets, subnet) : MEMORIES_NO_MEMORY;
     }
     failed |= balancer_admit(lowering->spec, lowering->choices, firewall);
-    failed |= json_set(inputs, "firewall", json_ref(firewall));
-    failed |= json_set_new(inputs, "hosts", hosts_input(lowering));
+    failed |= json_fill(inputs, JSON_REF("firewall", firewall), JSON_NEW("hosts", hosts_input(lowering)));
     json_object *joins = json_get_array(lowering->choices, "joins");
     if (json_count(joins))
         failed |= json_set(inputs, "joins", json_ref(joins));
@@ -82,12 +78,11 @@ static int lower_network(const struct lowering *lowering)
     json_object *resource = json_add_new_object(lowering->resources);
     json_object *network = json_get_object(lowering->spec, "network");
     const char *name = json_get_string(network, "name");
-    int failed = json_set_string(resource, "key", LOCAL_NETWORK_KEY);
-    failed |= json_set_string(resource, "type", LOCAL_NETWORK_TYPE);
+    int failed = json_fill(resource, JSON_TEXT("key", LOCAL_NETWORK_KEY), JSON_TEXT("type", LOCAL_NETWORK_TYPE));
     json_object *inputs = json_set_new_object(resource, "inputs");
-    failed |= json_set_string(inputs, "isolation", json_get_string(lowering->choices, "isolation"));
-    failed |= json_set_string(inputs, "name", name ? name : "default");
-    failed |= json_set(inputs, "blocks", json_ref(json_get_array(lowering->choices, "blocks")));
+    failed |= json_fill(inputs, JSON_TEXT("isolation", json_get_string(lowering->choices, "isolation")),
+                        JSON_TEXT("name", name ? name : "default"),
+                        JSON_REF("blocks", json_get_array(lowering->choices, "blocks")));
     if (lowering->has_namespaces)
         failed |= add_namespace_inputs(lowering, inputs);
     return json_set_new_array(resource, "depends_on") ? failed : MEMORIES_NO_MEMORY;
@@ -130,10 +125,9 @@ static int add_connection(const struct lowering *lowering, json_object *node, js
 
 static int add_alert(json_object *alerts, json_object *wanted)
 {
-    json_object *alert = json_add_new_object(alerts);
-    return json_set(alert, "type", json_ref(json_get(wanted, "type"))) |
-           json_set(alert, "threshold", json_ref(json_get(wanted, "threshold"))) |
-           json_set_int(alert, "duration_s", json_get_int(wanted, "duration", ALERT_DURATION_S));
+    return json_add_object(alerts, JSON_REF("type", json_get(wanted, "type")),
+                           JSON_REF("threshold", json_get(wanted, "threshold")),
+                           JSON_INT("duration_s", json_get_int(wanted, "duration", ALERT_DURATION_S)));
 }
 
 /* Only what is wanted beside the defaults, so that the nodes of most deployments know nothing of it. */
@@ -163,9 +157,8 @@ static int lower_node(const struct lowering *lowering, json_object *node, struct
     json_object *cpu = json_get_object(json_get_object(node, "hardware"), "cpu");
     json_object *resource = json_add_new_object(lowering->resources);
     char *key = plugin_format(call, LOCAL_NODE_PREFIX "%s", name);
-    int failed = json_set_string(resource, "key", key);
-    failed |= json_set_string(resource, "type", LOCAL_NODE_TYPE);
-    failed |= json_set_string(resource, "node", name);
+    int failed =
+        json_fill(resource, JSON_TEXT("key", key), JSON_TEXT("type", LOCAL_NODE_TYPE), JSON_TEXT("node", name));
     json_object *inputs = json_set_new_object(resource, "inputs");
     failed |= json_set_string(inputs, "isolation", json_get_string(lowering->choices, "isolation"));
     if (json_get(lowering->choices, "machine_root"))
@@ -173,10 +166,10 @@ static int lower_node(const struct lowering *lowering, json_object *node, struct
     failed |= json_set_string(inputs, "address", json_get_string(choice, "address"));
     if (lowering->has_namespaces)
         failed |= add_connection(lowering, node, inputs);
-    failed |= json_set_bool(inputs, "public_ip", json_get_bool(node, "public_ip", false));
-    failed |= json_set_string(inputs, "zone", json_get_string(machine, "zone"));
-    failed |= json_set_string(inputs, "machine_type", machine_type(machine));
-    failed |= json_set_int(inputs, "vcpus", json_get_int(cpu, "vcpus", 0));
+    failed |=
+        json_fill(inputs, JSON_BOOL("public_ip", json_get_bool(node, "public_ip", false)),
+                  JSON_TEXT("zone", json_get_string(machine, "zone")), JSON_TEXT("machine_type", machine_type(machine)),
+                  JSON_INT("vcpus", json_get_int(cpu, "vcpus", 0)));
     failed |= add_monitoring(lowering, inputs);
     failed |= json_set(inputs, "bootstrap", json_ref(json_get_object(node, "bootstrap")));
     failed |= json_add_string(json_set_new_array(resource, "depends_on"), LOCAL_NETWORK_KEY);

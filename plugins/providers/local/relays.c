@@ -104,11 +104,9 @@ static json_object *ask(int holder, const struct relayed_node *node, json_object
 {
     char address[BLOCK_TEXT_BYTES], answer[RELAY_MESSAGE_BYTES];
     block_address_format(node->address, address);
-    AUTO_JSON json_object *request = json_object_new_object();
-    int failed = json_set_string(request, "node", node->name);
-    failed |= json_set_string(request, "address", address);
-    failed |= json_set(request, "ports", json_ref(ports));
-    const char *text = failed ? NULL : json_object_to_json_string_ext(request, JSON_C_TO_STRING_PLAIN);
+    AUTO_JSON json_object *request =
+        json_build(JSON_TEXT("node", node->name), JSON_TEXT("address", address), JSON_REF("ports", ports));
+    const char *text = request ? json_object_to_json_string_ext(request, JSON_C_TO_STRING_PLAIN) : NULL;
     if (!text || strlen(text) >= RELAY_MESSAGE_BYTES) {
         errno = ENOMEM;
         return NULL;

@@ -74,9 +74,8 @@ static int32_t answer_waiting(const struct cluster *cluster, const char *message
     if (!message)
         return plugin_no_memory(cluster->call);
     AUTO_JSON json_object *result = json_object_new_object();
-    int failed = json_set_bool(result, "done", false);
-    failed |= json_set_string(result, "message", message);
-    failed |= json_set_int(result, "poll_after_ms", after_ms);
+    int failed =
+        json_fill(result, JSON_BOOL("done", false), JSON_TEXT("message", message), JSON_INT("poll_after_ms", after_ms));
     failed |= add_progress(cluster, result) | add_awaited(cluster, result);
     if (!awaits_server && !defragment_has_begun(cluster))
         failed |= add_peers(cluster, result);

@@ -127,8 +127,7 @@ static int add_copy(json_object *copies, const struct member *member)
     int failed = json_set_string(copy, "node", member->name);
     if (!member->lineage)
         return failed;
-    failed |= json_set_string(copy, "lineage", member->lineage);
-    failed |= json_set_int(copy, "revision", member_revision(member));
+    failed |= json_fill(copy, JSON_TEXT("lineage", member->lineage), JSON_INT("revision", member_revision(member)));
     failed |= member->is_current ? json_set_bool(copy, "current", true) : 0;
     failed |= member->verdict ? json_set_bool(copy, "damaged", member->verdict == VERDICT_DIFFERS) : 0;
     return failed;

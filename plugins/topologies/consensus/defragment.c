@@ -119,10 +119,9 @@ static const struct member *find_next(const struct cluster *cluster, const struc
 static int32_t note_turn(struct cluster *cluster, struct defragmentation *state, const struct member *member,
                          uint64_t after_bytes)
 {
-    json_object *entry = json_add_new_object(json_get_array(state->progress, "members"));
-    int failed = json_set_string(entry, "name", member->name);
-    failed |= json_set_int(entry, "before_bytes", (int64_t)member->db_size_bytes);
-    failed |= json_set_int(entry, "after_bytes", (int64_t)after_bytes);
+    int failed = json_add_object(json_get_array(state->progress, "members"), JSON_TEXT("name", member->name),
+                                 JSON_INT("before_bytes", (int64_t)member->db_size_bytes),
+                                 JSON_INT("after_bytes", (int64_t)after_bytes));
     state->message = cluster_keep(cluster, plugin_format(cluster->call, "%s is defragmented: from %s to %s",
                                                          member->name, space_text(cluster, member->db_size_bytes),
                                                          space_text(cluster, after_bytes)));

@@ -35,19 +35,17 @@ static int32_t answer_waiting(const struct cluster *cluster, const char *message
 {
     if (json_get_int(cluster->request, "elapsed_ms", 0) > TIMEOUT_MS)
         return refuse(cluster, MEMORIES_FAILED, message);
-    AUTO_JSON json_object *answer = json_object_new_object();
-    bool failed = json_set_bool(answer, "done", false) || json_set_string(answer, "message", message) ||
-                  json_set_int(answer, "poll_after_ms", POLL_MS) ||
-                  (chosen && json_set_string(json_set_new_object(answer, "progress"), "to", chosen));
-    return plugin_result(cluster->call, failed ? NULL : STEAL(answer));
+    AUTO_JSON json_object *answer =
+        json_build(JSON_BOOL("done", false), JSON_TEXT("message", message), JSON_INT("poll_after_ms", POLL_MS),
+                   JSON_OBJECT("progress", JSON_OPTIONAL_TEXT("to", chosen)));
+    return plugin_result(cluster->call, !answer ? NULL : STEAL(answer));
 }
 
 static int32_t answer_done(const struct cluster *cluster)
 {
-    AUTO_JSON json_object *answer = json_object_new_object();
-    bool failed = json_set_bool(answer, "done", true) ||
-                  json_set_string(json_set_new_object(answer, "result"), "leader_node", cluster->leader->name);
-    return plugin_result(cluster->call, failed ? NULL : STEAL(answer));
+    AUTO_JSON json_object *answer =
+        json_build(JSON_BOOL("done", true), JSON_OBJECT("result", JSON_TEXT("leader_node", cluster->leader->name)));
+    return plugin_result(cluster->call, !answer ? NULL : STEAL(answer));
 }
 
 static int32_t move_to(struct cluster *cluster, const struct member *successor)

@@ -106,21 +106,20 @@ void storage_add_to_spec(struct spec *spec)
 {
     struct storage_settings settings = storage_read(spec), defaults = find_defaults(spec);
     json_object *etcd = json_set_new_object(spec->document, "etcd");
-    spec->failed |= json_set_int(etcd, "compact_after_s", settings.compact_after_s);
-    spec->failed |= json_set_int(etcd, "quota_mib", settings.quota_mib);
-    if (settings.purge_after_s != PURGE_UNABLE) {
-        spec->failed |= json_set_int(etcd, "purge_after_s", settings.purge_after_s);
-        spec->failed |= json_set_int(etcd, "snapshot_count", settings.snapshot_count);
-    }
+    spec->failed |= json_fill(etcd, JSON_INT("compact_after_s", settings.compact_after_s),
+                              JSON_INT("quota_mib", settings.quota_mib));
+    if (settings.purge_after_s != PURGE_UNABLE)
+        spec->failed |= json_fill(etcd, JSON_INT("purge_after_s", settings.purge_after_s),
+                                  JSON_INT("snapshot_count", settings.snapshot_count));
     json_object *recorded = json_set_new_object(spec->document, "defaults");
     spec->failed |= json_set_int(recorded, "compact_after_s", defaults.compact_after_s);
     if (!defaults.snapshot_count) /* it was not sized for a server, and its spec stays as it is */
         return;
-    spec->failed |= json_set_int(recorded, "quota_mib", defaults.quota_mib);
-    spec->failed |= json_set_int(recorded, "snapshot_count", defaults.snapshot_count);
-    spec->failed |= json_set_int(recorded, "purge_after_s", defaults.purge_after_s);
-    json_object *former = json_add_new_object(json_set_new_array(spec->document, "former_defaults"));
-    spec->failed |= json_set_int(former, "compact_after_s", CONSENSUS_COMPACT_AFTER_S);
+    spec->failed |= json_fill(recorded, JSON_INT("quota_mib", defaults.quota_mib),
+                              JSON_INT("snapshot_count", defaults.snapshot_count),
+                              JSON_INT("purge_after_s", defaults.purge_after_s));
+    spec->failed |= json_set_int(json_add_new_object(json_set_new_array(spec->document, "former_defaults")),
+                                 "compact_after_s", CONSENSUS_COMPACT_AFTER_S);
     if (json_get(spec->config, "server"))
         spec_warn(spec,
                   "the storage quota of %" PRId64 " MiB (consensus.quota_mib) holds about %" PRId64

@@ -58,10 +58,9 @@ int purge_report(const struct cluster *cluster, json_object *document)
     int64_t after_s = setting(cluster, "purge_after_s", 0), kept_s = setting(cluster, "compact_after_s", 0);
     if (!after_s || !kept_s || !cluster->spokesman || !cluster->spokesman->lineage)
         return 0;
-    json_object *purge = json_set_new_object(document, "purge");
-    return json_set_int(purge, "after_s", after_s > kept_s ? after_s : kept_s) |
-           json_set_string(purge, "lineage", cluster->spokesman->lineage) |
-           json_set_int(purge, "revision", member_revision(cluster->spokesman));
+    return json_fill(document, JSON_OBJECT("purge", JSON_INT("after_s", after_s > kept_s ? after_s : kept_s),
+                                           JSON_TEXT("lineage", cluster->spokesman->lineage),
+                                           JSON_INT("revision", member_revision(cluster->spokesman))));
 }
 
 /* ---- What one step tells the next ---- */
@@ -271,13 +270,11 @@ static int32_t answer(const struct purge *purge)
     AUTO_JSON json_object *document = json_object_new_object();
     int failed = json_set_bool(document, "done", !purge->message);
     if (purge->message) {
-        failed |= json_set_string(document, "message", purge->message);
-        failed |= json_set_int(document, "poll_after_ms", purge->pause_ms);
-        failed |= json_set_optional_ref(document, "progress", progress);
+        failed |= json_fill(document, JSON_TEXT("message", purge->message), JSON_INT("poll_after_ms", purge->pause_ms),
+                            JSON_OPTIONAL_REF("progress", progress));
     } else {
-        json_object *result = json_set_new_object(document, "result");
-        failed |= json_set_int(result, "revision", recall(purge, "compacted_revision"));
-        failed |= json_set(result, "members", json_ref(json_get(progress, "members")));
+        failed |= json_fill(document, JSON_OBJECT("result", JSON_INT("revision", recall(purge, "compacted_revision")),
+                                                  JSON_REF("members", json_get(progress, "members"))));
     }
     return plugin_result(purge->cluster->call, failed || purge->cluster->out_of_memory ? NULL : STEAL(document));
 }

@@ -147,11 +147,10 @@ void database_add_service(struct spec *spec, json_object *workload, json_object 
     json_each(services, service)
         spec->failed |= json_set_string(service, "stops_before", SERVICE);
     json_object *service = json_add_new_object(services);
-    spec->failed |= json_set_string(service, "name", SERVICE) || json_set_string(service, "restart", "always") ||
-                    json_set_string(service, "user", "own") || json_set_string(service, "default_user", "own") ||
-                    json_set_string(service, "stop_signal", "SIGINT") ||
-                    json_set_int(service, "stop_timeout_ms", STOP_TIMEOUT_MS) ||
-                    json_set_bool(service, "manages_children", true);
+    spec->failed |=
+        json_fill(service, JSON_TEXT("name", SERVICE), JSON_TEXT("restart", "always"), JSON_TEXT("user", "own"),
+                  JSON_TEXT("default_user", "own"), JSON_TEXT("stop_signal", "SIGINT"),
+                  JSON_INT("stop_timeout_ms", STOP_TIMEOUT_MS), JSON_BOOL("manages_children", true));
     json_object *command = json_set_new_array(service, "command");
     json_object *variables = json_set_new_object(service, "environment");
     SPEC_ADD_WORDS(spec, command, "python3", "-I", "-S", PROGRAM);
@@ -159,8 +158,8 @@ void database_add_service(struct spec *spec, json_object *workload, json_object 
         start_relay(spec, command, variables);
         return;
     }
-    spec->failed |= json_add_string(command, "serve") || json_set_string(variables, "PGHOST", SOCKETS) ||
-                    json_set_string(variables, "MEMORIES_DATABASE_PROGRAM", PROGRAM);
+    spec->failed |= json_add_string(command, "serve") ||
+                    json_fill(variables, JSON_TEXT("PGHOST", SOCKETS), JSON_TEXT("MEMORIES_DATABASE_PROGRAM", PROGRAM));
     set_escaped(spec, variables, "MEMORIES_POSTGRES",
                 plugin_json_text(spec->call, json_get(spec->document, "postgres")));
 }
@@ -208,10 +207,9 @@ int32_t database_verify(struct memories_call *call, json_object *request, json_o
                    plugin_run_problem(call, result));
     if (code || !text_equals(result->output, "damaged\n"))
         return code;
-    int failed = json_set_string(status, "status", "degraded") ||
-                 json_set_string(status, "message",
-                                 "the database has damaged pages (checksum failures); its log names "
-                                 "the files. REINDEX mends an index; otherwise restore a backup");
+    int failed = json_fill(status, JSON_TEXT("status", "degraded"),
+                           JSON_TEXT("message", "the database has damaged pages (checksum failures); its log names "
+                                                "the files. REINDEX mends an index; otherwise restore a backup"));
     return failed ? plugin_no_memory(call) : MEMORIES_OK;
 }
 

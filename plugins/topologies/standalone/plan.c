@@ -276,8 +276,7 @@ static void add_health(struct wish *wish)
     copy(wish, asked, health, "start_period_s");
     if (!wish->health_port)
         return;
-    wish->spec->failed |= json_set_string(health, "path", wish->health_path);
-    wish->spec->failed |= json_set_int(health, "port", wish->health_port);
+    wish->spec->failed |= json_fill(health, JSON_TEXT("path", wish->health_path), JSON_INT("port", wish->health_port));
     copy(wish, asked, health, "status_below");
     wish->spec->failed |= json_set_optional_string(health, "host", wish->health_host);
 }

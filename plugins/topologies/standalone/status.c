@@ -364,9 +364,8 @@ static int32_t wait_on(const struct probe *probe)
     AUTO_JSON json_object *result = json_object_new_object();
     const char *message = plugin_format(probe->call, "waiting for %s: %s", probe->name, probe->problem);
     int failed = message ? 0 : MEMORIES_NO_MEMORY;
-    failed |= json_set_bool(result, "done", false);
-    failed |= json_set_string(result, "message", message);
-    failed |= json_set_int(result, "poll_after_ms", probe->elapsed_ms < 5000 ? 20 : 250);
+    failed |= json_fill(result, JSON_BOOL("done", false), JSON_TEXT("message", message),
+                        JSON_INT("poll_after_ms", probe->elapsed_ms < 5000 ? 20 : 250));
     failed |= add_patience(probe, result) | add_deadline(probe, result) | add_awaited(probe, result);
     if (probe->start_period_s >= 0)
         failed |= json_set_int(result, "ready_within_ms", (probe->start_period_s + HEALTH_GRACE_S) * 1000);
@@ -479,12 +478,10 @@ int32_t standalone_status(struct memories_call *call, const char *request)
         failed |= json_set_bool(document, "can_roll", true);
     failed |= add_port_to_check(&probe, document);
     json_object *member = json_add_new_object(json_set_new_array(document, "members"));
-    failed |= json_set_string(member, "name", probe.name);
-    failed |= json_set_string(member, "role", "standalone");
-    failed |= json_set_bool(member, "healthy", !probe.problem);
-    failed |= json_set_bool(member, "bootstrapped", probe.is_asked && !probe.problem);
-    failed |= json_set_string(member, "address", probe.address);
-    failed |= json_set_string(member, "message", probe.problem);
+    failed |=
+        json_fill(member, JSON_TEXT("name", probe.name), JSON_TEXT("role", "standalone"),
+                  JSON_BOOL("healthy", !probe.problem), JSON_BOOL("bootstrapped", probe.is_asked && !probe.problem),
+                  JSON_TEXT("address", probe.address), JSON_TEXT("message", probe.problem));
     failed |= probe.problem && probe.has_answered ? json_set_bool(member, "reached", true) : 0;
     failed |= awaits_worker || !strcmp(judge(&probe), "starting") ? json_set_bool(member, "starting", true) : 0;
     json_object *spec = json_get(probe.request, "spec"), *balanced = balancer_port_to(spec, SERVER_PORT);

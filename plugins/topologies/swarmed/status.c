@@ -61,16 +61,15 @@ static int add_member(struct swarm *swarm, json_object *list, const struct swarm
 {
     const char *problem = node_problem(swarm, node);
     json_object *entry = json_add_new_object(list);
-    int failed = json_set_string(entry, "name", node->name);
-    failed |= json_set_string(entry, "role", role_now(node));
-    failed |= json_set_bool(entry, "healthy", !problem);
-    failed |= json_set_bool(entry, "bootstrapped", node->info && !problem); /* its engine answers with its key */
+    int failed = json_fill(entry, JSON_TEXT("name", node->name), JSON_TEXT("role", role_now(node)),
+                           JSON_BOOL("healthy", !problem),
+                           JSON_BOOL("bootstrapped", node->info && !problem)); /* its engine answers with its key */
     failed |=
-        json_set_string(entry, "address", node->connect ? swarm_format(swarm, "https://%s", node->connect) : NULL);
-    failed |= json_set_string(entry, "message", problem);
-    failed |= json_set_string(entry, "availability", node->listed ? listed_availability(node->listed) : NULL);
-    failed |= json_set_string(entry, "node_id", node->node_id && *node->node_id ? node->node_id : NULL);
-    failed |= json_set_string(entry, "version", json_get_string(node->info, "ServerVersion"));
+        json_fill(entry, JSON_TEXT("address", node->connect ? swarm_format(swarm, "https://%s", node->connect) : NULL),
+                  JSON_TEXT("message", problem),
+                  JSON_TEXT("availability", node->listed ? listed_availability(node->listed) : NULL),
+                  JSON_TEXT("node_id", node->node_id && *node->node_id ? node->node_id : NULL),
+                  JSON_TEXT("version", json_get_string(node->info, "ServerVersion")));
     return failed | add_standing(swarm, entry, node, !problem);
 }
 
@@ -272,12 +271,10 @@ static int32_t answer(struct swarm *swarm, const struct api_state *server, json_
     struct judgement judgement = judge(swarm, &count, services, server, hung);
     int failed = swarm->out_of_memory || !services ? MEMORIES_NO_MEMORY : 0;
     failed |= services_count_endings(swarm, services);
-    failed |= json_set_string(document, "status", judgement.status);
-    failed |= json_set_string(document, "message", judgement.message);
-    failed |= json_set_string(document, "leader", leader_of(swarm));
-    failed |= json_set_int(document, "manager_count", (int64_t)count.managers);
-    failed |= json_set_int(document, "worker_count", (int64_t)count.workers);
-    failed |= json_set_string(document, "address", first_address(services));
+    failed |=
+        json_fill(document, JSON_TEXT("status", judgement.status), JSON_TEXT("message", judgement.message),
+                  JSON_TEXT("leader", leader_of(swarm)), JSON_INT("manager_count", (int64_t)count.managers),
+                  JSON_INT("worker_count", (int64_t)count.workers), JSON_TEXT("address", first_address(services)));
     json_object *members = json_set_new_array(document, "members");
     array_each(swarm->nodes, swarm->count, node)
         failed |= add_member(swarm, members, node);

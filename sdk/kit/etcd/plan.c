@@ -173,7 +173,6 @@ json_object *spec_set_etcd_rollout(struct spec *spec)
     json_object *rollout = json_set_new_object(spec->document, "rollout");
     spec->failed |= json_set_int(rollout, "max_unavailable", 1);
     /* While one new member replays the cluster's history, it may tell another one the identity of a removed member. */
-    spec->failed |= json_set_int(rollout, "max_joining", 1);
-    spec->failed |= json_set_bool(rollout, "replace", false);
+    spec->failed |= json_fill(rollout, JSON_INT("max_joining", 1), JSON_BOOL("replace", false));
     return rollout;
 }

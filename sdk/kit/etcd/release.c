@@ -174,10 +174,8 @@ static int32_t answer(struct release *release)
     AUTO_JSON json_object *document = json_object_new_object();
     bool done = json_count(release->released) == json_count(release->leaving);
     int failed = release->cluster->out_of_memory ? MEMORIES_NO_MEMORY : 0;
-    failed |= json_set_bool(document, "done", done);
-    failed |= json_set(document, "released", json_ref(release->released));
-    failed |= json_set_string(document, "message", done ? NULL : release->waiting);
-    failed |= json_set_int(document, "poll_after_ms", POLL_MS);
+    failed |= json_fill(document, JSON_BOOL("done", done), JSON_REF("released", release->released),
+                        JSON_TEXT("message", done ? NULL : release->waiting), JSON_INT("poll_after_ms", POLL_MS));
     return plugin_result(release->cluster->call, failed ? NULL : STEAL(document));
 }
 

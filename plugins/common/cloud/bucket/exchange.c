@@ -51,8 +51,7 @@ void bucket_add_listed(const struct cloud *cloud, struct bucket_request *request
         return;
     }
     json_object *entry = json_add_new_object(request->listed);
-    int failed = json_set_string(entry, "name", name);
-    failed |= json_set_int(entry, "bytes", strtoll(listed.bytes, NULL, 10));
+    int failed = json_fill(entry, JSON_TEXT("name", name), JSON_INT("bytes", strtoll(listed.bytes, NULL, 10)));
     if (failed | json_set_int(entry, "modified_ms", listed.modified_ms))
         bucket_fail(request, MEMORIES_NO_MEMORY, "memory ran out");
 }

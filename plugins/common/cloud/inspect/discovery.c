@@ -50,12 +50,10 @@ int32_t discovery_run(struct cloud *cloud, struct memories_call *call, const cha
 
 void discovery_add(struct discovery *discovery, const struct found_resource *found, json_object *outputs)
 {
-    json_object *resource = json_add_new_object(discovery->resources);
-    discovery->failed |=
-        json_set_new(resource, "outputs", outputs) | json_set_string(resource, "deployment", found->deployment) |
-        json_set_string(resource, "key", found->key) | json_set_string(resource, "type", found->type) |
-        json_set_string(resource, "state", state_name(found->state)) | json_set_string(resource, "token", found->token);
-    discovery->failed |= json_set_optional_string(resource, "node", found->node);
+    discovery->failed |= json_add_object(discovery->resources, JSON_NEW("outputs", outputs),
+                                         JSON_TEXT("deployment", found->deployment), JSON_TEXT("key", found->key),
+                                         JSON_TEXT("type", found->type), JSON_TEXT("state", state_name(found->state)),
+                                         JSON_TEXT("token", found->token), JSON_OPTIONAL_TEXT("node", found->node));
 }
 
 void discovery_compare_bootstrap(struct discovery *discovery, const char *present, const char *wanted,

@@ -77,8 +77,7 @@ static json_object *points_of(struct series *series, json_object *by_time)
         int64_t at_ms = strtoll(key, NULL, 10);
         if (at_ms >= series->end_ms)
             continue;
-        json_object *point = json_add_new_object(points);
-        series->failed |= json_set_int(point, "timestamp_ms", at_ms) | json_set(point, "value", json_ref(value));
+        series->failed |= json_add_object(points, JSON_INT("timestamp_ms", at_ms), JSON_REF("value", value));
     }
     if (points)
         json_object_array_sort(points, compare_points);
@@ -94,11 +93,9 @@ int32_t series_finish(struct series *series)
         series->failed |= !list;
         if (!nodes)
             continue;
-        json_each_member(nodes, node, by_time) {
-            json_object *entry = json_add_new_object(list);
-            series->failed |= json_set_string(entry, "node", node);
-            series->failed |= json_set_new(entry, "points", points_of(series, by_time));
-        }
+        json_each_member(nodes, node, by_time)
+            series->failed |=
+                json_add_object(list, JSON_TEXT("node", node), JSON_NEW("points", points_of(series, by_time)));
     }
     return plugin_result(series->call, series->failed ? NULL : STEAL(result));
 }

@@ -192,11 +192,10 @@ static json_object *with_later_files(json_object *inputs)
     if (!json_find(json_get_array(json_get(inputs, "bootstrap"), "files"), "secret", AUTHORITY))
         return json_ref(inputs);
     AUTO_JSON json_object *copy = json_copy(inputs);
-    for (size_t i = 0; i < ARRAY_COUNT(later); i++) {
-        json_object *file = json_add_new_object(json_get_array(json_get(copy, "bootstrap"), "files"));
-        if (json_set_string(file, "path", later[i][0]) || json_set_string(file, "secret", later[i][1]))
+    for (size_t i = 0; i < ARRAY_COUNT(later); i++)
+        if (json_add_object(json_get_array(json_get(copy, "bootstrap"), "files"), JSON_TEXT("path", later[i][0]),
+                            JSON_TEXT("secret", later[i][1])))
             return NULL;
-    }
     return STEAL(copy);
 }
 

@@ -91,8 +91,7 @@ void preparation_note(struct preparation *preparation, const char *where, const 
 {
     char text[1024];
     VARIADIC_WRITE(text, sizeof text, format);
-    json_object *note = json_add_new_object(preparation->notes);
-    preparation->failed |= json_set_string(note, "where", where) | json_set_string(note, "text", text);
+    preparation->failed |= json_add_object(preparation->notes, JSON_TEXT("where", where), JSON_TEXT("text", text));
 }
 
 void preparation_stress_note(struct preparation *preparation)

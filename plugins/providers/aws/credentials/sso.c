@@ -158,12 +158,11 @@ static int32_t refresh(struct sso *sso, bool holds)
     struct aws_endpoint endpoint;
     const struct memories_http_response *response = NULL;
     int32_t code = aws_endpoint_find(sso->call, sso->search->setting->settings, &aws_sso_oidc, sso->region, &endpoint);
-    AUTO_JSON json_object *body = json_object_new_object();
-    int failed = json_set_string(body, "grantType", "refresh_token");
-    failed |= json_set_string(body, "refreshToken", json_get_string(sso->session, "refreshToken"));
-    failed |= json_set_string(body, "clientId", json_get_string(sso->session, "clientId"));
-    failed |= json_set_string(body, "clientSecret", json_get_string(sso->session, "clientSecret"));
-    const char *text = failed ? NULL : json_object_to_json_string_ext(body, JSON_C_TO_STRING_PLAIN);
+    AUTO_JSON json_object *body = json_build(JSON_TEXT("grantType", "refresh_token"),
+                                             JSON_TEXT("refreshToken", json_get_string(sso->session, "refreshToken")),
+                                             JSON_TEXT("clientId", json_get_string(sso->session, "clientId")),
+                                             JSON_TEXT("clientSecret", json_get_string(sso->session, "clientSecret")));
+    const char *text = body ? json_object_to_json_string_ext(body, JSON_C_TO_STRING_PLAIN) : NULL;
     const char *url = code ? NULL : plugin_format(sso->call, "%stoken", endpoint.url);
     if (code)
         return code;

@@ -92,10 +92,9 @@ int32_t credentials_from_web_identity(const struct credential_search *search, st
     if (code)
         return code;
     token[strcspn(token, "\r\n")] = '\0';
-    json_object *parameters = json_object_new_object();
-    int failed = json_set_string(parameters, "RoleArn", role) | json_set_string(parameters, "RoleSessionName", name) |
-                 json_set_string(parameters, "WebIdentityToken", token);
-    if (!failed && name)
+    json_object *parameters = json_build(JSON_TEXT("RoleArn", role), JSON_TEXT("RoleSessionName", name),
+                                         JSON_TEXT("WebIdentityToken", token));
+    if (parameters && name)
         return ask(search, NULL, "AssumeRoleWithWebIdentity", parameters,
                    plugin_format(search->call, "role %s, assumed with the web identity token %s", role, file), found);
     json_object_put(parameters);

@@ -163,9 +163,8 @@ static void add_marked(struct discovery *discovery, const struct snapshot *snaps
         aws_note_account(provider_of(discovery), account);
     discovery->place =
         plugin_format(discovery->call, "%s of the account %s", discovery->region, account ? account : "?");
-    discovery->failed |= json_set_string(home, "account", account) |
-                         json_set_string(home, "region", discovery->region) |
-                         json_set_string(home, "partition", aws_partition_of(discovery->region)->id);
+    discovery->failed |= json_fill(home, JSON_TEXT("account", account), JSON_TEXT("region", discovery->region),
+                                   JSON_TEXT("partition", aws_partition_of(discovery->region)->id));
     for (size_t i = 0; i < KINDS_COUNT; i++) {
         json_object *items = kinds[i]->tag_type ? snapshot->lists[kinds[i]->list].items : NULL;
         json_each(items, item)

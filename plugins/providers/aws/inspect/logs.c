@@ -34,9 +34,8 @@ static void decode(const char *text, struct console *console)
 static int32_t ask(struct aws_client *client, struct memories_call *call, json_object *outputs, bool is_latest,
                    struct console *console)
 {
-    AUTO_JSON json_object *parameters = json_object_new_object();
-    if (json_set_string(parameters, "InstanceId", json_get_string(outputs, "instance_id")) ||
-        (is_latest && json_set_string(parameters, "Latest", "true")))
+    AUTO_JSON json_object *parameters = json_build(JSON_TEXT("InstanceId", json_get_string(outputs, "instance_id")));
+    if (!parameters || (is_latest && json_set_string(parameters, "Latest", "true")))
         return plugin_no_memory(call);
     const struct aws_request request = { &aws_ec2, "GetConsoleOutput", parameters };
     struct aws_reply reply = { 0 };

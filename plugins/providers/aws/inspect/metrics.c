@@ -113,10 +113,9 @@ static void take_result(struct inquiry *inquiry, json_object *result)
 static json_object *list_parameters(struct inquiry *inquiry, json_object *queries)
 {
     json_object *parameters = json_object_new_object();
-    inquiry->failed |= json_set(parameters, "MetricDataQueries", json_ref(queries));
-    inquiry->failed |= json_set_int(parameters, "StartTime", inquiry->series->start_ms / 1000);
-    inquiry->failed |= json_set_int(parameters, "EndTime", (inquiry->series->end_ms + 999) / 1000);
-    inquiry->failed |= json_set_string(parameters, "ScanBy", "TimestampAscending");
+    inquiry->failed |= json_fill(
+        parameters, JSON_REF("MetricDataQueries", queries), JSON_INT("StartTime", inquiry->series->start_ms / 1000),
+        JSON_INT("EndTime", (inquiry->series->end_ms + 999) / 1000), JSON_TEXT("ScanBy", "TimestampAscending"));
     return parameters;
 }
 

@@ -74,10 +74,8 @@ static int rules_fill_destroy(const struct object *object, json_object *paramete
 
 static json_object *rules_made(const struct object *object)
 {
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    int failed = json_set_string(outputs, "group", object_text(object, "group"));
-    failed |= json_set(outputs, "rules", json_ref(json_get_array(object->inputs, "rules")));
-    return failed ? NULL : STEAL(outputs);
+    return json_build(JSON_TEXT("group", object_text(object, "group")),
+                      JSON_REF("rules", json_get_array(object->inputs, "rules")));
 }
 
 /* One rule for each source, as lower has them. */

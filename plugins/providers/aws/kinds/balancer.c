@@ -194,11 +194,8 @@ static int attributes_fill(const struct objects *objects, const struct object *o
 {
     json_object *list = json_set_new_array(parameters, "Attributes");
     int failed = kind_copy(parameters, "TargetGroupArn", object, "group");
-    for (size_t i = 0; i < ARRAY_COUNT(attributes); i++) {
-        json_object *attribute = json_add_new_object(list);
-        failed |= json_set_string(attribute, "Key", attributes[i][0]);
-        failed |= json_set_string(attribute, "Value", attributes[i][1]);
-    }
+    for (size_t i = 0; i < ARRAY_COUNT(attributes); i++)
+        failed |= json_add_object(list, JSON_TEXT("Key", attributes[i][0]), JSON_TEXT("Value", attributes[i][1]));
     return failed;
 }
 

@@ -36,12 +36,10 @@ static enum health health_of(json_object *told)
 /* `member`: its inputs, or its former outputs. NULL: no memory. */
 static json_object *outputs_of(json_object *member, enum health health, const char *reason)
 {
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    int failed = json_set_string(outputs, "address", json_get_string(member, "address")) |
-                 json_set_string(outputs, "zone", json_get_string(member, "zone")) |
-                 json_set(outputs, "groups", json_ref(json_get_array(member, "groups"))) |
-                 json_set_string(outputs, "health", health_names[health]) | json_set_string(outputs, "reason", reason);
-    return failed ? NULL : STEAL(outputs);
+    return json_build(JSON_TEXT("address", json_get_string(member, "address")),
+                      JSON_TEXT("zone", json_get_string(member, "zone")),
+                      JSON_REF("groups", json_get_array(member, "groups")), JSON_TEXT("health", health_names[health]),
+                      JSON_TEXT("reason", reason));
 }
 
 /* The TargetHealth of an address in a group; NULL: it is not registered there, or is on its way out. */

@@ -75,10 +75,9 @@ static int fill_rate(json_object *parameters, const char *one, const char *other
     json_object *queries = json_set_new_array(parameters, "Metrics");
     int failed =
         add_query(queries, "one", one, instance, period_s) | add_query(queries, "other", other, instance, period_s);
-    json_object *rate = json_add_new_object(queries);
-    return failed | json_set_string(rate, "Id", "rate") |
-           json_set_string(rate, "Expression", "(one + other) / PERIOD(one)") |
-           json_set_string(rate, "Label", "bytes a second") | json_set_bool(rate, "ReturnData", true);
+    return failed |
+           json_add_object(queries, JSON_TEXT("Id", "rate"), JSON_TEXT("Expression", "(one + other) / PERIOD(one)"),
+                           JSON_TEXT("Label", "bytes a second"), JSON_BOOL("ReturnData", true));
 }
 
 static int alarm_fill(const struct objects *objects, const struct object *object, json_object *parameters)

@@ -141,9 +141,8 @@ static void lower_alarm(struct lowering *lowering, const char *node, json_object
         plugin_format(lowering->call, "memories-%s-%s-%zu-%s", lowering->deployment, node, number + 1, watched));
     resources_set_text(&lowering->resources, alarm, "watched", watched);
     resources_set_reference(&lowering->resources, alarm, "instance", node_key, "instance_id");
-    lowering->resources.failed |= json_set(alarm, "threshold", json_ref(json_get(alert, "threshold")));
-    lowering->resources.failed |= json_set_int(alarm, "period_s", period);
-    lowering->resources.failed |= json_set_int(alarm, "periods", periods);
+    lowering->resources.failed |= json_fill(alarm, JSON_REF("threshold", json_get(alert, "threshold")),
+                                            JSON_INT("period_s", period), JSON_INT("periods", periods));
     if (topic && json_count(json_get_array(alert, "notify")))
         resources_set_reference(&lowering->resources, alarm, "topic", "topic", "topic");
 }

@@ -20,11 +20,9 @@
 /* The address is taken back if somebody has given it to another instance: the node's certificate contains it. */
 static json_object *association_of(const struct object *object)
 {
-    AUTO_JSON json_object *parameters = json_object_new_object();
-    int failed = json_set_string(parameters, "AllocationId", json_get_string(object->inputs, "allocation")) |
-                 json_set_string(parameters, "InstanceId", json_get_string(object->outputs, "instance_id")) |
-                 json_set_bool(parameters, "AllowReassociation", true);
-    return failed ? NULL : STEAL(parameters);
+    return json_build(JSON_TEXT("AllocationId", json_get_string(object->inputs, "allocation")),
+                      JSON_TEXT("InstanceId", json_get_string(object->outputs, "instance_id")),
+                      JSON_BOOL("AllowReassociation", true));
 }
 
 /* AWS may not know yet of the address, of the gateway, or that the instance has left the state pending. */

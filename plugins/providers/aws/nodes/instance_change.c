@@ -68,11 +68,10 @@ static int32_t set_fingerprint(struct objects *objects, const struct object *obj
                                struct aws_reply *reply)
 {
     AUTO_JSON json_object *parameters = json_object_new_object();
-    json_object *tags = json_set_new_array(parameters, "Tag"), *runs = json_add_new_object(tags);
-    json_object *secrets = json_add_new_object(tags);
+    json_object *tags = json_set_new_array(parameters, "Tag");
     if (json_add_string(json_set_new_array(parameters, "ResourceId"), id_of(object)) |
-        json_set_string(runs, "Key", TAG_RUNS) | json_set_string(runs, "Value", fingerprint) |
-        json_set_string(secrets, "Key", USER_DATA_MARK) | json_set_string(secrets, "Value", USER_DATA_HELD))
+        json_add_object(tags, JSON_TEXT("Key", TAG_RUNS), JSON_TEXT("Value", fingerprint)) |
+        json_add_object(tags, JSON_TEXT("Key", USER_DATA_MARK), JSON_TEXT("Value", USER_DATA_HELD)))
         return plugin_no_memory(objects->call);
     return objects_request(objects, &aws_ec2, "CreateTags", parameters, reply);
 }

@@ -29,20 +29,16 @@ json_object *instance_outputs(json_object *instance)
 {
     const char *private_address = text_or_null(json_get_string(instance, "privateIpAddress"));
     const char *public_ip = text_or_null(json_get_string(instance, "ipAddress"));
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    int failed =
-        json_set_string(outputs, "instance_id", json_get_string(instance, "instanceId")) |
-        json_set_string(outputs, "address", public_ip ? public_ip : private_address) |
-        json_set_string(outputs, "private_address", private_address) |
-        json_set_string(outputs, "public_ip", public_ip) |
-        json_set_string(outputs, "zone", json_get_string(json_get_object(instance, "placement"), "availabilityZone")) |
-        json_set_string(outputs, "machine_type", json_get_string(instance, "instanceType")) |
-        json_set_bool(outputs, "detailed_monitoring", is_monitored(instance)) |
-        json_set_bool(outputs, "data_disk_attached", instance_volume_at(instance, USER_DATA_DEVICE)) |
-        json_set_string(outputs, "runs", tag_of(json_get_array(instance, "tagSet"), TAG_RUNS)) |
-        json_set_bool(outputs, "holds_secrets",
-                      text_equals(tag_of(json_get_array(instance, "tagSet"), USER_DATA_MARK), USER_DATA_HELD));
-    return failed ? NULL : STEAL(outputs);
+    return json_build(JSON_TEXT("instance_id", json_get_string(instance, "instanceId")),
+                      JSON_TEXT("address", public_ip ? public_ip : private_address),
+                      JSON_TEXT("private_address", private_address), JSON_TEXT("public_ip", public_ip),
+                      JSON_TEXT("zone", json_get_string(json_get_object(instance, "placement"), "availabilityZone")),
+                      JSON_TEXT("machine_type", json_get_string(instance, "instanceType")),
+                      JSON_BOOL("detailed_monitoring", is_monitored(instance)),
+                      JSON_BOOL("data_disk_attached", instance_volume_at(instance, USER_DATA_DEVICE)),
+                      JSON_TEXT("runs", tag_of(json_get_array(instance, "tagSet"), TAG_RUNS)),
+                      JSON_BOOL("holds_secrets", text_equals(tag_of(json_get_array(instance, "tagSet"), USER_DATA_MARK),
+                                                             USER_DATA_HELD)));
 }
 
 static const char *state_of(json_object *instance)

@@ -90,8 +90,7 @@ static bool attach_data_disk(struct object_step *step, json_object *instance)
         return false;
     json_object *parameters = begin_for_instance(step, "AttachVolume", "gets its data disk");
     step->take = take_attachment;
-    step->failed |=
-        json_set_string(parameters, "VolumeId", id) | json_set_string(parameters, "Device", USER_DATA_DEVICE);
+    step->failed |= json_fill(parameters, JSON_TEXT("VolumeId", id), JSON_TEXT("Device", USER_DATA_DEVICE));
     return true;
 }
 

@@ -123,13 +123,12 @@ int32_t launch_compose(struct objects *objects, struct launch *launch)
     if (code)
         return code;
     json_object *parameters = launch->parameters = json_object_new_object();
-    int failed = json_set_string(parameters, "ImageId", json_get_string(inputs, "image")) |
-                 json_set_string(parameters, "InstanceType", json_get_string(inputs, "instance_type")) |
-                 json_set_int(parameters, "MinCount", (int64_t)launch->count) |
-                 json_set_int(parameters, "MaxCount", (int64_t)launch->count) |
-                 json_set_string(parameters, "ClientToken", launch->token) |
-                 json_set_string(parameters, "UserData", data) | add_volumes(parameters, inputs) |
-                 add_interface(parameters, launch) | add_metadata_options(parameters, inputs);
+    int failed = json_fill(parameters, JSON_TEXT("ImageId", json_get_string(inputs, "image")),
+                           JSON_TEXT("InstanceType", json_get_string(inputs, "instance_type")),
+                           JSON_INT("MinCount", (int64_t)launch->count), JSON_INT("MaxCount", (int64_t)launch->count),
+                           JSON_TEXT("ClientToken", launch->token), JSON_TEXT("UserData", data)) |
+                 add_volumes(parameters, inputs) | add_interface(parameters, launch) |
+                 add_metadata_options(parameters, inputs);
     if (profile)
         failed |= instance_add_profile(parameters, profile);
     failed |= json_set_optional_string(parameters, "KeyName", key_name);

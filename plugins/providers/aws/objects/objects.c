@@ -55,8 +55,7 @@ int object_add_tags(const struct objects *objects, const struct object *object, 
     for (size_t i = 0; i < ARRAY_COUNT(marks); i++) {
         if (!marks[i].value)
             continue;
-        json_object *tag = json_add_new_object(tags);
-        failed |= json_set_string(tag, "Key", marks[i].key) | json_set_string(tag, "Value", marks[i].value);
+        failed |= json_add_object(tags, JSON_TEXT("Key", marks[i].key), JSON_TEXT("Value", marks[i].value));
     }
     return failed;
 }

@@ -120,9 +120,8 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
             preparation->call, MEMORIES_INVALID, SUBNETS_WHERE,
             "keep that subnet; or turn network.load_balancer off and on again, which changes its address",
             "the load balancer is in %s, and can't move to another subnet of %s", before, zone);
-    json_object *subnet = json_add_new_object(chosen);
-    preparation->failed |= json_set_string(subnet, "id", id) | json_set_string(subnet, "zone", zone) |
-                           json_set_string(subnet, "cidr", json_get_string(seen, "cidrBlock"));
+    preparation->failed |= json_add_object(chosen, JSON_TEXT("id", id), JSON_TEXT("zone", zone),
+                                           JSON_TEXT("cidr", json_get_string(seen, "cidrBlock")));
     return MEMORIES_OK;
 }
 

@@ -159,10 +159,9 @@ static void read_parameters(struct preparation *preparation, json_object *images
         for (size_t k = 0; name && k < ARRAY_COUNT(architectures); k++) {
             if (!strstr(name, architectures[k].debian))
                 continue;
-            json_object *choice = json_set_new_object(images, architectures[k].architecture);
-            preparation->failed |= json_set_string(choice, "id", json_get_string(parameter, "Value")) |
-                                   json_set_string(choice, "root_device", UBUNTU_ROOT_DEVICE) |
-                                   json_set_int(choice, "size", UBUNTU_ROOT_GB);
+            preparation->failed |= json_fill(
+                images, JSON_OBJECT(architectures[k].architecture, JSON_TEXT("id", json_get_string(parameter, "Value")),
+                                    JSON_TEXT("root_device", UBUNTU_ROOT_DEVICE), JSON_INT("size", UBUNTU_ROOT_GB)));
         }
     }
 }

@@ -110,13 +110,11 @@ static const char *sign(struct memories_call *call, const struct identity *ident
     char id[2 * sizeof number + 1];
     arc4random_buf(number, sizeof number);
     hex_write(number, sizeof number, id);
-    AUTO_JSON json_object *claims = json_object_new_object();
     const char *print = fingerprint(call, identity->certificate);
-    int failed = json_set_string(claims, "aud", audience) | json_set_string(claims, "iss", client) |
-                 json_set_string(claims, "sub", client) | json_set_string(claims, "jti", id) |
-                 json_set_int(claims, "nbf", now_s) | json_set_int(claims, "iat", now_s) |
-                 json_set_int(claims, "exp", now_s + LIFETIME_S);
-    return failed || !print ? NULL : jwt_sign(call, identity->key, JWT_PS256, "x5t#S256", print, claims);
+    AUTO_JSON json_object *claims =
+        json_build(JSON_TEXT("aud", audience), JSON_TEXT("iss", client), JSON_TEXT("sub", client), JSON_TEXT("jti", id),
+                   JSON_INT("nbf", now_s), JSON_INT("iat", now_s), JSON_INT("exp", now_s + LIFETIME_S));
+    return !claims || !print ? NULL : jwt_sign(call, identity->key, JWT_PS256, "x5t#S256", print, claims);
 }
 
 /* *clock_offset_ms: what is added to this machine's time. It is changed when Microsoft refuses the assertion because

@@ -36,9 +36,8 @@ static json_object *home_of(const struct discovery *discovery, json_object *seen
         return NULL;
     group += strlen(part);
     const char *name = plugin_format(discovery->call, "%.*s", (int)strcspn(group, "/"), group);
-    int failed = !name || json_set_string(home, "subscription", discovery->account) |
-                              json_set_string(home, "group", name) |
-                              json_set_string(home, "region", json_get_string(seen, "location"));
+    int failed = !name || json_fill(home, JSON_TEXT("subscription", discovery->account), JSON_TEXT("group", name),
+                                    JSON_TEXT("region", json_get_string(seen, "location")));
     return failed ? NULL : STEAL(home);
 }
 
@@ -133,8 +132,7 @@ static void add_resource(struct discovery *discovery, const struct kind *kind, j
     const char *key = tag(marked, TAG_KEY);
     AUTO_JSON json_object *home = home_of(discovery, marked);
     json_object *outputs = json_object_new_object();
-    discovery->failed |= json_set(outputs, "home", json_ref(home)) |
-                         json_set_string(outputs, "id", json_get_string(marked, "id")) |
+    discovery->failed |= json_fill(outputs, JSON_REF("home", home), JSON_TEXT("id", json_get_string(marked, "id"))) |
                          (kind->tell && seen ? kind->tell(view, seen, outputs) : 0);
     const struct found_resource found = {
         tag(marked, TAG_DEPLOYMENT), key, kind->type, tag(marked, TAG_TOKEN), node_of_key(key), state,
@@ -194,12 +192,11 @@ static void add_subnets(struct discovery *discovery, const struct view *view)
         json_object *list =
             owner && !strcmp(owner, discovery->deployment) ? json_get_array(properties, "subnets") : NULL;
         json_each(list, element) {
-            json_object *chosen = json_add_new_object(subnets);
             const char *name = json_get_string(element, "name");
             const char *cidr = json_get_string(json_get_object(element, "properties"), "addressPrefix");
             const char *key = key_of_subnet(discovery->call, list, name ? name : "");
-            discovery->failed |= json_set_string(chosen, "key", key) | json_set_string(chosen, "name", name) |
-                                 json_set_string(chosen, "cidr", cidr);
+            discovery->failed |=
+                json_add_object(subnets, JSON_TEXT("key", key), JSON_TEXT("name", name), JSON_TEXT("cidr", cidr));
         }
     }
 }

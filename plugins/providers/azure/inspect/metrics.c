@@ -85,8 +85,7 @@ static const char *path_of(struct inquiry *inquiry, const char *names, const cha
 /* filter: "Microsoft.ResourceId eq 'ID' or …". NULL: no memory. */
 static json_object *body_of(const char *filter)
 {
-    AUTO_JSON json_object *body = json_object_new_object();
-    return json_set_string(body, "filter", filter) ? NULL : STEAL(body);
+    return json_build(JSON_TEXT("filter", filter));
 }
 
 /* The filter for up to NODES_MAX nodes from *next on. "": there are no more nodes; NULL: no memory. */

@@ -136,10 +136,9 @@ static int add_frontend(const struct object *object, json_object *frontends)
 static int add_probe(const struct object *object, json_object *probes)
 {
     json_object *own = add_part(probes, PROBE_NAME), *check = json_get_object(object->inputs, "check");
-    return json_set_string(own, "protocol", "Http") | json_set_int(own, "port", json_get_int(check, "port", 0)) |
-           json_set_string(own, "requestPath", json_get_string(check, "path")) |
-           json_set_int(own, "intervalInSeconds", PROBE_INTERVAL_S) |
-           json_set_int(own, "probeThreshold", PROBES_IN_A_ROW);
+    return json_fill(own, JSON_TEXT("protocol", "Http"), JSON_INT("port", json_get_int(check, "port", 0)),
+                     JSON_TEXT("requestPath", json_get_string(check, "path")),
+                     JSON_INT("intervalInSeconds", PROBE_INTERVAL_S), JSON_INT("probeThreshold", PROBES_IN_A_ROW));
 }
 
 /* The parts of a balancer name each other by whole ids. The nodes keep their own way to the internet. */
@@ -153,12 +152,11 @@ static int add_rule(struct memories_call *call, const char *id, json_object *por
     if (!frontend || !pool || !probe)
         return MEMORIES_NO_MEMORY;
     return kind_set_link(own, "frontendIPConfiguration", frontend) | kind_set_link(own, "backendAddressPool", pool) |
-           kind_set_link(own, "probe", probe) | json_set_string(own, "protocol", "Tcp") |
-           json_set_int(own, "frontendPort", number) |
-           json_set_int(own, "backendPort", json_get_int(port, "node_port", 0)) |
-           json_set_int(own, "idleTimeoutInMinutes", IDLE_TIMEOUT_MINUTES) |
-           json_set_bool(own, "enableTcpReset", true) | json_set_bool(own, "enableFloatingIP", false) |
-           json_set_bool(own, "disableOutboundSnat", true);
+           kind_set_link(own, "probe", probe) |
+           json_fill(own, JSON_TEXT("protocol", "Tcp"), JSON_INT("frontendPort", number),
+                     JSON_INT("backendPort", json_get_int(port, "node_port", 0)),
+                     JSON_INT("idleTimeoutInMinutes", IDLE_TIMEOUT_MINUTES), JSON_BOOL("enableTcpReset", true),
+                     JSON_BOOL("enableFloatingIP", false), JSON_BOOL("disableOutboundSnat", true));
 }
 
 static int balancer_fill(const struct objects *objects, const struct object *object, json_object *body)

@@ -13,12 +13,11 @@ static int receivers_fill(const struct objects *objects, const struct object *ob
     json_object *properties = json_set_new_object(body, "properties");
     json_object *receivers = json_set_new_array(properties, "emailReceivers");
     json_object *people = json_get_array(object->inputs, "addresses");
-    int failed = json_set_string(properties, "groupShortName", "memories") | json_set_bool(properties, "enabled", true);
+    int failed = json_fill(properties, JSON_TEXT("groupShortName", "memories"), JSON_BOOL("enabled", true));
     json_each_string(people, person) {
-        json_object *receiver = json_add_new_object(receivers);
         const char *address = person;
-        failed |= json_set_string(receiver, "name", address) | json_set_string(receiver, "emailAddress", address) |
-                  json_set_bool(receiver, "useCommonAlertSchema", true);
+        failed |= json_add_object(receivers, JSON_TEXT("name", address), JSON_TEXT("emailAddress", address),
+                                  JSON_BOOL("useCommonAlertSchema", true));
     }
     return failed;
 }
@@ -72,22 +71,19 @@ static int alert_fill(const struct objects *objects, const struct object *object
     const char *window = plugin_format(objects->call, "PT%lldM", (long long)json_get_int(object->inputs, "minutes", 5));
     json_object *scopes = json_set_new_array(properties, "scopes"),
                 *actions = json_set_new_array(properties, "actions");
-    int failed = !window || json_set_int(properties, "severity", 2) | json_set_bool(properties, "enabled", true) |
-                                json_set_string(properties, "evaluationFrequency", "PT1M") |
-                                json_set_string(properties, "windowSize", window) |
-                                json_set_bool(properties, "autoMitigate", true);
+    int failed = !window || json_fill(properties, JSON_INT("severity", 2), JSON_BOOL("enabled", true),
+                                      JSON_TEXT("evaluationFrequency", "PT1M"), JSON_TEXT("windowSize", window),
+                                      JSON_BOOL("autoMitigate", true));
     failed |= json_add_string(scopes, json_get_string(object->inputs, "scope")) |
-              json_set_string(properties, "targetResourceType", "Microsoft.Compute/virtualMachines") |
-              json_set_string(properties, "targetResourceRegion", objects->region) |
+              json_fill(properties, JSON_TEXT("targetResourceType", "Microsoft.Compute/virtualMachines"),
+                        JSON_TEXT("targetResourceRegion", objects->region)) |
               json_set_string(criteria, "odata.type", "Microsoft.Azure.Monitor.MultipleResourceMultipleMetricCriteria");
-    failed |= json_set_string(criterion, "criterionType", "StaticThresholdCriterion") |
-              json_set_string(criterion, "name", "threshold") |
-              json_set_string(criterion, "metricName", watched->metrics[direction ? 1 : 0]) |
-              json_set_string(criterion, "metricNamespace", "Microsoft.Compute/virtualMachines") |
-              json_set_string(criterion, "operator", watched->operator) |
-              json_set_new(criterion, "threshold", json_object_new_double(threshold_of(object))) |
-              json_set_string(criterion, "timeAggregation", watched->aggregation) |
-              json_set_bool(criterion, "skipMetricValidation", true);
+    failed |= json_fill(criterion, JSON_TEXT("criterionType", "StaticThresholdCriterion"),
+                        JSON_TEXT("name", "threshold"), JSON_TEXT("metricName", watched->metrics[direction ? 1 : 0]),
+                        JSON_TEXT("metricNamespace", "Microsoft.Compute/virtualMachines"),
+                        JSON_TEXT("operator", watched->operator),
+                        JSON_NEW("threshold", json_object_new_double(threshold_of(object))),
+                        JSON_TEXT("timeAggregation", watched->aggregation), JSON_BOOL("skipMetricValidation", true));
     if (receivers)
         failed |= json_set_string(json_add_new_object(actions), "actionGroupId", receivers);
     return failed;

@@ -81,9 +81,8 @@ static int32_t tag_own_address(struct objects *objects, struct object *object, j
 
 static int32_t create_own_address(struct objects *objects, struct object *object, const char *name)
 {
-    AUTO_JSON json_object *body = json_object_new_object();
-    if (json_set_string(body, "location", objects->region) || add_loose_tags(objects, object, body) ||
-        kind_address.fill(objects, object, body))
+    AUTO_JSON json_object *body = json_build(JSON_TEXT("location", objects->region));
+    if (!body || add_loose_tags(objects, object, body) || kind_address.fill(objects, object, body))
         return plugin_no_memory(objects->call);
     return object_change_part(objects, object, "PUT", &kind_address,
                               kind_id(objects->call, &kind_address, objects->home, name), body);

@@ -60,7 +60,7 @@ static int add_own_interface(const struct objects *objects, const struct object 
     json_object *address = json_set_new_object(configuration, "properties");
     int failed = json_set_string(network, "networkApiVersion", INTERFACE_VERSION) |
                  json_set_string(interface, "name", plugin_format(objects->call, "%s-interface", name)) |
-                 json_set_bool(own, "primary", true) | json_set_string(own, "deleteOption", "Delete") |
+                 json_fill(own, JSON_BOOL("primary", true), JSON_TEXT("deleteOption", "Delete")) |
                  kind_set_link(own, "networkSecurityGroup", json_get_string(inputs, "firewall")) |
                  json_set_string(configuration, "name", "primary") | json_set_bool(address, "primary", true) |
                  kind_set_link(address, "subnet", json_get_string(inputs, "subnet"));
@@ -69,10 +69,9 @@ static int add_own_interface(const struct objects *objects, const struct object 
     json_object *public_address = json_set_new_object(address, "publicIPAddressConfiguration");
     json_object *options = json_set_new_object(public_address, "properties");
     return failed |
-           json_set_string(public_address, "name", plugin_format(objects->call, "%s" OWN_ADDRESS_ENDING, name)) |
-           json_set_string(json_set_new_object(public_address, "sku"), "name", "Standard") |
-           json_set_string(options, "deleteOption", "Delete") |
-           json_set_string(options, "publicIPAllocationMethod", "Static");
+           json_fill(public_address, JSON_TEXT("name", plugin_format(objects->call, "%s" OWN_ADDRESS_ENDING, name)),
+                     JSON_OBJECT("sku", JSON_TEXT("name", "Standard"))) |
+           json_fill(options, JSON_TEXT("deleteOption", "Delete"), JSON_TEXT("publicIPAllocationMethod", "Static"));
 }
 
 static int add_interface(const struct objects *objects, const struct object *object, json_object *properties)
@@ -97,10 +96,8 @@ static int add_login(const struct object *object, json_object *properties)
     int failed = kind_copy(profile, "computerName", object, "host_name") |
                  json_set_string(profile, "adminUsername", LOGIN_NAME) |
                  json_set_bool(linux_options, "disablePasswordAuthentication", true);
-    json_each_string(given, public_key) {
-        json_object *key = json_add_new_object(keys);
-        failed |= json_set_string(key, "path", LOGIN_KEYS_FILE) | json_set_string(key, "keyData", public_key);
-    }
+    json_each_string(given, public_key)
+        failed |= json_add_object(keys, JSON_TEXT("path", LOGIN_KEYS_FILE), JSON_TEXT("keyData", public_key));
     return failed;
 }
 

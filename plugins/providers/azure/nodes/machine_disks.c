@@ -68,8 +68,7 @@ static int add_speed(const struct disk *disk, json_object *properties)
     if (iops == json_get_int(there, "diskIOPSReadWrite", 0) &&
         throughput == json_get_int(there, "diskMBpsReadWrite", 0))
         return 0;
-    return json_set_int(properties, "diskIOPSReadWrite", iops) |
-           json_set_int(properties, "diskMBpsReadWrite", throughput);
+    return json_fill(properties, JSON_INT("diskIOPSReadWrite", iops), JSON_INT("diskMBpsReadWrite", throughput));
 }
 
 static bool converts_now(const struct disk *disk, enum disk_changes allowed)

@@ -40,15 +40,12 @@ static int machine_tell(const struct view *view, json_object *seen, json_object 
     json_object *address = view_find(view, &kind_address, interface_public_address(interface));
     const char *private_address = json_get_string(interface_configuration(interface), "privateIPAddress");
     const char *public_ip = json_get_string(json_get_object(address, "properties"), "ipAddress");
-    return json_set_string(outputs, "instance_id", json_get_string(properties, "vmId")) |
-           json_set_string(outputs, "address", public_ip ? public_ip : private_address) |
-           json_set_string(outputs, "private_address", private_address) |
-           json_set_string(outputs, "public_ip", public_ip) |
-           json_set_string(outputs, "zone", json_string_at(json_get_array(seen, "zones"), 0)) |
-           json_set_string(outputs, "vm_size",
-                           json_get_string(json_get_object(properties, "hardwareProfile"), "vmSize")) |
-           json_set_string(outputs, "runs", json_get_string(tags, TAG_RUNS)) |
-           json_set_bool(outputs, "holds_secrets", machine_holds_secrets(seen));
+    return json_fill(
+        outputs, JSON_TEXT("instance_id", json_get_string(properties, "vmId")),
+        JSON_TEXT("address", public_ip ? public_ip : private_address), JSON_TEXT("private_address", private_address),
+        JSON_TEXT("public_ip", public_ip), JSON_TEXT("zone", json_string_at(json_get_array(seen, "zones"), 0)),
+        JSON_TEXT("vm_size", json_get_string(json_get_object(properties, "hardwareProfile"), "vmSize")),
+        JSON_TEXT("runs", json_get_string(tags, TAG_RUNS)), JSON_BOOL("holds_secrets", machine_holds_secrets(seen)));
 }
 
 static bool has_failed(json_object *seen)

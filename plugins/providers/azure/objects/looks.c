@@ -113,9 +113,8 @@ static int32_t remove_failed(struct objects *objects, struct object *object)
 {
     const struct memories_error_detail *error = &object->error;
     json_object *outputs = object_outputs_with(object, object_id(objects, object));
-    json_object *failure = json_set_new_object(outputs, "failure");
-    if (json_set_int(failure, "code", error->code) | json_set_string(failure, "message", error->message) |
-        json_set_string(failure, "cause", error->cause) | json_set_string(failure, "hint", error->hint)) {
+    if (json_fill(outputs, JSON_OBJECT("failure", JSON_INT("code", error->code), JSON_TEXT("message", error->message),
+                                       JSON_TEXT("cause", error->cause), JSON_TEXT("hint", error->hint)))) {
         json_object_put(outputs);
         return plugin_no_memory(objects->call);
     }

@@ -221,9 +221,8 @@ json_object *object_body(const struct objects *objects, const struct object *obj
     json_object *tags = json_set_new_object(body, "tags");
     const char *region = object->kind->is_global ? "global" : objects->region;
     int failed = json_set_string(body, "location", region) |
-                 json_set_string(tags, TAG_DEPLOYMENT, objects->cloud->deployment) |
-                 json_set_string(tags, TAG_KEY, object->operation->key) |
-                 json_set_string(tags, TAG_TOKEN, object->operation->token);
+                 json_fill(tags, JSON_TEXT(TAG_DEPLOYMENT, objects->cloud->deployment),
+                           JSON_TEXT(TAG_KEY, object->operation->key), JSON_TEXT(TAG_TOKEN, object->operation->token));
     return failed || (object->kind->fill && object->kind->fill(objects, object, body)) ? NULL : STEAL(body);
 }
 

@@ -125,10 +125,9 @@ static const char *fill_region(struct memories_call *call, const char *url, cons
 
 static int add_header(json_object *headers, const char *line)
 {
-    json_object *header = json_add_new_object(headers);
     const char *colon = strchr(line, ':');
     json_object *name = json_object_new_string_len(line, (int)(colon - line));
-    return json_set_new(header, "key", name) | json_set_string(header, "value", colon + 2);
+    return json_add_object(headers, JSON_NEW("key", name), JSON_TEXT("value", colon + 2));
 }
 
 /* Google's token service sends the request to AWS as it is, and takes the answer for who hands it in. The audience

@@ -77,10 +77,9 @@ static void add_resource(struct discovery *discovery, const struct kind *kind, j
 
 static void add_subnet_choice(struct discovery *discovery, json_object *subnets, json_object *seen, const char *key)
 {
-    json_object *chosen = json_add_new_object(subnets);
-    discovery->failed |= json_set_string(chosen, "key", key) |
-                         json_set_string(chosen, "name", json_get_string(seen, "name")) |
-                         json_set_string(chosen, "cidr", json_get_string(seen, "ipCidrRange"));
+    discovery->failed |=
+        json_add_object(subnets, JSON_TEXT("key", key), JSON_TEXT("name", json_get_string(seen, "name")),
+                        JSON_TEXT("cidr", json_get_string(seen, "ipCidrRange")));
 }
 
 static void add_node_choice(struct discovery *discovery, json_object *subnets, json_object *seen, const char *key)
@@ -125,9 +124,8 @@ static void add_choices(struct discovery *discovery, const struct rest_list *sub
     json_each(instances->items, seen)
         if (is_sought(discovery, seen, &deployment, &key, &token))
             add_node_choice(discovery, subnets, seen, key);
-    json_object *home = json_set_new_object(discovery->choices, "home");
-    discovery->failed |=
-        json_set_string(home, "project", discovery->account) | json_set_string(home, "region", discovery->region);
+    discovery->failed |= json_fill(discovery->choices, JSON_OBJECT("home", JSON_TEXT("project", discovery->account),
+                                                                   JSON_TEXT("region", discovery->region)));
 }
 
 /* Such addresses count against the quota already, which the preflight has to know. */

@@ -67,9 +67,8 @@ static int check_fill(const struct objects *objects, const struct object *object
     json_object *http = json_set_new_object(body, "httpHealthCheck");
     return json_set_string(body, "type", "HTTP") | kind_copy(http, "port", object, "port") |
            kind_copy(http, "requestPath", object, "request_path") |
-           json_set_int(body, "checkIntervalSec", CHECK_INTERVAL_S) |
-           json_set_int(body, "timeoutSec", CHECK_TIMEOUT_S) | json_set_int(body, "healthyThreshold", CHECK_THRESHOLD) |
-           json_set_int(body, "unhealthyThreshold", CHECK_THRESHOLD);
+           json_fill(body, JSON_INT("checkIntervalSec", CHECK_INTERVAL_S), JSON_INT("timeoutSec", CHECK_TIMEOUT_S),
+                     JSON_INT("healthyThreshold", CHECK_THRESHOLD), JSON_INT("unhealthyThreshold", CHECK_THRESHOLD));
 }
 
 const struct kind kind_check = {
@@ -105,9 +104,7 @@ static int service_fill_change(const struct objects *objects, const struct objec
     int failed = json_add_string(json_set_new_array(body, "healthChecks"), json_get_string(object->inputs, "check"));
     json_each_string_while(groups, group, !failed) {
         const char *link = plugin_format(objects->call, GCP_LINK_PREFIX "%s", group);
-        json_object *backend = json_add_new_object(backends);
-        failed =
-            !link || json_set_string(backend, "group", link) || json_set_string(backend, "balancingMode", "CONNECTION");
+        failed = !link || json_add_object(backends, JSON_TEXT("group", link), JSON_TEXT("balancingMode", "CONNECTION"));
     }
     return failed;
 }

@@ -53,8 +53,7 @@ static void set_machine(struct lowering *lowering, json_object *inputs, const st
     json_object *disks = gcp_disks_of(node->spec, json_get_string(choice, "disk_type"), json_get_int(image, "size", 1));
     if (disks && has_data_disk(node))
         json_object_object_del(disks, "data");
-    resources->failed |= json_set_new(inputs, "disks", disks);
-    resources->failed |= json_set_optional_ref(inputs, "accelerators", accelerators);
+    resources->failed |= json_fill(inputs, JSON_NEW("disks", disks), JSON_OPTIONAL_REF("accelerators", accelerators));
     if (accelerators || json_get_bool(choice, "has_gpu", false))
         resources->failed |= json_set_bool(inputs, "has_gpu", true);
     lowering_set_swap(lowering, inputs, node);

@@ -45,10 +45,9 @@ static int add_lasting_disk(json_object *disks, json_object *inputs)
     const char *path = json_get_string(inputs, "data_disk");
     if (!path)
         return 0;
-    json_object *disk = json_add_new_object(disks);
-    return json_set_bool(disk, "boot", false) | json_set_bool(disk, "autoDelete", false) |
-           json_set_string(disk, "type", "PERSISTENT") | json_set_string(disk, "mode", "READ_WRITE") |
-           json_set_string(disk, "deviceName", DATA_DEVICE) | json_set_string(disk, "source", path);
+    return json_add_object(disks, JSON_BOOL("boot", false), JSON_BOOL("autoDelete", false),
+                           JSON_TEXT("type", "PERSISTENT"), JSON_TEXT("mode", "READ_WRITE"),
+                           JSON_TEXT("deviceName", DATA_DEVICE), JSON_TEXT("source", path));
 }
 
 static int add_interface(json_object *body, json_object *inputs)

@@ -33,14 +33,13 @@ static int instance_tell(json_object *seen, json_object *outputs)
     json_object *interface = json_at(json_get_array(seen, "networkInterfaces"), 0);
     const char *private_address = json_get_string(interface, "networkIP");
     const char *public_ip = access_config_address(seen);
-    return json_set_string(outputs, "instance_id", json_get_string(seen, "id")) |
-           json_set_string(outputs, "address", public_ip ? public_ip : private_address) |
-           json_set_string(outputs, "private_address", private_address) |
-           json_set_string(outputs, "public_ip", public_ip) |
-           json_set_string(outputs, "zone", link_name(json_get_string(seen, "zone"))) |
-           json_set_string(outputs, "machine_type", link_name(json_get_string(seen, "machineType"))) |
-           json_set_string(outputs, "runs", metadata_of(seen, RUNS_KEY)) |
-           json_set_bool(outputs, "holds_secrets", text_equals(metadata_of(seen, USER_DATA_MARK), USER_DATA_HELD));
+    return json_fill(outputs, JSON_TEXT("instance_id", json_get_string(seen, "id")),
+                     JSON_TEXT("address", public_ip ? public_ip : private_address),
+                     JSON_TEXT("private_address", private_address), JSON_TEXT("public_ip", public_ip),
+                     JSON_TEXT("zone", link_name(json_get_string(seen, "zone"))),
+                     JSON_TEXT("machine_type", link_name(json_get_string(seen, "machineType"))),
+                     JSON_TEXT("runs", metadata_of(seen, RUNS_KEY)),
+                     JSON_BOOL("holds_secrets", text_equals(metadata_of(seen, USER_DATA_MARK), USER_DATA_HELD)));
 }
 
 static int instance_refer(json_object *seen, json_object *referred)

@@ -25,8 +25,7 @@ static int add_exception(json_object *exceptions, int64_t port, int64_t node_por
 {
     if (shifted(port) == node_port)
         return 0;
-    json_object *exception = json_add_new_object(exceptions);
-    return json_set_int(exception, "port", port) | json_set_int(exception, "node_port", node_port);
+    return json_add_object(exceptions, JSON_INT("port", port), JSON_INT("node_port", node_port));
 }
 
 static bool is_needed(json_object *ports)

@@ -95,9 +95,8 @@ static int32_t choose_project(struct preparation *preparation)
                            plugin_format(preparation->call, "say `project_id: %s`, or deploy another one", before),
                            "the deployment is in the project %s, and %s names %s", before, source, project);
     gcp_preparing(preparation)->project = project;
-    json_object *home = json_set_new_object(preparation->choices, "home");
-    preparation->failed |=
-        json_set_string(home, "project", project) | json_set_string(home, "region", preparation->region);
+    preparation->failed |= json_fill(preparation->choices, JSON_OBJECT("home", JSON_TEXT("project", project),
+                                                                       JSON_TEXT("region", preparation->region)));
     return calls_forget(preparation->cloud) ? plugin_no_memory(preparation->call) : MEMORIES_OK;
 }
 

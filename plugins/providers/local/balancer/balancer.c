@@ -224,15 +224,13 @@ static json_object *define(const struct balancer *balancer)
     bool is_in_fabric = has_namespaces(balancer->record);
     AUTO_FREE char *cgroup = text_format("memories/%s-balancer", names.space);
     AUTO_FREE char *holder = rootless_directory(balancer->local);
-    AUTO_JSON json_object *definition = json_object_new_object();
-    int failed = json_set_int(definition, "version", DOCUMENT_VERSION);
-    failed |= json_set_string(definition, "deployment", balancer->local->deployment);
-    failed |= json_set_string(definition, "name", LOCAL_BALANCER_KEY);
-    failed |= json_set_string(definition, "isolation", is_in_fabric ? "namespace" : "process");
-    failed |= json_set_string(definition, "network_namespace", is_in_fabric ? names.space : NULL);
-    failed |= json_set_string(definition, "holder", is_in_fabric && rootless() ? holder : NULL);
-    failed |= json_set_string(definition, "cgroup", rootless() ? NULL : cgroup);
-    failed |= json_set_int(definition, "metrics_interval_ms", 0);
+    AUTO_JSON json_object *definition = json_build(
+        JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("deployment", balancer->local->deployment),
+        JSON_TEXT("name", LOCAL_BALANCER_KEY), JSON_TEXT("isolation", is_in_fabric ? "namespace" : "process"),
+        JSON_TEXT("network_namespace", is_in_fabric ? names.space : NULL),
+        JSON_TEXT("holder", is_in_fabric && rootless() ? holder : NULL),
+        JSON_TEXT("cgroup", rootless() ? NULL : cgroup), JSON_INT("metrics_interval_ms", 0));
+    int failed = !definition;
     failed |= add_service(json_set_new_array(json_set_new_object(definition, "bootstrap"), "services"));
     return failed || !cgroup || !holder ? NULL : STEAL(definition);
 }
@@ -331,11 +329,10 @@ int32_t balancer_remove(const struct local *local, struct problem *problem)
 /* The members are copied. NULL: no memory. */
 static json_object *make_record(const char *token, json_object *inputs, json_object *members)
 {
-    AUTO_JSON json_object *record = json_object_new_object();
     json_object *copy = NULL;
-    int failed = json_set_int(record, "version", DOCUMENT_VERSION);
-    failed |= json_set_string(record, "token", token);
-    failed |= json_set_new(record, "inputs", json_ref(inputs));
+    AUTO_JSON json_object *record = json_build(JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("token", token),
+                                               JSON_NEW("inputs", json_ref(inputs)));
+    int failed = !record;
     if (members && json_object_deep_copy(members, &copy, NULL))
         return NULL;
     failed |= json_set_new(record, "members", members ? copy : json_object_new_object());

@@ -143,14 +143,12 @@ static int add_port(const struct lowering *lowering, json_object *ports, json_ob
 
 static int lower_balancer(const struct lowering *lowering, json_object *resource)
 {
-    int failed = json_set_string(resource, "key", LOCAL_BALANCER_KEY);
-    failed |= json_set_string(resource, "type", LOCAL_BALANCER_TYPE);
+    int failed = json_fill(resource, JSON_TEXT("key", LOCAL_BALANCER_KEY), JSON_TEXT("type", LOCAL_BALANCER_TYPE));
     json_object *inputs = json_set_new_object(resource, "inputs");
-    failed |= json_set_string(inputs, "isolation", lowering->isolation);
-    failed |= json_set_string(inputs, "address", lowering->address);
-    failed |= json_set_string(inputs, "private_address", lowering->private_address);
-    failed |= json_set_int(inputs, "check_port", json_get_int(lowering->wanted, "check_port", 0));
-    failed |= json_set_string(inputs, "check_path", json_get_string(lowering->wanted, "check_path"));
+    failed |= json_fill(inputs, JSON_TEXT("isolation", lowering->isolation), JSON_TEXT("address", lowering->address),
+                        JSON_TEXT("private_address", lowering->private_address),
+                        JSON_INT("check_port", json_get_int(lowering->wanted, "check_port", 0)),
+                        JSON_TEXT("check_path", json_get_string(lowering->wanted, "check_path")));
     json_object *ports = json_set_new_array(inputs, "ports"), *wanted = json_get_array(lowering->wanted, "ports");
     json_each(wanted, port)
         failed |= add_port(lowering, ports, port);
@@ -165,10 +163,9 @@ static int lower_member(const struct lowering *lowering, json_object *resource, 
     if (!key || !node_key)
         return MEMORIES_NO_MEMORY;
     json_object *choice = json_get_object(json_get_object(lowering->choices, "nodes"), node);
-    int failed = json_set_string(resource, "key", key) | json_set_string(resource, "type", LOCAL_MEMBER_TYPE);
+    int failed = json_fill(resource, JSON_TEXT("key", key), JSON_TEXT("type", LOCAL_MEMBER_TYPE));
     json_object *inputs = json_set_new_object(resource, "inputs");
-    failed |= json_set_string(inputs, "node", node);
-    failed |= json_set_string(inputs, "address", json_get_string(choice, "address"));
+    failed |= json_fill(inputs, JSON_TEXT("node", node), JSON_TEXT("address", json_get_string(choice, "address")));
     json_object *reference = json_set_new_array(json_set_new_object(inputs, "balancer"), "$output");
     failed |= json_add_string(reference, LOCAL_BALANCER_KEY);
     failed |= json_add_string(reference, "address");
@@ -189,8 +186,7 @@ int balancer_admit(json_object *spec, json_object *choices, json_object *firewal
     if (!wanted || !json_get_array(firewall, "rules"))
         return 0;
     json_object *rule = json_add_new_object(json_get_array(firewall, "rules"));
-    int failed = json_set_string(rule, "name", "memories-balancer");
-    failed |= json_set_string(rule, "protocol", "tcp");
+    int failed = json_fill(rule, JSON_TEXT("name", "memories-balancer"), JSON_TEXT("protocol", "tcp"));
     json_object *ports = json_set_new_array(rule, "ports");
     failed |= add_rule_port(ports, json_get_int(wanted, "check_port", 0));
     json_each(balanced, entry) {

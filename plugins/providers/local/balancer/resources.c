@@ -34,10 +34,8 @@ static void settle(const struct batch *batch)
 json_object *balancer_outputs(json_object *record)
 {
     json_object *inputs = json_get(record, "inputs");
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    int failed = json_set_string(outputs, "address", json_get_string(inputs, "address"));
-    failed |= json_set_string(outputs, "private_address", json_get_string(inputs, "private_address"));
-    return failed ? NULL : STEAL(outputs);
+    return json_build(JSON_TEXT("address", json_get_string(inputs, "address")),
+                      JSON_TEXT("private_address", json_get_string(inputs, "private_address")));
 }
 
 typedef int32_t step_function(const struct batch *batch, const struct memories_operation *operation,
@@ -137,12 +135,8 @@ json_object *member_outputs(json_object *record, json_object *seen, bool is_late
         health = is_late ? "unknown" : "unhealthy";
         reason = is_late ? "the balancer does not answer" : "the balancer does not run";
     }
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    int failed = json_set_string(outputs, "node", node);
-    failed |= json_set_string(outputs, "address", json_get_string(json_get(record, "members"), node));
-    failed |= json_set_string(outputs, "health", health);
-    failed |= json_set_string(outputs, "reason", reason);
-    return failed ? NULL : STEAL(outputs);
+    return json_build(JSON_TEXT("node", node), JSON_TEXT("address", json_get_string(json_get(record, "members"), node)),
+                      JSON_TEXT("health", health), JSON_TEXT("reason", reason));
 }
 
 int32_t members_read(const struct batch *batch)

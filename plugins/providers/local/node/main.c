@@ -49,14 +49,11 @@ struct launch {
 
 static int report(int fd, const struct problem *error)
 {
-    AUTO_JSON json_object *line = json_object_new_object();
-    int failed = json_set_bool(line, "ready", !error);
-    if (error) {
-        failed |= json_set_int(line, "code", error->code);
-        failed |= json_set_string(line, "message", error->message);
-        failed |= json_set_string(line, "cause", error->cause);
-        failed |= json_set_string(line, "hint", error->hint);
-    }
+    AUTO_JSON json_object *line = json_build(JSON_BOOL("ready", !error));
+    int failed = !line;
+    if (error)
+        failed |= json_fill(line, JSON_INT("code", error->code), JSON_TEXT("message", error->message),
+                            JSON_TEXT("cause", error->cause), JSON_TEXT("hint", error->hint));
     const char *text = failed ? NULL : json_object_to_json_string_ext(line, NODE_JSON_FLAGS);
     return !text || write_all(fd, text, strlen(text)) || write_all(fd, "\n", 1) ? -1 : 0;
 }

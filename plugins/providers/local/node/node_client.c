@@ -190,11 +190,9 @@ static int connect_in(int directory, uint32_t timeout_ms)
 /* service: NULL where the command is about the whole node. */
 static int send_command(int fd, const char *command, const char *service)
 {
-    AUTO_JSON json_object *request = json_object_new_object();
     AUTO_FREE char *line = NULL;
-    int failed = json_set_string(request, "command", command);
-    failed |= json_set_optional_string(request, "service", service);
-    int length = failed ? -1 : asprintf(&line, "%s\n", json_object_to_json_string_ext(request, NODE_JSON_FLAGS));
+    AUTO_JSON json_object *request = json_build(JSON_TEXT("command", command), JSON_OPTIONAL_TEXT("service", service));
+    int length = request ? asprintf(&line, "%s\n", json_object_to_json_string_ext(request, NODE_JSON_FLAGS)) : -1;
     return length > 0 && send(fd, line, (size_t)length, MSG_NOSIGNAL) == length ? 0 : -1;
 }
 

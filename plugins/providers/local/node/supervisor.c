@@ -354,28 +354,23 @@ static char *status_text(const struct supervisor *supervisor)
 {
     static const char *const commands_names[] = { "none", "running", "done", "failed" };
     const struct node_definition *definition = supervisor->definition;
-    AUTO_JSON json_object *status = json_object_new_object();
-    int failed = json_set_int(status, "version", 1);
-    failed |= json_set_string(status, "deployment", definition->deployment);
-    failed |= json_set_string(status, "key", definition->key);
-    failed |= json_set_string(status, "name", definition->name);
-    failed |= json_set_string(status, "token", definition->token);
-    failed |= json_set_int(status, "generation", definition->generation);
-    failed |= json_set_string(status, "isolation",
-                              definition->machine_root ? "machine"
-                              : definition->namespaces ? "namespace"
-                                                       : "process");
-    failed |= json_set_int(status, "pid", supervisor->setup.host_pid);
-    failed |= json_set_int(status, "started_at_ms", supervisor->setup.run_ms);
-    failed |= json_set_bool(status, "stopping", supervisor->stopping);
-    failed |= json_set_string(status, "commands", commands_names[supervisor->commands.state]);
+    AUTO_JSON json_object *status = json_build(
+        JSON_INT("version", 1), JSON_TEXT("deployment", definition->deployment), JSON_TEXT("key", definition->key),
+        JSON_TEXT("name", definition->name), JSON_TEXT("token", definition->token),
+        JSON_INT("generation", definition->generation),
+        JSON_TEXT("isolation", definition->machine_root ? "machine"
+                               : definition->namespaces ? "namespace"
+                                                        : "process"),
+        JSON_INT("pid", supervisor->setup.host_pid), JSON_INT("started_at_ms", supervisor->setup.run_ms),
+        JSON_BOOL("stopping", supervisor->stopping), JSON_TEXT("commands", commands_names[supervisor->commands.state]));
+    int failed = !status;
     failed |= json_set_string(status, "commands_error", text_or_null(supervisor->commands.error));
     json_object *services = json_set_new_array(status, "services");
     for (size_t i = 0; i < supervisor->service_count; i++)
         failed |= add_service_status(services, &supervisor->services[i]);
     failed |= !services;
-    failed |= json_set_new(status, "alerts", monitoring_describe(&supervisor->monitoring));
-    failed |= json_set(status, "notes", json_ref(supervisor->setup.notes));
+    failed |= json_fill(status, JSON_NEW("alerts", monitoring_describe(&supervisor->monitoring)),
+                        JSON_REF("notes", supervisor->setup.notes));
     const char *text = failed ? NULL : json_object_to_json_string_ext(status, NODE_JSON_FLAGS);
     return text ? strdup(text) : NULL;
 }

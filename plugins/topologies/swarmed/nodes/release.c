@@ -445,9 +445,8 @@ static int32_t answer(struct release *release)
         swarm_wait(swarm, "%zu of %zu nodes are empty%s", going - left, going, release->is_resting ? "" : " and gone");
     if (json_count(release->losses))
         failed |= json_set(document, "data_loss", json_object_get(release->losses));
-    failed |= json_set_bool(document, "done", !left);
-    failed |= json_set_string(document, "message", left ? swarm->waiting : NULL);
-    failed |= json_set_int(document, "poll_after_ms", POLL_MS);
+    failed |= json_fill(document, JSON_BOOL("done", !left), JSON_TEXT("message", left ? swarm->waiting : NULL),
+                        JSON_INT("poll_after_ms", POLL_MS));
     return plugin_result(swarm->call, failed || swarm->out_of_memory ? NULL : STEAL(document));
 }
 

@@ -71,9 +71,8 @@ static int warn_if_missing(struct memories_call *call, json_object *request, jso
     const char *text =
         plugin_format(call, MISSING_PACKAGE "has the image of service %s; " MISSING_PACKAGE_HINT,
                       builtin_package(service), json_get_string(service, "name"), builtin_package(service));
-    json_object *note = json_add_new_object(json_set_new_array(result, "notes"));
-    return !text || json_set_string(note, "where", "config.services") || json_set_string(note, "text", text) ||
-           json_set_bool(note, "warning", true);
+    return !text || json_add_object(json_set_new_array(result, "notes"), JSON_TEXT("where", "config.services"),
+                                    JSON_TEXT("text", text), JSON_BOOL("warning", true));
 }
 
 static int pin_archive(struct memories_call *call, json_object *request, json_object *service, size_t index,

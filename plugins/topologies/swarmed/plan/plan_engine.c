@@ -81,10 +81,9 @@ void plan_engine(struct spec *spec, json_object *bootstrap, const struct engine 
     json_object *service = json_add_new_object(json_set_new_array(bootstrap, "services"));
     spec->failed |= json_set_string(service, "name", "dockerd");
     add_command(spec, service, engine, is_revised);
-    spec->failed |= json_set_string(service, "restart", "always");
-    spec->failed |= json_set_int(service, "restart_delay_ms", RESTART_DELAY_MS);
     spec->failed |=
-        json_set_int(service, "stop_timeout_ms", is_revised ? STOP_TIMEOUT_MS : STOP_TIMEOUT_OF_REVISION_0_MS);
+        json_fill(service, JSON_TEXT("restart", "always"), JSON_INT("restart_delay_ms", RESTART_DELAY_MS),
+                  JSON_INT("stop_timeout_ms", is_revised ? STOP_TIMEOUT_MS : STOP_TIMEOUT_OF_REVISION_0_MS));
     add_rootless(spec, service);
     if (!is_revised)
         return;

@@ -57,8 +57,7 @@ static void add_file(struct files *files, json_object *asked, const char *key, c
     if (content && ((text_begins_with(content, "secret:") && !strchr(content, '/')) || specifiers_find_secret(content)))
         key = "secrets";
     json_object *file = json_add_new_object(json_ensure_array(files->service, key));
-    files->spec->failed |=
-        json_set_string(file, "path", path) | json_set_string(file, "mode", mode ? mode : DEFAULT_MODE);
+    files->spec->failed |= json_fill(file, JSON_TEXT("path", path), JSON_TEXT("mode", mode ? mode : DEFAULT_MODE));
     files->spec->failed |= json_take_members(file, asked, keys);
 }
 
@@ -95,7 +94,6 @@ int32_t plan_files(struct spec *spec, json_object *asked, size_t index, json_obj
 json_object *plan_secret(struct spec *spec, json_object *service, const char *path, const char *content)
 {
     json_object *file = json_add_new_object(json_ensure_array(service, "secrets"));
-    spec->failed |= json_set_string(file, "path", path) | json_set_string(file, "mode", "0400");
-    spec->failed |= json_set_string(file, "content", content);
+    spec->failed |= json_fill(file, JSON_TEXT("path", path), JSON_TEXT("mode", "0400"), JSON_TEXT("content", content));
     return file;
 }

@@ -103,9 +103,8 @@ static int32_t check_ports(struct spec *spec, json_object *ports, int engine_por
 
 static void publish(struct spec *spec, json_object *gateway, int64_t number)
 {
-    json_object *port = json_add_new_object(json_ensure_array(gateway, "ports"));
-    spec->failed |= json_set_int(port, "published", number) | json_set_int(port, "target", number);
-    spec->failed |= json_set_string(port, "protocol", "tcp");
+    spec->failed |= json_add_object(json_ensure_array(gateway, "ports"), JSON_INT("published", number),
+                                    JSON_INT("target", number), JSON_TEXT("protocol", "tcp"));
 }
 
 static void add_config(struct spec *spec, json_object *gateway, const struct balancer_file *from)

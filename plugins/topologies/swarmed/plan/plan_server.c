@@ -67,10 +67,9 @@ static json_object *add_service(struct spec *spec, const char *name, const char 
 static json_object *add_api(struct spec *spec, int64_t replicas)
 {
     json_object *api = add_service(spec, SERVER_API, "api");
-    spec->failed |= json_set_string(api, "mode", "replicated") | json_set_int(api, "replicas", replicas);
-    json_object *port = json_add_new_object(json_set_new_array(api, "ports"));
-    spec->failed |= json_set_int(port, "published", SERVER_PORT) | json_set_int(port, "target", SERVER_PORT);
-    spec->failed |= json_set_string(port, "protocol", "tcp");
+    spec->failed |= json_fill(api, JSON_TEXT("mode", "replicated"), JSON_INT("replicas", replicas));
+    spec->failed |= json_add_object(json_set_new_array(api, "ports"), JSON_INT("published", SERVER_PORT),
+                                    JSON_INT("target", SERVER_PORT), JSON_TEXT("protocol", "tcp"));
     return api;
 }
 

@@ -161,10 +161,9 @@ static int add_update(struct swarm *swarm, json_object *spec, json_object *servi
                      (service_is_global(service) && !json_get(service, "balanced_ports") && !service_is_route(service));
     int64_t delay_ms = api_is_paced(swarm, service) ? NOTES_MS : definition_delay_ms(swarm, service);
     json_object *update = json_set_new_object(spec, "UpdateConfig");
-    int failed = json_set_int(update, "Parallelism", 1);
-    failed |= json_set_string(update, "FailureAction", "pause");
-    failed |= json_set_int(update, "Delay", delay_ms * 1000000);
-    failed |= json_set_int(update, "Monitor", services_watch_ms(swarm) * 1000000);
+    int failed =
+        json_fill(update, JSON_INT("Parallelism", 1), JSON_TEXT("FailureAction", "pause"),
+                  JSON_INT("Delay", delay_ms * 1000000), JSON_INT("Monitor", services_watch_ms(swarm) * 1000000));
     return failed | json_set_string(update, "Order", exclusive ? "stop-first" : "start-first");
 }
 
@@ -176,13 +175,11 @@ static int add_endpoint(json_object *spec, json_object *service)
     json_object *endpoint = json_set_new_object(spec, "EndpointSpec");
     json_object *list = json_count(ports) ? json_set_new_array(endpoint, "Ports") : NULL;
     int failed = json_set_string(endpoint, "Mode", "dnsrr");
-    json_each(ports, from) {
-        json_object *port = json_add_new_object(list);
-        failed |= json_set_string(port, "Protocol", json_get_string(from, "protocol"));
-        failed |= json_set_int(port, "TargetPort", json_get_int(from, "target", 0));
-        failed |= json_set_int(port, "PublishedPort", json_get_int(from, "published", 0));
-        failed |= json_set_string(port, "PublishMode", "host");
-    }
+    json_each(ports, from)
+        failed |= json_add_object(list, JSON_TEXT("Protocol", json_get_string(from, "protocol")),
+                                  JSON_INT("TargetPort", json_get_int(from, "target", 0)),
+                                  JSON_INT("PublishedPort", json_get_int(from, "published", 0)),
+                                  JSON_TEXT("PublishMode", "host"));
     return failed;
 }
 

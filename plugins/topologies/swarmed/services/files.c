@@ -111,9 +111,8 @@ static int add_reference(const struct swarm *swarm, const struct kind *kind, jso
     const char *gid = plugin_format(swarm->call, "%lld", (long long)json_get_int(file, "gid", 0));
     json_object *target = json_set_new_object(reference, "File");
     return !name || !uid || !gid || json_set_string(reference, kind->name, name) ||
-           json_set_string(target, "Name", json_get_string(file, "path")) || json_set_string(target, "UID", uid) ||
-           json_set_string(target, "GID", gid) ||
-           json_set_int(target, "Mode", strtol(json_get_string(file, "mode"), NULL, 8));
+           json_fill(target, JSON_TEXT("Name", json_get_string(file, "path")), JSON_TEXT("UID", uid),
+                     JSON_TEXT("GID", gid), JSON_INT("Mode", strtol(json_get_string(file, "mode"), NULL, 8)));
 }
 
 int files_refer(const struct swarm *swarm, json_object *service, json_object *container)

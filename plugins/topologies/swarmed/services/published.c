@@ -12,8 +12,7 @@ static int add_port(struct swarm *swarm, json_object *document, const char *serv
                                      "node, and that no firewall is in the way",
                                      service, (int)json_get_int(port, "target", 0));
     json_object *entry = json_add_new_object(json_ensure_array(document, "ports_to_check"));
-    return !hint || json_set_int(entry, "port", json_get_int(port, "published", 0)) ||
-           json_set(entry, "hosts", json_ref(hosts)) ||
+    return !hint || json_fill(entry, JSON_INT("port", json_get_int(port, "published", 0)), JSON_REF("hosts", hosts)) ||
            (json_says(port, "protocol", "udp") ? json_set_string(entry, "unchecked", "UDP has no connections")
                                                : json_set_string(entry, "hint", hint));
 }

@@ -72,12 +72,11 @@ static const char *login_text(struct swarm *swarm, json_object *service)
     if (!login)
         return "{}";
     const char *server = json_get_string(login, "server");
-    AUTO_JSON json_object *body = json_object_new_object();
-    int failed = json_set_string(body, "username", json_get_string(login, "username")) |
-                 json_set_string(body, "password", json_get_string(login, "password")) |
-                 json_set_string(body, "serveraddress",
-                                 strcasecmp(usual_name(server), DOCKER_HUB) ? server : DOCKER_HUB_ADDRESS);
-    return failed ? NULL : plugin_copy(swarm->call, json_object_to_json_string_ext(body, JSON_C_TO_STRING_PLAIN));
+    AUTO_JSON json_object *body = json_build(
+        JSON_TEXT("username", json_get_string(login, "username")),
+        JSON_TEXT("password", json_get_string(login, "password")),
+        JSON_TEXT("serveraddress", strcasecmp(usual_name(server), DOCKER_HUB) ? server : DOCKER_HUB_ADDRESS));
+    return body ? plugin_copy(swarm->call, json_object_to_json_string_ext(body, JSON_C_TO_STRING_PLAIN)) : NULL;
 }
 
 int registry_label(struct swarm *swarm, json_object *service, json_object *labels)

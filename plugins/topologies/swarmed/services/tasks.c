@@ -486,15 +486,13 @@ json_object *services_report(struct swarm *swarm)
         json_object *entry = json_add_new_object(list);
         int64_t steady = count_steady(&tallies[i]);
         bool is_well = steady >= tallies[i].wanted;
-        failed |= json_set_string(entry, "name", name_of(&tallies[i]));
-        failed |= json_set_int(entry, "replicas", tallies[i].wanted);
-        failed |= json_set_int(entry, "running", steady);
-        failed |= json_set_string(entry, "status", judge(swarm, &tallies[i]));
-        failed |= json_set_string(entry, "message", is_well ? NULL : problem_of(&tallies[i]));
+        failed |= json_fill(entry, JSON_TEXT("name", name_of(&tallies[i])), JSON_INT("replicas", tallies[i].wanted),
+                            JSON_INT("running", steady), JSON_TEXT("status", judge(swarm, &tallies[i])),
+                            JSON_TEXT("message", is_well ? NULL : problem_of(&tallies[i])));
         if (!is_well && tallies[i].at && tallies[i].problem_ms)
             failed |= json_set_int(entry, "failed_ms", tallies[i].problem_ms);
-        failed |= json_set(entry, "addresses", json_ref(tallies[i].addresses));
-        failed |= json_set(entry, "tasks", json_ref(tallies[i].containers));
+        failed |=
+            json_fill(entry, JSON_REF("addresses", tallies[i].addresses), JSON_REF("tasks", tallies[i].containers));
     }
     tallies_free(tallies, count);
     if (failed)

@@ -275,9 +275,8 @@ static json_object *list_archives(const struct swarm *swarm)
         const char *path = json_get_string(service, "image_archive");
         if (!path || image_archive_is_kept(service) || json_get(seen, path))
             continue;
-        json_object *archive = json_add_new_object(archives);
         const char *why = plugin_format(swarm->call, "it has the image %s", json_get_string(service, "image"));
-        failed = !why || json_set_string(archive, "path", path) || json_set_string(archive, "why", why) ||
+        failed = !why || json_add_object(archives, JSON_TEXT("path", path), JSON_TEXT("why", why)) ||
                  json_set_bool(seen, path, true);
     }
     return failed ? NULL : STEAL(archives);

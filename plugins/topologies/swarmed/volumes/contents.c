@@ -76,12 +76,11 @@ static int begin_copy(struct contents *contents, const struct tar_member *member
         return refuse(contents, "it has a volume with too long a name");
     if (json_get(contents->names, contents->prefix))
         return refuse(contents, "it has a volume twice");
-    json_object *copy = json_add_new_object(contents->copies);
     int failed = json_set_bool(contents->names, contents->prefix, true);
-    failed |= json_set_new(copy, "node", json_object_new_string_len(member->name, (int)length));
-    failed |=
-        json_set_new(copy, "volume", json_object_new_string_len(member->name + length + 1, (int)(all - length - 1)));
-    failed |= json_set_int(copy, "at", (int64_t)member->at);
+    failed |= json_add_object(
+        contents->copies, JSON_NEW("node", json_object_new_string_len(member->name, (int)length)),
+        JSON_NEW("volume", json_object_new_string_len(member->name + length + 1, (int)(all - length - 1))),
+        JSON_INT("at", (int64_t)member->at));
     contents->out_of_memory |= failed != 0;
     return failed;
 }

@@ -151,9 +151,8 @@ static int32_t end_services(struct swarm *swarm, json_object *spared)
 /* The path that lists the containers of services that have one of the volumes, also when they have ended. */
 static const char *containers_path(struct swarm *swarm, json_object *places)
 {
-    AUTO_JSON json_object *filters = json_object_new_object();
-    int failed = json_set_new(filters, "volume", json_keys(places)) ||
-                 json_add_string(json_set_new_array(filters, "label"), SERVICE_ID_LABEL);
+    AUTO_JSON json_object *filters = json_build(JSON_NEW("volume", json_keys(places)));
+    int failed = !filters || json_add_string(json_set_new_array(filters, "label"), SERVICE_ID_LABEL);
     const char *text = failed ? NULL : json_object_to_json_string_ext(filters, JSON_C_TO_STRING_PLAIN);
     struct buffer path = plugin_buffer(swarm->call);
     buffer_add(&path, "/containers/json?all=1&filters=");
