@@ -140,10 +140,9 @@ bool copy_is_due(json_object *wish, json_object *done)
  * none begins after the time that one may take. */
 static void copy_missing(struct visit *visit, json_object *done)
 {
-    const char *directory = json_get_string(done, "directory");
     AUTO_SERIES struct series series;
     AUTO_FREE char *why = NULL;
-    if (!series_read(&series, visit->context, directory, visit->record, &why)) {
+    if (!series_read(&series, visit->context, json_get_string(done, "directory"), visit->record, &why)) {
         incident_begin(visit_subject(visit), visit->duty, "the backups can't be copied: %s",
                        why ? why : "out of memory");
         return;

@@ -28,9 +28,8 @@ static void drop(json_object *outbox, size_t index)
 /* Those who have got the beginning still get the end. */
 static void drop_beginning(json_object *outbox, size_t begun, size_t over)
 {
-    json_object *untold = json_get_array(json_object_array_get_idx(outbox, begun), "routes");
     json_object *end = json_object_array_get_idx(outbox, over);
-    json_each_string(untold, route)
+    json_each_string(json_get_array(json_object_array_get_idx(outbox, begun), "routes"), route)
         remove_route(end, route);
     drop(outbox, begun);
     if (!json_count(json_get_array(end, "routes")))

@@ -45,9 +45,8 @@ static void print_decision(json_object *decision, const char *action)
 /* Whether the decision differs from the last one: other numbers of nodes, or another reason. */
 static bool is_new(struct listener *listener, json_object *decision, const char *action)
 {
-    const char *reason = json_get_string(decision, "reason");
     char *now = text_format("%s %lld %lld %s", action, (long long)member_int(decision, "count"),
-                            (long long)member_int(decision, "wanted"), reason ? reason : "");
+                            (long long)member_int(decision, "wanted"), json_get_string_or(decision, "reason", ""));
     bool is_same = now && listener->last && strcmp(now, listener->last) == 0;
     free(listener->last);
     listener->last = now;

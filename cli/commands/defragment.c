@@ -18,9 +18,8 @@ static int print_result(struct program *program, json_object *result)
 {
     print_field("Deployment ID", json_get_string(result, "deployment_id"));
     print_other_fields(result, (const char *const[]){ "deployment_id", "members", NULL });
-    json_object *members = json_get_array(result, "members");
     struct table *table = table_new((const char *const[]){ "NODE", "BEFORE", "AFTER", NULL });
-    json_each(members, member) {
+    json_each(json_get_array(result, "members"), member) {
         table_add(table, json_get_string(member, "name"));
         add_size(table, member, "before_bytes");
         add_size(table, member, "after_bytes");

@@ -109,14 +109,13 @@ static void append_options(struct buffer *text, json_object *given, const char *
 static void append_call(struct buffer *text, json_object *part, const char *verb)
 {
     const struct function function = function_of(part, verb);
-    json_object *arguments = json_get(part, "arguments");
     if (function.name)
         buffer_add(text, function.name);
     else if (text_begins_with(verb, "state "))
         buffer_printf(text, "memories_state_%s", verb + strlen("state "));
     else
         buffer_printf(text, "memories_%s", verb);
-    json_each_string(arguments, argument)
+    json_each_string(json_get(part, "arguments"), argument)
         buffer_printf(text, " %s", argument);
     append_options(text, json_get(part, "options"), function.option, " with ");
 }

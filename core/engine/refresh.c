@@ -73,9 +73,8 @@ static int note_found(struct refresh *refresh, struct task *task, const struct o
         return json_set_bool(resource, "unseen", true) ? error_no_memory(refresh->error) : 0;
     const char *state = found_state(resource, answer->state, task->awaited, &keep_doubt);
     bool seen = answer->state != MEMORIES_STATE_ABSENT && resource_in_doubt(resource, OPERATION_CREATE);
-    json_object *outputs = json_get(resource, "outputs");
     bool same = !strcmp(state, json_get_string(resource, "state")) &&
-                (!answer->outputs || json_equal(answer->outputs, outputs)) &&
+                (!answer->outputs || json_equal(answer->outputs, json_get(resource, "outputs"))) &&
                 (keep_doubt || !json_get_string(resource, "doubt"));
     if (same)
         return 0;

@@ -100,11 +100,10 @@ static int open_target(struct backup_output *output, memories_error **error)
 static json_object *list_configured(const struct session *session)
 {
     static const char directory[] = "%d/";
-    json_object *nodes = record_nodes(session->record);
     AUTO_JSON json_object *names = json_object_new_object();
     if (json_set_bool(names, "./.memories-released", true)) /* of node/updater/release.py */
         return NULL;
-    json_each(nodes, node) {
+    json_each(record_nodes(session->record), node) {
         json_object *shipment = shipment_of(node);
         json_each(json_get_array(shipment ? shipment : json_get_object(node, "bootstrap"), "files"), file) {
             const char *path = json_get_string(file, "path");

@@ -58,9 +58,8 @@ json_object *node_data_paths(struct session *session, const char *suffix, memori
         failed = node && directory && json_set_string(directories, node, directory);
     }
     for (size_t i = 0; !failed && i < json_count(nodes); i++) {
-        json_object *data = json_get_array(json_at(nodes, i), "data");
         const char *name = json_get_string(json_at(nodes, i), "name"), *directory = json_get_string(directories, name);
-        json_each_string_while(data, place, !failed) {
+        json_each_string_while(json_get_array(json_at(nodes, i), "data"), place, !failed) {
             const char *below = text_after(place, "%d");
             AUTO_FREE char *path = directory && below ? text_format("%s%s%s", directory, below, suffix) : NULL;
             failed = !path || json_set_string(json_ensure_object(paths, name), place, path);
@@ -99,8 +98,7 @@ int node_data_sync(struct session *session, memories_error **error)
     int failed = resources ? 0 : MEMORIES_FAILED;
     dev_t synced = 0; /* the nodes share one file system, as a rule */
     json_each_while(resources, resource, !failed) {
-        json_object *outputs = json_get_object(resource, "outputs");
-        const char *directory = json_get_string(outputs, "data_directory");
+        const char *directory = json_get_string(json_get_object(resource, "outputs"), "data_directory");
         /* its parent, because it may belong to the node's own user */
         AUTO_FREE char *copy = directory ? strdup(directory) : NULL;
         const char *parent = copy ? dirname(copy) : NULL;

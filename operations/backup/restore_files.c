@@ -59,10 +59,9 @@ static int make_data(struct session *session, const char *staged, const char *to
 /* {"node1": {"%d/etcd": "/…/ID.nodes/node1/etcd"}}. Creates the directories for them. */
 static json_object *make_targets(struct session *session, const char *directory, memories_error **error)
 {
-    json_object *nodes = record_nodes(session->record);
     AUTO_JSON json_object *targets = json_object_new_object();
     int failed = !targets;
-    json_each_while(nodes, node, !failed) {
+    json_each_while(record_nodes(session->record), node, !failed) {
         json_object *data = json_get_array(node, "data");
         const char *name = json_get_string(node, "name");
         json_object *places = json_object_new_object();

@@ -100,8 +100,7 @@ int bootstrap_copy_users(json_object *spec, json_object *from)
     AUTO_JSON json_object *before = index_nodes(from);
     int failed = before ? 0 : MEMORIES_NO_MEMORY;
     json_each_while(json_get_array(spec, "nodes"), node, !failed) {
-        json_object *services = services_of(node);
-        json_each_while(services, service, !failed) {
+        json_each_while(services_of(node), service, !failed) {
             json_object *user = json_get(counterpart(before, node, service), "user");
             json_object_object_del(service, "user");
             json_object_object_del(service, "default_user");
@@ -115,8 +114,7 @@ int bootstrap_keep_root(json_object *spec, json_object *earlier)
 {
     AUTO_JSON json_object *before = index_nodes(earlier);
     json_each_while(json_get_array(spec, "nodes"), node, before) {
-        json_object *services = services_of(node);
-        json_each(services, service) {
+        json_each(services_of(node), service) {
             json_object *former = counterpart(before, node, service);
             if (former && !json_get(former, "user"))
                 json_object_object_del(service, "user");
@@ -133,8 +131,7 @@ int bootstrap_settle_users(json_object *spec, json_object *choices, json_object 
     AUTO_JSON json_object *ignoring = json_object_new_object();
     int failed = before && staying && ignoring ? 0 : MEMORIES_NO_MEMORY;
     json_each_while(json_get_array(spec, "nodes"), node, !failed) {
-        json_object *services = services_of(node);
-        json_each_while(services, service, !failed) {
+        json_each_while(services_of(node), service, !failed) {
             failed = settle_service(service, counterpart(before, node, service), choices, &stays, &ignored);
             if (!failed && stays)
                 failed = note_service(staying, service, node);

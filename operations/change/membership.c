@@ -61,11 +61,9 @@ json_object *membership_choices(struct session *session, memories_error **error)
 static json_object *going_after(json_object *choices, json_object *wanted)
 {
     AUTO_JSON json_object *going = json_object_new_object();
-    json_object *nodes = choice_nodes(choices);
-    json_each_member(nodes, name, choice) {
+    json_each_member(choice_nodes(choices), name, choice)
         if (!json_get(wanted, name) && json_set(going, name, json_ref(choice)))
             return NULL;
-    }
     return STEAL(going);
 }
 

@@ -62,10 +62,9 @@ static char *better_hint(const memories_config *config, const struct schema_prob
     const char *name = misplaced_key(problem), *dot = strchr(problem->path, '.');
     if (name)
         return text_format("it stands beside `config` in a file; or give it with --%s", name);
-    const char *domain = json_get_string(json_get(config->config, "network"), "domain");
     if ((name = text_after(problem->path, "config.network.")) && text_is_listed(name, site_keys))
         return text_format("it is a key of a site: in place of `domain`, write sites: [{names: [%s], %s: …}]",
-                           domain ? domain : "example.org", name);
+                           json_get_string_or(json_get(config->config, "network"), "domain", "example.org"), name);
     if (!config->backup || !problem->is_unknown_key || !problem->hint || !dot)
         return NULL;
     return text_format("if it is a key of the backup's provider, leave it out with --set %s=null; %s", dot + 1,

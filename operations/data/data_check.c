@@ -188,12 +188,11 @@ static json_object *record(struct session *session, json_object *observed)
 
 static int blame_members(json_object *status, json_object *set)
 {
-    json_object *damaged = json_get(set, "damaged");
     const char *damage = json_get_string(set, "damage");
     AUTO_FREE char *why =
         damage ? text_format("its data have %s", damage) : strdup("its data differ from those of other members");
     int failed = 0;
-    json_each_string(damaged, node) {
+    json_each_string(json_get(set, "damaged"), node) {
         json_object *member = json_find(json_get_array(status, "members"), "name", node);
         if (json_get_bool(member, "healthy", false))
             failed |= json_set_bool(member, "reached", true) | verdict_blame(member, why);

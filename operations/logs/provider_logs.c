@@ -17,8 +17,7 @@ int logs_of_nodes(struct session *session, const struct call_environment *enviro
         error_hint(error, "`memories logs %s` prints their logs", session->id);
         return MEMORIES_UNSUPPORTED;
     }
-    json_object *nodes = record_nodes(session->record);
-    if (wanted->node && !names_find(nodes, wanted->node)) {
+    if (wanted->node && !names_find(record_nodes(session->record), wanted->node)) {
         error_set(error, MEMORIES_NOT_FOUND, "%s has no node %s", session->id, wanted->node);
         error_hint(error, "`memories show %s` lists its nodes", session->id);
         return MEMORIES_NOT_FOUND;

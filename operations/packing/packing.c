@@ -118,10 +118,9 @@ static int take_from_backup(struct packing *packing, const memories_config *conf
 static int check_reference(struct packing *packing, const memories_config *config, const char *digest,
                            bool may_be_directory, memories_error **error)
 {
-    const char *state_dir = packing->context->state_dir;
     AUTO_MANIFEST struct manifest manifest = { 0 };
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = manifest_load(state_dir, digest, &manifest, &problem);
+    int failed = manifest_load(packing->context->state_dir, digest, &manifest, &problem);
     if (failed)
         failed = take_from_backup(packing, config, digest, &manifest, error);
     if (failed && failed != MEMORIES_NOT_FOUND)

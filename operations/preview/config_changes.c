@@ -164,13 +164,12 @@ static int mark_below(json_object *keys, const char *path)
 static int relate_service(json_object *service, json_object *keys)
 {
     const char *name = json_get_string(service, "service");
-    json_object *lines = json_get_array(service, "changes");
     if (!strcmp(json_get_string(service, "change"), "remove")) {
         AUTO_FREE char *path = text_format("services[%s]", name);
         return mark_below(keys, path);
     }
     int failed = 0;
-    json_each_while(lines, line, !failed) {
+    json_each_while(json_get_array(service, "changes"), line, !failed) {
         AUTO_FREE char *path = text_format("services[%s].%s", name, input_of(line));
         failed = mark_below(keys, path);
     }

@@ -161,9 +161,8 @@ static json_object *settings_of(const struct delivery *delivery, json_object *sh
 {
     const struct plugin *provider = delivery->receiver.session->provider;
     AUTO_JSON json_object *settings = json_copy(shipment);
-    json_object *services = json_get_array(settings, "services");
     bool is_here = can_restart_services(provider) && json_get_bool(provider->description, "local_data", false);
-    json_each_while(services, service, is_here)
+    json_each_while(json_get_array(settings, "services"), service, is_here)
         if (json_set_string(service, "restart", "never"))
             return NULL;
     if (prepares_versions(shipment) && add_occasion(settings, delivery->receiver.session))

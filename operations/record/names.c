@@ -29,10 +29,8 @@ int names_add(json_object *names, json_object *services)
 int names_add_programs(json_object *names, json_object *spec)
 {
     int failed = 0;
-    json_each_while(json_get_array(spec, "nodes"), node, !failed) {
-        json_object *bootstrap = json_get_object(node, "bootstrap");
-        failed = names_add(names, json_get_array(bootstrap, "services"));
-    }
+    json_each_while(json_get_array(spec, "nodes"), node, !failed)
+        failed = names_add(names, json_get_array(json_get_object(node, "bootstrap"), "services"));
     return failed;
 }
 

@@ -570,9 +570,8 @@ void session_wait(struct session *session, int64_t ms)
 
 bool session_has_turns(const struct session *session)
 {
-    json_object *rollout = json_get_object(record_spec(session->record), "rollout");
     return session->topology->ops.topology.status && json_count(record_nodes(session->record)) > 1 &&
-           json_get_int(rollout, "max_unavailable", 0);
+           json_get_int(json_get_object(record_spec(session->record), "rollout"), "max_unavailable", 0);
 }
 
 bool session_is_out_of_time(const struct session *session)

@@ -10,8 +10,7 @@
 json_object *static_ips_holders(json_object *choices)
 {
     AUTO_JSON json_object *holders = json_object_new_object();
-    json_object *nodes = choice_nodes(choices);
-    json_each_member(nodes, name, choice) {
+    json_each_member(choice_nodes(choices), name, choice) {
         const char *key = json_get_string(choice, "access_resource");
         if (key && json_set_string(holders, name, key))
             return NULL;

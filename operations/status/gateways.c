@@ -124,10 +124,9 @@ json_object *gateways_ask(struct session *session, json_object *names, json_obje
 char *gateway_fault(json_object *entry)
 {
     const char *node = json_get_string(entry, "node"), *message = json_get_string(entry, "message");
-    json_object *routes = json_get_array(entry, "routes");
     if (message && !json_says(entry, "gateway", "down"))
         return text_format("the gateway of %s says: %s", node, message);
-    json_each(routes, route) {
+    json_each(json_get_array(entry, "routes"), route) {
         if (!json_get_int(route, "targets", 0) || json_get_int(route, "working", 0))
             continue;
         const char *site = json_get_string(route, "site");

@@ -55,14 +55,13 @@ static int add_programs(json_object *member, json_object *programs)
 
 int members_add_programs(json_object *status, json_object *programs)
 {
-    json_object *members = json_get_array(status, "members");
     AUTO_JSON json_object *by_node = json_object_new_object();
     int failed = by_node ? 0 : MEMORIES_NO_MEMORY;
     json_each_while(programs, program, !failed) {
         const char *node = json_get_string(program, "node");
         failed = node ? json_add(json_ensure_array(by_node, node), json_ref(program)) : 0;
     }
-    json_each_while(members, member, !failed) {
+    json_each_while(json_get_array(status, "members"), member, !failed) {
         const char *name = json_get_string(member, "name");
         json_object *own = name && is_unhealthy(member) ? json_get(by_node, name) : NULL;
         failed = own ? add_programs(member, own) : 0;

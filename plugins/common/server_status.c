@@ -162,13 +162,12 @@ static const char *only_site(json_object *spec)
 
 int server_add_environment(struct memories_call *call, json_object *spec, const char *authority, json_object *document)
 {
-    json_object *tokens = json_get_array(json_get(spec, "memories_server"), "tokens");
     json_object *environment = json_ensure_object(document, "environment");
     if (authority && only_site(spec))
         authority = only_site(spec);
     const char *url = authority ? plugin_format(call, "https://%s", authority) : NULL;
     int failed = (authority && !url) || json_set_string(environment, "MEMORIES_SERVER_URL", url);
-    json_each_string_while(tokens, name, !failed) {
+    json_each_string_while(json_get_array(json_get(spec, "memories_server"), "tokens"), name, !failed) {
         const char *variable = variable_of(call, name), *reference = plugin_format(call, "secret:token/%s", name);
         if (!server_token_is_internal(name))
             failed = !variable || !reference || json_set_string(environment, variable, reference);

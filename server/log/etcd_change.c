@@ -285,9 +285,8 @@ static int commit(struct etcd *etcd, struct transaction *transaction, struct cha
     if (receipt ? etcd_post_until_known(etcd, receipt, "/v3/kv/txn", &body, &reply, problem)
                 : etcd_post(etcd, "/v3/kv/txn", &body, &reply, problem))
         return problem->status;
-    json_object *responses = json_get_array(reply, "responses");
     if (!json_get_bool(reply, "succeeded", false))
-        return take_refusal(etcd, transaction, responses, changes, count, revision, problem);
+        return take_refusal(etcd, transaction, json_get_array(reply, "responses"), changes, count, revision, problem);
     for (size_t i = 0; i < count; i++)
         changes[i].existed = changes[i].is_deletion || transaction->predecessors[i].revision;
     *revision = etcd_get_number(json_get_object(reply, "header"), "revision");

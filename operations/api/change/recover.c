@@ -197,8 +197,7 @@ static int require_found(const struct recovery *recovery, json_object *answer)
 /* All values have to be given: with other values the programs could not read their own data. */
 static int require_secrets(struct recovery *recovery)
 {
-    json_object *secrets = recovery->blueprint.secrets;
-    json_each_member(secrets, name, value) {
+    json_each_member(recovery->blueprint.secrets, name, value) {
         if (!uses_is_own_secret(name) || json_get(recovery->config->secrets, name))
             continue;
         error_set(recovery->error, MEMORIES_INVALID, "the value of the secret %s is not on record any more", name);

@@ -350,8 +350,7 @@ static int recover_with(struct trial *trial, memories_context *context, char **t
     AUTO_JSON json_object *plan = answer ? json_parse(answer, "the plan after a recovery", error) : NULL;
     if (!plan)
         return MEMORIES_FAILED;
-    size_t operations = json_count(json_get_array(plan, "operations"));
-    if (operations)
+    if (json_count(json_get_array(plan, "operations")))
         return error_set(error, MEMORIES_FAILED, "what was found differs from what was deployed: an update would %s %s",
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "operation"),
                          json_get_string(json_object_array_get_idx(json_get_array(plan, "operations"), 0), "key"));

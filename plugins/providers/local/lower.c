@@ -77,11 +77,10 @@ static int lower_network(const struct lowering *lowering)
 {
     json_object *resource = json_add_new_object(lowering->resources);
     json_object *network = json_get_object(lowering->spec, "network");
-    const char *name = json_get_string(network, "name");
     int failed = json_fill(resource, JSON_TEXT("key", LOCAL_NETWORK_KEY), JSON_TEXT("type", LOCAL_NETWORK_TYPE));
     json_object *inputs = json_set_new_object(resource, "inputs");
     failed |= json_fill(inputs, JSON_TEXT("isolation", json_get_string(lowering->choices, "isolation")),
-                        JSON_TEXT("name", name ? name : "default"),
+                        JSON_TEXT("name", json_get_string_or(network, "name", "default")),
                         JSON_REF("blocks", json_get_array(lowering->choices, "blocks")));
     if (lowering->has_namespaces)
         failed |= add_namespace_inputs(lowering, inputs);

@@ -47,9 +47,8 @@ json_object *preparation_keep(struct preparation *preparation, json_object *docu
 /* A node that names no subnet is in the first one. */
 static int32_t complete_nodes(struct memories_call *call, json_object *spec)
 {
-    json_object *nodes = json_get_array(spec, "nodes");
     json_object *first = json_get(json_at(json_get_array(json_get_object(spec, "network"), "subnets"), 0), "name");
-    json_each(nodes, node) {
+    json_each(json_get_array(spec, "nodes"), node) {
         if (json_get_string(node, "subnet"))
             continue;
         if (!first)

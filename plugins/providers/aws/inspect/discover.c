@@ -132,8 +132,7 @@ static void add_alarms(struct discovery *discovery, const struct aws_list *list,
 /* Deployments without data disks work with a policy that does not let anybody list volumes. */
 static bool may_lack_volumes(const struct snapshot *snapshot)
 {
-    json_object *instances = snapshot->lists[LIST_INSTANCES].items;
-    json_each_while(instances, instance, snapshot->deployment)
+    json_each_while(snapshot->lists[LIST_INSTANCES].items, instance, snapshot->deployment)
         if (json_says(instance_volume_at(instance, USER_DATA_DEVICE), "deleteOnTermination", "false"))
             return false;
     return text_equals(snapshot->lists[LIST_VOLUMES].code, "UnauthorizedOperation");

@@ -44,9 +44,8 @@ static void add_named(struct discovery *discovery, const struct snapshot *snapsh
 
 static void add_groups(struct discovery *discovery, const struct snapshot *snapshot, const char *balancer)
 {
-    json_object *groups = snapshot->lists[LIST_TARGET_GROUPS].items;
     size_t length = strlen(balancer);
-    json_each(groups, group) {
+    json_each(snapshot->lists[LIST_TARGET_GROUPS].items, group) {
         const char *name = json_get_string(group, "TargetGroupName");
         if (!name || strncmp(name, balancer, length) != 0 || name[length] != '-')
             continue;
@@ -58,8 +57,7 @@ static void add_groups(struct discovery *discovery, const struct snapshot *snaps
 
 static void add_listeners(struct discovery *discovery, const struct snapshot *snapshot, const char *arn)
 {
-    json_object *listeners = snapshot->lists[LIST_LISTENERS].items;
-    json_each(listeners, listener) {
+    json_each(snapshot->lists[LIST_LISTENERS].items, listener) {
         int port = json_object_get_int(json_get(listener, "Port"));
         AUTO_JSON json_object *inputs = json_object_new_object();
         discovery->failed |= json_set_string(inputs, "balancer", arn) | json_set_int(inputs, "port", port);

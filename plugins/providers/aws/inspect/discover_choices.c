@@ -19,8 +19,7 @@ static bool is_marked(json_object *item, const char *deployment)
 
 static int add_network(const struct snapshot *snapshot, const char *deployment, json_object *choices)
 {
-    json_object *vpcs = snapshot->lists[LIST_VPCS].items;
-    json_each(vpcs, vpc)
+    json_each(snapshot->lists[LIST_VPCS].items, vpc)
         if (is_marked(vpc, deployment))
             return json_set_string(json_set_new_object(choices, "network"), "cidr", json_get_string(vpc, "cidrBlock"));
     return 0;
@@ -117,8 +116,7 @@ int discover_choices(struct memories_call *call, const struct snapshot *snapshot
     json_each(instances, instance)
         if (is_marked(instance, deployment) && !instance_is_gone(instance))
             failed |= add_node(call, snapshot, choices, instance);
-    json_object *volumes = snapshot->lists[LIST_VOLUMES].items;
-    json_each(volumes, volume)
+    json_each(snapshot->lists[LIST_VOLUMES].items, volume)
         failed |= add_data_disk(choices, volume);
     return failed;
 }

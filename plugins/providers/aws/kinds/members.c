@@ -45,8 +45,7 @@ static json_object *outputs_of(json_object *member, enum health health, const ch
 /* The TargetHealth of an address in a group; NULL: it is not registered there, or is on its way out. */
 static json_object *find_target(const struct snapshot *snapshot, const char *group, const char *address)
 {
-    json_object *targets = snapshot->lists[LIST_TARGETS].items;
-    json_each_while(targets, target, group && address) {
+    json_each_while(snapshot->lists[LIST_TARGETS].items, target, group && address) {
         json_object *told = json_get_object(target, "TargetHealth");
         if (text_equals(json_get_string(json_get_object(target, "Target"), "Id"), address) &&
             text_equals(json_get_string(target, "listed_by"), group) &&

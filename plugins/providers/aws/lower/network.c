@@ -175,8 +175,7 @@ void lower_firewall(struct lowering *lowering)
 {
     if (json_get_array(lowering->config, "security_group_ids"))
         return;
-    json_object *firewall = json_get_object(lowering->network, "firewall");
-    const char *name = json_get_string(firewall, "name");
+    const char *name = json_get_string(json_get_object(lowering->network, "firewall"), "name");
     json_object *group = resources_add(&lowering->resources, "firewall", "aws.security_group");
     set_vpc(lowering, group);
     resources_set_text(&lowering->resources, group, "name", name ? name : lowering->deployment);

@@ -111,10 +111,9 @@ bool instance_is_gone(json_object *instance)
 json_object *instance_find(const struct snapshot *snapshot, const struct object *object)
 {
     const char *id = json_get_string(object->outputs, "instance_id");
-    json_object *instances = snapshot->lists[LIST_INSTANCES].items;
     if (id)
         return snapshot_find(snapshot, LIST_INSTANCES, "instanceId", id);
-    json_each(instances, instance)
+    json_each(snapshot->lists[LIST_INSTANCES].items, instance)
         if (!instance_is_gone(instance) &&
             (object_is_marked(object, json_get_array(instance, "tagSet")) || is_member(instance, object)))
             return instance;
@@ -139,12 +138,11 @@ static bool lists_member(json_object *instance, const char *member)
  * and are marked alike, so that one of them is looked at. */
 static bool is_launched(const struct snapshot *snapshot, const struct object *object)
 {
-    json_object *instances = snapshot->lists[LIST_INSTANCES].items;
     const char *token = object->operation->token, *last = NULL;
     if (!token || !*token)
         return false;
     const char *member = plugin_format(snapshot->call, "%s:%.*s", object_node(object), MEMBER_TOKEN_LENGTH, token);
-    json_each_while(instances, instance, member) {
+    json_each_while(snapshot->lists[LIST_INSTANCES].items, instance, member) {
         const char *request = json_get_string(instance, "clientToken");
         bool is_known = request && last && !strcmp(request, last);
         last = request;

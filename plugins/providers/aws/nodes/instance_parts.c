@@ -154,8 +154,7 @@ static bool needs_profile(json_object *instance, json_object *inputs)
 
 static json_object *find_association(const struct object_step *step, const char *state)
 {
-    json_object *items = step->snapshot->lists[LIST_ASSOCIATIONS].items;
-    json_each(items, item)
+    json_each(step->snapshot->lists[LIST_ASSOCIATIONS].items, item)
         if (json_says(item, "instanceId", object_text(step->object, "instance_id")) && json_says(item, "state", state))
             return item;
     return NULL;

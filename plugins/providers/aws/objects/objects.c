@@ -44,10 +44,9 @@ int32_t objects_open(struct objects *objects)
 
 int object_add_tags(const struct objects *objects, const struct object *object, json_object *tags)
 {
-    const char *name = json_get_string(object->inputs, "name");
     const struct {
         const char *key, *value;
-    } marks[] = { { "Name", name },
+    } marks[] = { { "Name", json_get_string(object->inputs, "name") },
                   { TAG_DEPLOYMENT, objects->cloud->deployment },
                   { TAG_KEY, object->operation->key },
                   { TAG_TOKEN, object->operation->token } };

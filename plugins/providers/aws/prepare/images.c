@@ -119,10 +119,9 @@ static void add_volume(struct preparation *preparation, json_object *choice, con
                                               { "throughput", "throughput" } };
     json_object *list = json_get_array(choice, "volumes");
     json_object *volume = json_add_new_object(list ? list : json_set_new_array(choice, "volumes"));
-    const char *type = json_get_string(ebs, "volumeType");
     preparation->failed |= json_set_string(volume, "device", device) |
                            json_set_string(volume, "snapshot", json_get_string(ebs, "snapshotId")) |
-                           json_set_string(volume, "type", type ? type : "gp2");
+                           json_set_string(volume, "type", json_get_string_or(ebs, "volumeType", "gp2"));
     for (size_t i = 0; i < ARRAY_COUNT(numbers); i++)
         if (number_of(ebs, numbers[i][1]))
             preparation->failed |= json_set_int(volume, numbers[i][0], number_of(ebs, numbers[i][1]));
@@ -133,13 +132,12 @@ static int32_t read_image(struct preparation *preparation, json_object *images)
 {
     json_object *image = json_at(questions_items(questions_of(preparation), ASK_IMAGE), 0);
     const char *root = json_get_string(image, "rootDeviceName"), *architecture = json_get_string(image, "architecture");
-    json_object *mappings = json_get_array(image, "blockDeviceMapping");
     if (!root || !architecture)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.image", "choose one with an EBS root volume",
                            "the image %s has no root device", json_get_string(image, "imageId"));
     json_object *choice = json_set_new_object(images, architecture);
     int64_t size = 1;
-    json_each(mappings, mapping) {
+    json_each(json_get_array(image, "blockDeviceMapping"), mapping) {
         const char *device = json_get_string(mapping, "deviceName");
         json_object *ebs = json_get_object(mapping, "ebs");
         if (device && ebs && strcmp(device, root) != 0)

@@ -156,12 +156,11 @@ int32_t azure_credentials_from_managed_identity(const struct azure_search *searc
         return code;
     AUTO_JSON json_object *document = json_tokener_parse(response->body);
     const char *token = response->status == 200 ? json_get_string(document, "access_token") : NULL;
-    const char *client = json_get_string(document, "client_id");
     if (!token)
         return json_get_string(document, "error") ? refuse(call, response, document) : MEMORIES_OK;
     *found = (struct access_token){ .text = plugin_format(call, "%s", token),
                                     .expires_ms = end_of(document),
                                     .source = "the machine's managed identity",
-                                    .principal = plugin_copy(call, client) };
+                                    .principal = plugin_copy(call, json_get_string(document, "client_id")) };
     return found->text ? MEMORIES_OK : plugin_no_memory(call);
 }

@@ -184,9 +184,8 @@ static const char *key_of_subnet(struct memories_call *call, json_object *all, c
 
 static void add_subnets(struct discovery *discovery, const struct view *view)
 {
-    json_object *networks = view->items[kind_index(&kind_network)];
     json_object *subnets = json_set_new_array(discovery->choices, "subnets");
-    json_each(networks, network) {
+    json_each(view->items[kind_index(&kind_network)], network) {
         const char *owner = tag(network, TAG_DEPLOYMENT);
         json_object *properties = json_get_object(network, "properties");
         json_object *list =
@@ -261,9 +260,8 @@ static void add_data_disks(struct discovery *discovery, const struct view *view,
 
 static void add_nodes(struct discovery *discovery, const struct view *view)
 {
-    json_object *machines = view->items[kind_index(&kind_machine)];
     json_object *nodes = json_set_new_object(discovery->choices, "nodes");
-    json_each(machines, machine) {
+    json_each(view->items[kind_index(&kind_machine)], machine) {
         json_object *properties = json_get_object(machine, "properties");
         const char *owner = tag(machine, TAG_DEPLOYMENT), *key = tag(machine, TAG_KEY);
         if (!owner || !key || strcmp(owner, discovery->deployment) != 0)

@@ -12,13 +12,10 @@ static int receivers_fill(const struct objects *objects, const struct object *ob
 {
     json_object *properties = json_set_new_object(body, "properties");
     json_object *receivers = json_set_new_array(properties, "emailReceivers");
-    json_object *people = json_get_array(object->inputs, "addresses");
     int failed = json_fill(properties, JSON_TEXT("groupShortName", "memories"), JSON_BOOL("enabled", true));
-    json_each_string(people, person) {
-        const char *address = person;
+    json_each_string(json_get_array(object->inputs, "addresses"), address)
         failed |= json_add_object(receivers, JSON_TEXT("name", address), JSON_TEXT("emailAddress", address),
                                   JSON_BOOL("useCommonAlertSchema", true));
-    }
     return failed;
 }
 

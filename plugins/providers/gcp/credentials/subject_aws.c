@@ -72,12 +72,11 @@ static int32_t read_keys(const struct credential_search *search, json_object *so
         return code;
     AUTO_JSON json_object *keys = json_tokener_parse(text);
     const char *id = json_get_string(keys, "AccessKeyId"), *secret = json_get_string(keys, "SecretAccessKey");
-    const char *token = json_get_string(keys, "Token");
     if (!id || !secret)
         return plugin_fail(search->call, MEMORIES_DENIED, search->where, NULL, "%s gave no AWS credentials", url);
     caller->access_key_id = plugin_format(search->call, "%s", id);
     caller->secret_access_key = plugin_format(search->call, "%s", secret);
-    caller->session_token = plugin_copy(search->call, token);
+    caller->session_token = plugin_copy(search->call, json_get_string(keys, "Token"));
     return caller->access_key_id && caller->secret_access_key ? MEMORIES_OK : plugin_no_memory(search->call);
 }
 

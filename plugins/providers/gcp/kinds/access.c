@@ -185,9 +185,8 @@ static void take_refusal(const struct objects *objects, struct object *object, c
 static int change_policy(const struct objects *objects, const struct object *object, json_object *policy, bool wanted)
 {
     const char *member = member_of(objects, object);
-    json_object *roles = roles_of(object);
     int failed = !member;
-    json_each_string_while(roles, role, !failed) {
+    json_each_string_while(roles_of(object), role, !failed) {
         if (wanted)
             failed = add_member(policy, role, member);
         else

@@ -19,11 +19,10 @@
 struct watching watching_of(json_object *spec, json_object *config)
 {
     json_object *logging = logging_settings(spec, "cloud_logging");
-    const char *name = json_get_string(logging, "log_name");
     struct watching watching = { .account = json_get_string(config, "service_account"),
                                  .memory = monitoring_needs_memory(spec) };
     if (logging)
-        watching.logs = name ? name : "";
+        watching.logs = json_get_string_or(logging, "log_name", "");
     return watching;
 }
 

@@ -30,8 +30,7 @@ bool instance_runs_current(struct memories_call *call, json_object *seen, json_o
 /* `address` is where the operator's machine reaches it. */
 static int instance_tell(json_object *seen, json_object *outputs)
 {
-    json_object *interface = json_at(json_get_array(seen, "networkInterfaces"), 0);
-    const char *private_address = json_get_string(interface, "networkIP");
+    const char *private_address = json_get_string(json_at(json_get_array(seen, "networkInterfaces"), 0), "networkIP");
     const char *public_ip = access_config_address(seen);
     return json_fill(outputs, JSON_TEXT("instance_id", json_get_string(seen, "id")),
                      JSON_TEXT("address", public_ip ? public_ip : private_address),

@@ -67,10 +67,9 @@ const char redirect_to_docker[] = PROLOGUE "iptables -w -t nat -N DOCKER 2>/dev/
 
 const char *redirect_commands(struct memories_call *call, json_object *inputs)
 {
-    json_object *exceptions = json_get_array(inputs, "redirect");
     struct buffer text = plugin_buffer(call);
     buffer_add(&text, PROLOGUE "redirect() { balanced --dport \"$1\" -j DNAT --to-destination \"${own%% *}:$2\"; }\n");
-    json_each(exceptions, exception)
+    json_each(json_get_array(inputs, "redirect"), exception)
         buffer_printf(&text, "redirect %d %d\n", (int)json_get_int(exception, "port", 0),
                       (int)json_get_int(exception, "node_port", 0));
     buffer_printf(&text, "redirect %d:65535 %d-%d/%d\n", SHIFT_BASE, SHIFT_FIRST, SHIFT_LAST, SHIFT_BASE);

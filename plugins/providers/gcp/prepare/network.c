@@ -176,8 +176,7 @@ static bool has_part_of(json_object *subnet, struct block block)
 /* The subnet that takes some of a block; NULL: none. */
 static const char *find_taker(const struct preparation *preparation, struct block block)
 {
-    json_object *foreign = gcp_preparing(preparation)->foreign;
-    json_each(foreign, subnet)
+    json_each(gcp_preparing(preparation)->foreign, subnet)
         if (has_part_of(subnet, block))
             return json_get_string(subnet, "name");
     return NULL;
@@ -243,13 +242,11 @@ static int32_t take_network(struct preparation *preparation, const char *path)
 
 static int take_neighbours(const struct preparation *preparation, json_object *taken)
 {
-    json_object *neighbours = gcp_preparing(preparation)->neighbours;
     int failed = !taken;
-    json_each_while(neighbours, neighbour, !failed) {
-        json_object *interfaces = json_get_array(neighbour, "networkInterfaces");
+    json_each_while(gcp_preparing(preparation)->neighbours, neighbour, !failed) {
         const char *address = json_get_string(neighbour, "address");
         failed = address ? json_set_bool(taken, address, true) : 0;
-        json_each_while(interfaces, interface, !failed) {
+        json_each_while(json_get_array(neighbour, "networkInterfaces"), interface, !failed) {
             address = json_get_string(interface, "networkIP");
             failed = address ? json_set_bool(taken, address, true) : 0;
         }

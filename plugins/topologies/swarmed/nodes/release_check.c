@@ -29,14 +29,13 @@ static int32_t check_reservations(const struct check *check, const char *key, co
                                   const char *what)
 {
     struct swarm *swarm = check->swarm;
-    json_object *services = json_get_array(swarm->spec, "services");
     int64_t there = 0, needed = 0, staying = 0;
     for (size_t i = 0; i < swarm->count; i++) {
         json_object *resources = json_get_object(json_get_object(swarm->nodes[i].listed, "Description"), "Resources");
         staying += !check->leaving[i];
         there += check->leaving[i] ? 0 : json_get_int(resources, docker_key, 0);
     }
-    json_each(services, service)
+    json_each(json_get_array(swarm->spec, "services"), service)
         needed += reserved(service, key, unit) * json_get_int(service, "replicas", staying);
     if (needed <= there)
         return MEMORIES_OK;

@@ -64,7 +64,6 @@ static void move_ports(struct spec *spec, json_object *service)
 
 static int32_t check_service(struct spec *spec, json_object *service, size_t index)
 {
-    json_object *ports = json_get_array(service, "ports");
     if (service_is_gateway(service))
         return plugin_fail(spec->call, MEMORIES_INVALID, plugin_format(spec->call, "config.services[%zu].name", index),
                            "give the service another name",
@@ -75,7 +74,7 @@ static int32_t check_service(struct spec *spec, json_object *service, size_t ind
                            plugin_format(spec->call, "config.services[%zu].volumes", index),
                            "give the volume another name",
                            "the volume " GATEWAY_VOLUME " belongs to the gateways of %s", sites_where(spec));
-    json_each(ports, port)
+    json_each(json_get_array(service, "ports"), port)
         if (json_get_int(port, "published", 0) == GATEWAY_CHECK_PORT &&
             text_equals(json_get_string(port, "protocol"), "tcp"))
             return plugin_fail(spec->call, MEMORIES_INVALID,

@@ -44,7 +44,6 @@ static json_object *find_login(json_object *logins, const char *server)
 int32_t registry_plan(struct spec *spec)
 {
     json_object *logins = json_get_array(spec->config, "registries");
-    json_object *services = json_get_array(spec->document, "services");
     for (size_t i = 0; i < json_count(logins); i++) {
         const char *server = json_get_string(json_at(logins, i), "server");
         if (find_login(logins, server) != json_at(logins, i))
@@ -52,7 +51,7 @@ int32_t registry_plan(struct spec *spec)
                                plugin_format(spec->call, "config.registries[%zu].server", i),
                                "give one login for each registry", "%s has a login already", server);
     }
-    json_each_while(services, service, logins) {
+    json_each_while(json_get_array(spec->document, "services"), service, logins) {
         const char *server = spec->failed ? NULL : server_of(spec->call, json_get_string(service, "image"));
         if (!server)
             return plugin_no_memory(spec->call);

@@ -248,8 +248,7 @@ static struct tally *count_tasks(struct swarm *swarm, size_t *count)
     *count = 0;
     for (size_t i = 0; tallies && i < json_count(swarm->services_listed); i++) {
         json_object *listed = json_at(swarm->services_listed, i);
-        json_object *service = service_of_spec(swarm, service_name(listed));
-        failed |= open_tally(swarm, &tallies[(*count)++], listed, service);
+        failed |= open_tally(swarm, &tallies[(*count)++], listed, service_of_spec(swarm, service_name(listed)));
         failed |= json_set_int(services, json_get_string(listed, "ID"), (int64_t)i);
     }
     for (size_t i = 0; tallies && i < json_count(wanted); i++)
