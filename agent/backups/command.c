@@ -61,13 +61,6 @@ static bool await_end(struct run *run, int64_t limit_ms, const atomic_bool *is_c
     return true;
 }
 
-static void end_program(struct run *run)
-{
-    kill(-run->guard, SIGTERM);
-    if (!await_end(run, FAREWELL_MS, NULL, NULL))
-        process_kill(run->program); /* it may have left the group */
-}
-
 static void attend(struct run *run, int64_t limit_ms, const atomic_bool *is_cancelled)
 {
     struct command_result *result = run->result;
@@ -77,7 +70,9 @@ static void attend(struct run *run, int64_t limit_ms, const atomic_bool *is_canc
         result->number = WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status);
     } else {
         result->end = *is_cancelled ? COMMAND_CANCELLED : COMMAND_LATE;
-        end_program(run);
+        kill(-run->guard, SIGTERM);
+        if (!await_end(run, FAREWELL_MS, NULL, NULL))
+            process_kill(run->program); /* it may have left the group */
     }
     /* Its last words are still in the pipe. The time is for a child of it that never stops writing. */
     for (int64_t deadline_ms = clock_monotonic_ms() + FAREWELL_MS;

@@ -23,13 +23,6 @@ static const char *absolute_variable(const char *name)
     return value && *value == '/' ? value : NULL;
 }
 
-/* The account's comes first, so that a directory's unit has the same name in every shell. */
-static const char *home_directory(void)
-{
-    const struct passwd *account = getpwuid(geteuid());
-    return account ? account->pw_dir : absolute_variable("HOME");
-}
-
 static char *name_of(const char *state_dir, const char *home)
 {
     AUTO_FREE char *usual = text_format("%s/.local/state/memories", home);
@@ -39,20 +32,17 @@ static char *name_of(const char *state_dir, const char *home)
     return text_format("memories-agent-%08" PRIx32, fnv1a_32(state_dir));
 }
 
-static char *configuration_directory(bool is_system, const char *home)
-{
-    const char *chosen = is_system ? "/etc" : absolute_variable("XDG_CONFIG_HOME");
-    return chosen ? strdup(chosen) : text_format("%s/.config", home);
-}
-
 bool unit_init(struct unit *unit, const char *state_dir)
 {
     *unit = (struct unit){ .is_system = geteuid() == 0, .state_dir = path_canonical(state_dir) };
-    const char *home = home_directory();
+    /* The account's comes first, so that a directory's unit has the same name in every shell. */
+    const struct passwd *account = getpwuid(geteuid());
+    const char *home = account ? account->pw_dir : absolute_variable("HOME");
     if (!home)
         return complain("this user has no home directory for a unit; set HOME");
     AUTO_FREE char *name = unit->state_dir ? name_of(unit->state_dir, home) : NULL;
-    AUTO_FREE char *directory = configuration_directory(unit->is_system, home);
+    const char *chosen = unit->is_system ? "/etc" : absolute_variable("XDG_CONFIG_HOME");
+    AUTO_FREE char *directory = chosen ? strdup(chosen) : text_format("%s/.config", home);
     if (!name || !directory)
         return complain("out of memory");
     unit->name = text_format("%s.service", name);

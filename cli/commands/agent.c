@@ -13,12 +13,6 @@
 /* What the agent calls itself in messages about its options, and what ps shows. */
 #define AGENT_NAME "memories agent"
 
-/* NULL: no memory. */
-static char *agent_path(void)
-{
-    return text_format("%s/memories-agent", installed_helpers().path);
-}
-
 /* The agent's argv, with each option written in full. NULL: no memory. */
 static char **arguments_new(const struct settings *settings)
 {
@@ -37,7 +31,7 @@ static char **arguments_new(const struct settings *settings)
 
 int run_agent(struct program *program)
 {
-    AUTO_FREE char *path = agent_path();
+    AUTO_FREE char *path = text_format("%s/memories-agent", installed_helpers().path);
     AUTO_FREE char **environment = passphrase_environment();
     char **arguments = path && environment ? arguments_new(&program->settings) : NULL;
     if (!arguments)

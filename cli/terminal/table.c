@@ -105,19 +105,16 @@ static void print_row(const struct table *table, const char *const *cells, int s
     putchar('\n');
 }
 
-static void print_folded(const char *text)
-{
-    if (text && *text)
-        text_put_line(stdout, "  ", text);
-}
-
 static void print_rows(const struct table *table, int status)
 {
     print_row(table, table->headings, status, true);
     for (size_t i = 0; i + table->columns <= table->count; i += table->columns) {
         print_row(table, (const char *const *)table->cells + i, status, false);
-        if (table->is_folded)
-            print_folded(table->cells[i + table->columns - 1]);
+        if (table->is_folded) {
+            const char *text = table->cells[i + table->columns - 1];
+            if (text && *text)
+                text_put_line(stdout, "  ", text);
+        }
     }
 }
 

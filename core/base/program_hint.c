@@ -68,17 +68,13 @@ static const struct option {
     { "yes", NULL, NULL },
 };
 
-static bool has_option(json_object *part, const char *name)
-{
-    return json_find(json_get(part, "options"), "name", name);
-}
-
 static struct function function_of(json_object *part, const char *verb)
 {
     if (!strcmp(verb, "recover") && !json_count(json_get(part, "arguments")) && json_count(json_get(part, "options")))
         return (struct function){ verb, NULL, "memories_discover" };
     for (size_t i = 0; i < ARRAY_COUNT(functions); i++)
-        if (!strcmp(functions[i].verb, verb) && (!functions[i].option || has_option(part, functions[i].option)))
+        if (!strcmp(functions[i].verb, verb) &&
+            (!functions[i].option || json_find(json_get(part, "options"), "name", functions[i].option)))
             return functions[i];
     return (struct function){ verb, NULL, NULL };
 }

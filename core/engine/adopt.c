@@ -92,13 +92,6 @@ static int resolve_each(struct adoption *adoption, json_object *inputs, json_obj
 
 /* ---- Asking ---- */
 
-static void clear_answers(struct look *look)
-{
-    for (size_t i = 0; i < look->count; i++)
-        operation_answer_clear(&look->answers[i]);
-    memset(look->answers, 0, look->count * sizeof *look->answers);
-}
-
 /* The first error of the answers; NULL: there is none. */
 static memories_error *first_error(const struct look *look)
 {
@@ -122,7 +115,9 @@ static int ask(struct adoption *adoption, struct look *look)
         if (!backoff_may_help(code) || attempt >= backoff_tries(code) || atomic_load(engine->environment->cancel))
             return error_move(adoption->error, error_copy(problem));
         clock_wait(backoff_ms(attempt, code, problem->retry_after_ms, arc4random()), engine->environment->cancel);
-        clear_answers(look);
+        for (size_t i = 0; i < look->count; i++)
+            operation_answer_clear(&look->answers[i]);
+        memset(look->answers, 0, look->count * sizeof *look->answers);
     }
 }
 

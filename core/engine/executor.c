@@ -223,13 +223,6 @@ static void fail_task(struct executor *executor, struct task *task, memories_err
     release_successors(executor, task, true);
 }
 
-/* A few reads that cost nothing take less time than starting threads for them. */
-static bool is_worth_threads(const struct executor *executor)
-{
-    return executor->plan || executor->count > FEW_READS ||
-           !json_get_bool(executor->engine->provider->description, "cheap_read", false);
-}
-
 /* Starts a job for `tasks`, which are taken over. */
 static int start_job(struct executor *executor, struct task **tasks, size_t count, bool poll)
 {
@@ -245,7 +238,9 @@ static int start_job(struct executor *executor, struct task **tasks, size_t coun
     for (size_t i = 0; i < count; i++)
         tasks[i]->state = TASK_RUNNING;
     executor->running++;
-    job->has_thread = is_worth_threads(executor);
+    /* A few reads that cost nothing take less time than starting threads for them. */
+    job->has_thread = executor->plan || executor->count > FEW_READS ||
+                      !json_get_bool(executor->engine->provider->description, "cheap_read", false);
     if (!job->has_thread)
         job_run(job);
     if (!job->has_thread || pthread_create(&job->thread, NULL, job_run, job) == 0)
@@ -310,17 +305,12 @@ static int start_batch(struct executor *executor, size_t first, int64_t now)
     return 0;
 }
 
-/* Operations that have not begun when the caller's time limit ends are left to the next run. */
-static void refuse_late(struct executor *executor, int64_t now)
-{
-    if (executor->plan && engine_is_late(executor->engine, now))
-        executor->failing = true;
-}
-
 int executor_start_due(struct executor *executor)
 {
     int64_t now = clock_monotonic_ms();
-    refuse_late(executor, now);
+    /* Operations that have not begun when the caller's time limit ends are left to the next run. */
+    if (executor->plan && engine_is_late(executor->engine, now))
+        executor->failing = true;
     bool cancelled = engine_is_cancelled(executor->engine);
     for (size_t i = 0; i < executor->count && executor->running < JOBS_MAX && !cancelled; i++)
         if (is_due(executor, &executor->tasks[i], now) && start_batch(executor, i, now))

@@ -305,16 +305,6 @@ static const char *const *header_array(struct transfer *transfer)
     return (const char *const *)headers;
 }
 
-static const char *find_request_id(const char *const *headers)
-{
-    static const char *const names[] = { "x-amzn-requestid", "x-amz-request-id", "x-ms-request-id",
-                                         "x-ms-correlation-request-id", "x-goog-request-id" };
-    const char *id = NULL;
-    for (size_t i = 0; !id && i < ARRAY_COUNT(names); i++)
-        id = text_find_header(headers, names[i]);
-    return id;
-}
-
 /* curl's message contains the time that has passed, or complains about a name that it had no time to look up. */
 static void tell_timeout(struct transfer *transfer)
 {
@@ -362,20 +352,20 @@ static void fill_answer(struct transfer *transfer)
     response->body_bytes = (uint32_t)transfer->body.length;
     response->body = buffer_take(&transfer->body);
     response->headers = header_array(transfer);
-    response->request_id = find_request_id(response->headers);
-}
-
-/* Whether the server may have received a request that got no answer. */
-static bool was_sent(const struct transfer *transfer)
-{
-    long bytes = 0;
-    curl.easy_getinfo(transfer->easy, CURLINFO_REQUEST_SIZE, &bytes);
-    return bytes > 0;
+    static const char *const names[] = { "x-amzn-requestid", "x-amz-request-id", "x-ms-request-id",
+                                         "x-ms-correlation-request-id", "x-goog-request-id" };
+    const char *id = NULL;
+    for (size_t i = 0; !id && i < ARRAY_COUNT(names); i++)
+        id = text_find_header(response->headers, names[i]);
+    response->request_id = id;
 }
 
 void transfer_fill_response(struct transfer *transfer, CURLcode result, bool cancelled)
 {
-    transfer->response->sent = was_sent(transfer);
+    /* Whether the server may have received a request that got no answer. */
+    long bytes = 0;
+    curl.easy_getinfo(transfer->easy, CURLINFO_REQUEST_SIZE, &bytes);
+    transfer->response->sent = bytes > 0;
     if (cancelled) {
         transfer->response->error_code = MEMORIES_CANCELLED;
         transfer->response->error = strdup("cancelled");

@@ -41,14 +41,6 @@ json_object *store_lineages_find(struct store *store, const char *deployment, me
     return find(store, deployment, error);
 }
 
-static int put(struct store *store, const char *deployment, json_object *lineages, memories_error **error)
-{
-    if (sqlite3_exec(store->database, CREATE_LINEAGES, NULL, NULL, NULL) != SQLITE_OK)
-        return database_error(store, "record the lineages", error);
-    return DATABASE_RUN(store, "record the lineages", error, "INSERT OR REPLACE INTO lineages VALUES (?1, ?2)",
-                        SQL_TEXT(deployment), SQL_JSON(lineages));
-}
-
 static int replace(struct store *store, const char *deployment, int64_t revision, json_object *former,
                    json_object *lineages, memories_error **error)
 {
@@ -58,7 +50,10 @@ static int replace(struct store *store, const char *deployment, int64_t revision
         return failed ? failed : MEMORIES_FAILED;
     if (!json_equal(present, former))
         return error_set(error, MEMORIES_CONFLICT, "another process has just recorded the data of %s", deployment);
-    return put(store, deployment, lineages, error);
+    if (sqlite3_exec(store->database, CREATE_LINEAGES, NULL, NULL, NULL) != SQLITE_OK)
+        return database_error(store, "record the lineages", error);
+    return DATABASE_RUN(store, "record the lineages", error, "INSERT OR REPLACE INTO lineages VALUES (?1, ?2)",
+                        SQL_TEXT(deployment), SQL_JSON(lineages));
 }
 
 int store_lineages_replace(struct store *store, const char *deployment, int64_t revision, json_object *former,

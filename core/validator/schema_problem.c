@@ -57,13 +57,6 @@ void problem_clear(struct problem_list *list)
     list->count = 0;
 }
 
-/* How many bytes of `text` fit into `max` without cutting a character. */
-static size_t cut(const char *text, size_t max)
-{
-    size_t length = strlen(text);
-    return length <= max ? length : utf8_uncut_bytes(text, max);
-}
-
 /* Writes the value as JSON, cut if it is long. */
 static void describe_scalar(struct buffer *out, json_object *value)
 {
@@ -72,7 +65,8 @@ static void describe_scalar(struct buffer *out, json_object *value)
         out->failed = true;
         return;
     }
-    size_t shown = cut(text, SHOWN_BYTES_MAX);
+    size_t length = strlen(text);
+    size_t shown = length <= SHOWN_BYTES_MAX ? length : utf8_uncut_bytes(text, SHOWN_BYTES_MAX);
     buffer_add_bytes(out, text, shown);
     if (text[shown])
         buffer_add(out, "…\"");

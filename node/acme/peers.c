@@ -106,18 +106,13 @@ static void ask_some(const struct peer_query *query, struct peer *peers, size_t 
     }
 }
 
-/* The index of the peer that is this gateway itself; or else the last one. */
-static unsigned find_position(const struct peers *peers)
+static struct rank find_rank(const struct peers *peers)
 {
+    /* The index of the peer that is this gateway itself; or else the last one. */
     unsigned position = 0;
     while (position + 1 < peers->count && peers->items[position].kind != PEER_SELF)
         position++;
-    return position;
-}
-
-static struct rank find_rank(const struct peers *peers)
-{
-    struct rank rank = { .position = find_position(peers), .silent = peers->is_incomplete };
+    struct rank rank = { .position = position, .silent = peers->is_incomplete };
     for (size_t i = 0; i < peers->count; i++) {
         bool is_contender = peers->items[i].kind == PEER_CONTENDER;
         rank.is_leader |= peers->items[i].kind == PEER_SELF && i < SCHEDULE_LEADERS;

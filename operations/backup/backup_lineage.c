@@ -12,13 +12,6 @@
 #include "operations/session/lineages.h"
 #include "operations/status/inspect.h"
 
-/* The copy that the backup will have: of lost data the best one, or else what has taken their place. */
-static json_object *find_source(json_object *set)
-{
-    json_object *copies = json_get_array(set, "copies"), *best = lineage_best(set, copies);
-    return best ? best : json_find_true(copies, "current");
-}
-
 /* Whether a backup of this copy has all that the last one of the set had. */
 static bool carries_on(json_object *set, json_object *source)
 {
@@ -29,7 +22,9 @@ static bool carries_on(json_object *set, json_object *source)
 /* A copy may be behind the last backup although nothing counts as lost: it has lagged, and the others are away. */
 static int weigh_source(struct backup_lineage *lineage, const char *name, json_object *set)
 {
-    json_object *source = find_source(set);
+    /* The copy that the backup will have: of lost data the best one, or else what has taken their place. */
+    json_object *copies = json_get_array(set, "copies"), *best = lineage_best(set, copies);
+    json_object *source = best ? best : json_find_true(copies, "current");
     bool is_lost = lineage_is_lost(set);
     lineage->is_unconfirmed |= json_get(set, "revision") && !json_get_bool(source, "current", false);
     bool lacks = (is_lost || json_get(source, "revision")) && json_get(set, "lineage") && !carries_on(set, source);

@@ -19,12 +19,6 @@ static bool is_called(json_object *record, const char *text)
     return text_equals(record_id(record), text) || text_equals(record_name(record), text);
 }
 
-static int add_one(json_object *joined, json_object *record, const char *name)
-{
-    return json_add_object(joined, JSON_TEXT("name", name), JSON_TEXT("id", record_id(record)),
-                           JSON_TEXT("provider", record_provider(record)));
-}
-
 json_object *joins_complete(const struct plugin *topology, const struct plugin *provider, json_object *config)
 {
     json_object *used = uses_entries(topology, config);
@@ -53,7 +47,9 @@ int joins_add(json_object *request, memories_context *context, json_object *conf
         int code = memories_error_code(problem);
         if (problem && code != MEMORIES_NOT_FOUND && code != MEMORIES_INVALID)
             return error_move(error, STEAL(problem));
-        if (record && is_called(record, name) && add_one(joined, record, name))
+        if (record && is_called(record, name) &&
+            json_add_object(joined, JSON_TEXT("name", name), JSON_TEXT("id", record_id(record)),
+                            JSON_TEXT("provider", record_provider(record))))
             return error_no_memory(error);
     }
     return 0;

@@ -179,18 +179,13 @@ int shipment_add_service(json_object *node, json_object *service)
     return failed ? failed : move_service(service, json_ensure_array(shipment_of(node), "services"));
 }
 
-static bool has_source(json_object *node)
-{
-    json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
-    return json_find_having(files, "source") || json_find_having(files, "program");
-}
-
 int shipments_split(json_object *spec, memories_error **error)
 {
     json_each(json_get_array(spec, "nodes"), node) {
         if (shipment_of(node) && !shipment_stand_in(shipment_of(node)) && split(node))
             return error_no_memory(error);
-        if (has_source(node))
+        json_object *files = json_get_array(json_get_object(node, "bootstrap"), "files");
+        if (json_find_having(files, "source") || json_find_having(files, "program"))
             return error_set(error, MEMORIES_INTERNAL,
                              "topology %s: a file of node %s has a source, which needs a shipment",
                              json_get_string(spec, "topology"), json_get_string(node, "name"));

@@ -3,17 +3,12 @@
 
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/change/releases.h"
 #include "operations/preview/differences.h"
-
-static bool is_running(const struct session *session)
-{
-    const char *status = record_status(session->record);
-    return status && !strcmp(status, "running");
-}
 
 bool last_good_differs(struct session *session)
 {
@@ -51,7 +46,7 @@ static const char *wish_of(const struct session *session, const struct update *u
     const char *earlier = json_get_string(pending_get(session->record, PENDING_UNTRIED), "roll_back");
     if (update->reason == FOR_HEAL)
         return earlier;
-    bool was_running = is_running(session) || earlier;
+    bool was_running = text_equals(record_status(session->record), "running") || earlier;
     return update->roll_back & MEMORIES_ROLL_BACK_UNHEALTHY && was_running ? IF_UNHEALTHY : NULL;
 }
 

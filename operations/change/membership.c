@@ -110,15 +110,6 @@ static bool adds_nodes(const struct session *session, json_object *spec)
     return false;
 }
 
-/* The node may have left the cluster already, and can't come back with the data that it has. */
-static int refuse_unfinished(const struct session *session, json_object *replacing, memories_error **error)
-{
-    error_set(error, MEMORIES_CONFLICT, "no node can join %s before the replacement of %s is finished", session->id,
-              json_string_at(replacing, 0));
-    error_hint(error, "finish it with: memories resume %s", session->id);
-    return MEMORIES_CONFLICT;
-}
-
 int member_list_ask(struct session *session, const struct update *update, json_object *spec, json_object **listed,
                     memories_error **error)
 {
@@ -127,8 +118,13 @@ int member_list_ask(struct session *session, const struct update *update, json_o
     *listed = NULL;
     if (!can_ask(session) || !(update->replaced || adds_nodes(session, spec)))
         return 0;
-    if (json_count(replacing) && !update->replaced && !update->former_spec)
-        return refuse_unfinished(session, replacing, error);
+    if (json_count(replacing) && !update->replaced && !update->former_spec) {
+        /* The node may have left the cluster already, and can't come back with the data that it has. */
+        error_set(error, MEMORIES_CONFLICT, "no node can join %s before the replacement of %s is finished", session->id,
+                  json_string_at(replacing, 0));
+        error_hint(error, "finish it with: memories resume %s", session->id);
+        return MEMORIES_CONFLICT;
+    }
     AUTO_JSON json_object *answer = NULL;
     AUTO_JSON json_object *request = session_refreshed_request(session, "join", error);
     if (!request || !json_count(json_get_array(request, "nodes")))

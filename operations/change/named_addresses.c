@@ -29,11 +29,6 @@ enum dns_verdict { DNS_ELSEWHERE, DNS_THERE, DNS_UNKNOWN };
 /* In place of a wildcard's star: a label that is unlikely to have a record of its own. */
 #define ANY_LABEL "memories-wildcard"
 
-static void dns_clear(struct dns *dns)
-{
-    json_object_put(dns->known);
-}
-
 /* The addresses, and the name at the end of the CNAME records. New reference; NULL: unknown. */
 static json_object *ask(const char *name, int flags)
 {
@@ -108,7 +103,7 @@ static void judge_clear(struct judge *judge)
     json_object_put(judge->addresses);
     json_object_put(judge->kept);
     plan_free(judge->plan);
-    dns_clear(&judge->dns);
+    json_object_put(judge->dns.known);
 }
 
 /* ---- What there is ---- */

@@ -56,13 +56,6 @@ static bool is_due(struct session *session, bool wants_nodes_on, const memories_
            leaves_node_down(session, problem, true);
 }
 
-/* The way back gets as much time as the update had. If that time was too short, it gets as much as it needs. */
-static void allow_time(struct session *session)
-{
-    bool is_limited = session->timeout_ms && !session_is_out_of_time(session);
-    session_set_timeout(session, is_limited ? clock_monotonic_ms() - session->began_ms + session->timeout_ms : 0);
-}
-
 /* The deployment works again, so the advice on how to finish the update is removed. Advice about the cause stays. */
 static void advise_corrected(const struct session *session, memories_error **error)
 {
@@ -149,7 +142,9 @@ void rollback_if_due(struct session *session, bool wants_nodes_on, memories_erro
     }
     memories_error *problem = NULL;
     AUTO_JSON json_object *working = way_back_last_good(session, &problem);
-    allow_time(session);
+    /* The way back gets as much time as the update had. If that time was too short, it gets as much as it needs. */
+    bool is_limited = session->timeout_ms && !session_is_out_of_time(session);
+    session_set_timeout(session, is_limited ? clock_monotonic_ms() - session->began_ms + session->timeout_ms : 0);
     if (working && !go_back(session, working, memories_error_message(*error), 0, &problem))
         advise_corrected(session, error);
     else

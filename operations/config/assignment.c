@@ -129,14 +129,6 @@ static int read_value(const char *text, json_object **value, bool *is_open, memo
     return *value ? 0 : error_no_memory(error);
 }
 
-/* An assignment ends the earlier ones to the same place, to what it is in, and to what is in it. */
-static void forget_typed(json_object *typed, json_object *steps)
-{
-    for (size_t i = json_count(typed); i-- > 0;)
-        if (key_path_overlaps(json_get(json_object_array_get_idx(typed, i), "steps"), steps))
-            json_object_array_del_idx(typed, i, 1);
-}
-
 static int note_typed(memories_config *config, const char *path, json_object *steps, const char *text,
                       json_object *value)
 {
@@ -173,7 +165,10 @@ static int set_value(memories_config *config, const char *path, const char *assi
     failed = assign(config->config, steps, 0, value, error);
     if (failed)
         return failed;
-    forget_typed(config->typed, steps);
+    /* An assignment ends the earlier ones to the same place, to what it is in, and to what is in it. */
+    for (size_t i = json_count(config->typed); i-- > 0;)
+        if (key_path_overlaps(json_get(json_object_array_get_idx(config->typed, i), "steps"), steps))
+            json_object_array_del_idx(config->typed, i, 1);
     return is_open && note_typed(config, path, steps, text, value) ? error_no_memory(error) : 0;
 }
 

@@ -88,11 +88,6 @@ static bool get_block(json_object *object, struct address_block *block, const ch
     return *text && address_parse(*text, block) == ADDRESS_OK;
 }
 
-static bool is_enabled(json_object *subnet)
-{
-    return subnet && json_get_bool(subnet, "enabled", true);
-}
-
 static void check_subnet_inside(struct findings *findings, json_object *network, const char *name, json_object *subnet)
 {
     struct address_block outer, inner;
@@ -120,7 +115,7 @@ static void check_subnets(struct findings *findings, json_object *network)
     json_object *subnets = json_get_object(network, "subnets"), *enabled[ARRAY_COUNT(subnet_names)];
     for (size_t i = 0; i < ARRAY_COUNT(subnet_names); i++) {
         json_object *subnet = json_get_object(subnets, subnet_names[i]);
-        enabled[i] = is_enabled(subnet) ? subnet : NULL;
+        enabled[i] = subnet && json_get_bool(subnet, "enabled", true) ? subnet : NULL;
         check_subnet_inside(findings, network, subnet_names[i], enabled[i]);
     }
     check_subnets_apart(findings, enabled[0], enabled[1]);
@@ -164,13 +159,6 @@ static void check_rules(struct findings *findings, json_object *rules)
 
 /* ---- Entry ------------------------------------------------------------------------------------------------------- */
 
-static void check_between_values(struct findings *findings)
-{
-    json_object *network = json_get_object(findings->config->config, "network");
-    check_subnets(findings, network);
-    check_rules(findings, json_get_array(json_get_object(network, "security"), "rules"));
-}
-
 /* Whether the topology's own `services` may look like those of a Compose file. */
 static bool has_services_by_name(json_object *config_schema)
 {
@@ -184,7 +172,9 @@ int config_check(const memories_config *config, const struct schema *schema, mem
     AUTO_JSON json_object *value = config->config ? json_ref(config->config) : json_object_new_object();
     if (!value || schema_check(schema, value, "config", add_problem, &findings) == SCHEMA_UNCHECKED)
         findings.no_memory = true;
-    check_between_values(&findings);
+    json_object *network = json_get_object(config->config, "network");
+    check_subnets(&findings, network);
+    check_rules(&findings, json_get_array(json_get_object(network, "security"), "rules"));
     if (findings.first && config->is_bare && !has_services_by_name(schema_document(schema)))
         config_explain_foreign(config->config, config->file, &findings.first);
     if (!findings.no_memory)

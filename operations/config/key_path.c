@@ -72,14 +72,6 @@ static size_t read_step(const char *at, bool is_first, json_object **step)
     return length ? length + 1 : 0;
 }
 
-static int refuse(const char *text, memories_error **error)
-{
-    error_set(error, MEMORIES_INVALID, "\"%s\" is not a path of keys", text);
-    error_hint(error, "write network.cidr=10.0.0.0/16, node_specs[0].zone=us-west1-a or "
-                      "workload.environment[log.level]=info");
-    return MEMORIES_INVALID;
-}
-
 int key_path_parse(const char *text, json_object **steps, memories_error **error)
 {
     AUTO_JSON json_object *read = json_object_new_array();
@@ -89,8 +81,12 @@ int key_path_parse(const char *text, json_object **steps, memories_error **error
     do {
         AUTO_JSON json_object *step = NULL;
         size_t length = read_step(at, !json_count(read), &step);
-        if (!length || json_count(read) == JSON_DEPTH_MAX)
-            return refuse(text, error);
+        if (!length || json_count(read) == JSON_DEPTH_MAX) {
+            error_set(error, MEMORIES_INVALID, "\"%s\" is not a path of keys", text);
+            error_hint(error, "write network.cidr=10.0.0.0/16, node_specs[0].zone=us-west1-a or "
+                              "workload.environment[log.level]=info");
+            return MEMORIES_INVALID;
+        }
         if (!step || json_add(read, STEAL(step)))
             return error_no_memory(error);
         at += length;

@@ -86,13 +86,6 @@ static size_t key_before_odd_colon(const char *text, size_t bytes)
     return 0;
 }
 
-static void fail_odd_colon(struct reader *reader, yaml_mark_t mark, const char *key, size_t length)
-{
-    fail(reader, mark, "the colon or the space behind \"%.*s\" is not a plain one, so that YAML takes it for text",
-         (int)length, key);
-    error_hint(reader->error, "type \"%.*s: \" again; text that shall be so needs quotes", (int)length, key);
-}
-
 /* Looks at the line of an error and at the one before: text goes on until a line can't belong to it. */
 static bool fail_at_odd_colon(struct reader *reader, size_t line)
 {
@@ -103,7 +96,10 @@ static bool fail_at_odd_colon(struct reader *reader, size_t line)
             key++;
         size_t length = number + 1 >= line ? key_before_odd_colon(key, (size_t)(end - key)) : 0;
         if (length) {
-            fail_odd_colon(reader, (yaml_mark_t){ .line = number, .column = (size_t)(key - at) }, key, length);
+            fail(reader, (yaml_mark_t){ .line = number, .column = (size_t)(key - at) },
+                 "the colon or the space behind \"%.*s\" is not a plain one, so that YAML takes it for text",
+                 (int)length, key);
+            error_hint(reader->error, "type \"%.*s: \" again; text that shall be so needs quotes", (int)length, key);
             return true;
         }
         at = newline ? newline + 1 : end;

@@ -10,18 +10,13 @@
 #include "operations/pki/sites.h"
 #include "operations/session/addresses.h"
 
-static const char *record_type(const char *host)
-{
-    return strchr(host, ':') ? "AAAA" : host[strspn(host, "0123456789.")] ? "CNAME" : "A";
-}
-
 /* A name with a CNAME can have no other record, and a host's own name has its record already. */
 static int add_records(json_object *records, const char *name, json_object *hosts)
 {
     if (json_find(records, "name", name) || json_has_string(hosts, name))
         return 0;
     json_each_string(hosts, host) {
-        const char *type = record_type(host);
+        const char *type = strchr(host, ':') ? "AAAA" : host[strspn(host, "0123456789.")] ? "CNAME" : "A";
         bool is_one_of_many = !strcmp(type, "CNAME") && json_count(hosts) > 1;
         AUTO_FREE char *value = text_format("%s%s", is_one_of_many ? "the address of " : "", host);
         if (!value || json_add_object(records, JSON_TEXT("name", name), JSON_TEXT("type", is_one_of_many ? "A" : type),

@@ -218,14 +218,6 @@ static int follow(struct reading *reading, memories_error **error)
     return failed;
 }
 
-static int refuse_many(const struct reading *reading, memories_error **error)
-{
-    return error_with_hint(error, MEMORIES_UNSUPPORTED,
-                           "name one with --node, or let the cloud collect the logs: see config.logging",
-                           "the logs of %s are only on its %zu nodes, and at most %d are read at once",
-                           reading->session->id, count_nodes(reading), NODES_MAX);
-}
-
 int unit_logs_read(struct session *session, const struct log_request *wanted, memories_error **error)
 {
     __attribute__((cleanup(reading_clear))) struct reading reading = { .session = session,
@@ -240,7 +232,10 @@ int unit_logs_read(struct session *session, const struct log_request *wanted, me
     if (!reading.sizes || !reading.warned || !reading.shown)
         return error_no_memory(error);
     if (count_nodes(&reading) > NODES_MAX)
-        return refuse_many(&reading, error);
+        return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                               "name one with --node, or let the cloud collect the logs: see config.logging",
+                               "the logs of %s are only on its %zu nodes, and at most %d are read at once", session->id,
+                               count_nodes(&reading), NODES_MAX);
     int failed = read_round(&reading, error);
     return failed || !wanted->follow ? failed : follow(&reading, error);
 }

@@ -111,13 +111,6 @@ static int remove_from_record(struct session *session, json_object *entries, mem
     return store_journal_outcome(session->store, session->id, session->lease->fence, outcomes, count, error);
 }
 
-/* Without the provider's description, whatever belongs to a node may be its machine. */
-static bool is_machine(const struct session *session, json_object *resource)
-{
-    return json_get_string(resource, "node") &&
-           (!session->provider->description || session_type_is(session, resource, "is_node"));
-}
-
 /* "aws.instance, instance_id i-0a1, address 203.0.113.7". Each provider has its own names for what identifies an
  * object, so these are all outputs that are text. */
 static void add_identity(struct buffer *text, json_object *resource)
@@ -178,7 +171,9 @@ static json_object *remains_of(const struct session *session, json_object *resou
 {
     static const char *const members[] = { "key", "type", "node", "outputs", NULL };
     static const char *const contents[] = { "programs", "data", "keys", "secrets" };
-    bool has_contents = is_machine(session, resource);
+    /* Without the provider's description, whatever belongs to a node may be its machine. */
+    bool has_contents = json_get_string(resource, "node") &&
+                        (!session->provider->description || session_type_is(session, resource, "is_node"));
     AUTO_JSON json_object *secrets = has_contents ? secrets_of_nodes(session) : NULL;
     AUTO_FREE char *message = describe(session, resource, reason, secrets);
     AUTO_JSON json_object *entry = json_object_new_object();
@@ -231,13 +226,6 @@ static int forget_failed(const struct forgetting *work, const memories_error *pr
 
 /* ---- Attempts ---- */
 
-/* A resource that does not answer may use up the caller's time, and the others must still have theirs. */
-static void renew_time(struct session *session)
-{
-    if (session->timeout_ms)
-        session_set_timeout(session, clock_monotonic_ms() - session->began_ms + session->context->patience_ms);
-}
-
 static int begin_attempt(struct forgetting *work, memories_error **error)
 {
     AUTO_JSON json_object *last = store_journal_list(work->session->store, work->session->id, 1, error);
@@ -274,7 +262,10 @@ static int attempt_until_gone(struct forgetting *work, session_step *first, memo
         if (!problem || is_stopped(problem))
             return problem ? error_move(error, STEAL(problem)) : error_no_memory(error);
         failed = forget_failed(work, problem, first, &is_done, error);
-        renew_time(work->session);
+        /* A resource that does not answer may use up the caller's time, and the others must still have theirs. */
+        if (work->session->timeout_ms)
+            session_set_timeout(work->session,
+                                clock_monotonic_ms() - work->session->began_ms + work->session->context->patience_ms);
     }
     return failed;
 }

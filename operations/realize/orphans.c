@@ -309,14 +309,6 @@ static int has_doubts(struct session *session, bool *has, memories_error **error
     return doubts ? 0 : MEMORIES_FAILED;
 }
 
-static void say_waiting(struct session *session, const char *keys, int64_t left_ms)
-{
-    session_printf(session, MEMORIES_EVENT_PHASE, "look",
-                   "waiting up to %lld s: a request to make %s got no answer, and %s may not show yet "
-                   "what came of it",
-                   (long long)(left_ms + 999) / 1000, keys ? keys : "something", session->provider->name);
-}
-
 static int still_in_doubt(struct session *session, const char *keys, memories_error **error)
 {
     error_set(error, MEMORIES_TIMEOUT, "after %lld s it is still unknown whether %s was created",
@@ -354,7 +346,10 @@ int orphans_await(struct session *session, memories_error **error)
         if (failed || !doubts)
             break;
         if (!said)
-            say_waiting(session, keys, left_ms);
+            session_printf(session, MEMORIES_EVENT_PHASE, "look",
+                           "waiting up to %lld s: a request to make %s got no answer, and %s may not show yet "
+                           "what came of it",
+                           (long long)(left_ms + 999) / 1000, keys ? keys : "something", session->provider->name);
         said = true;
         session_wait(session, left_ms < LOOK_MS ? left_ms : LOOK_MS);
         if (atomic_load(&session->context->cancel))

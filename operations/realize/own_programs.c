@@ -30,23 +30,19 @@ static int pack_once(struct own_programs *programs, const char *path, memories_c
     return !reference || json_set_string(programs->packed, path, reference) ? error_no_memory(error) : 0;
 }
 
-/* Each comes in a package of its own name. */
-static int refuse_missing(const char *name, const char *path, memories_error **error)
-{
-    error_set(error, MEMORIES_UNSUPPORTED, MISSING_PACKAGE "a node needs", name);
-    error_cause(error, "there is no %s", path);
-    error_hint(error, MISSING_PACKAGE_HINT, name);
-    return MEMORIES_UNSUPPORTED;
-}
-
 /* name: of a file or folder of the installation. */
 static int pack_for_node(struct own_programs *programs, memories_context *context, json_object *choices,
                          const char *node, const char *name, memories_error **error)
 {
     const char *architecture = json_get_string(json_get(json_get(choices, "nodes"), node), "architecture");
     AUTO_FREE char *path = architecture_path(architecture, name);
-    if (path && access(path, F_OK) && errno == ENOENT)
-        return refuse_missing(name, path, error);
+    if (path && access(path, F_OK) && errno == ENOENT) {
+        /* Each comes in a package of its own name. */
+        error_set(error, MEMORIES_UNSUPPORTED, MISSING_PACKAGE "a node needs", name);
+        error_cause(error, "there is no %s", path);
+        error_hint(error, MISSING_PACKAGE_HINT, name);
+        return MEMORIES_UNSUPPORTED;
+    }
     int failed = path ? pack_once(programs, path, context, error) : error_no_memory(error);
     if (failed)
         return failed;

@@ -13,11 +13,6 @@ json_object *balancer_of(json_object *record)
     return json_get_object(record_spec(record), "load_balancer");
 }
 
-static json_object *choice_of(json_object *record)
-{
-    return json_get_object(record_choices(record), "load_balancer");
-}
-
 /* Whether clients find the real ports at the nodes' own addresses. */
 static bool is_on_nodes(json_object *record)
 {
@@ -96,7 +91,8 @@ int balancer_tell(const struct session *session, json_object *record, json_objec
     return json_set_int(told, "drain_s", balancer_drain_s(record)) ||
            json_set_new(told, "addresses", balancer_entrances(session, resources)) ||
            (address && json_set_string(told, "address", address)) ||
-           json_take_members(told, choice_of(record), (const char *const[]){ "proxy_from", NULL });
+           json_take_members(told, json_get_object(record_choices(record), "load_balancer"),
+                             (const char *const[]){ "proxy_from", NULL });
 }
 
 int balancer_add_second_addresses(json_object *record, json_object *hosts)

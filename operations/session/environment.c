@@ -54,13 +54,6 @@ static int read_addresses(struct environment *environment, json_object *resource
 
 /* ---- The topology's variables ---- */
 
-static int refuse(struct environment *environment, const char *name, const char *value, memories_error **error)
-{
-    error_set(error, MEMORIES_INTERNAL, "topology %s: its environment has %s=%s, which docs/documents.md does not know",
-              environment->session->topology->name, name, value ? value : "");
-    return MEMORIES_INTERNAL;
-}
-
 static bool is_variable(const char *name)
 {
     for (const char *at = name; *at; at++)
@@ -191,8 +184,12 @@ static int add_variables(struct environment *environment, json_object *given, me
         AUTO_FREE char *whole = value ? resolve(environment, value, &problem) : NULL;
         if (problem)
             return error_move(error, STEAL(problem));
-        if (!is_variable(name) || (json && !whole))
-            return refuse(environment, name, value, error);
+        if (!is_variable(name) || (json && !whole)) {
+            error_set(error, MEMORIES_INTERNAL,
+                      "topology %s: its environment has %s=%s, which docs/documents.md does not know",
+                      environment->session->topology->name, name, value ? value : "");
+            return MEMORIES_INTERNAL;
+        }
         if (json_set_string(environment->variables, name, environment->lacks_token ? NULL : whole))
             return error_no_memory(error);
     }

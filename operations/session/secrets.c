@@ -93,17 +93,12 @@ static bool has_client(struct session *session)
             secrets_get(session->secrets, "secret:client/key", NULL, NULL));
 }
 
-static bool was_recovered_without(struct session *session)
-{
-    return json_says(record_recovered(session->record), "secrets", "lost");
-}
-
 /* Making others in their place would lock us out of nodes that have the old ones, unless all get them at once. */
 int session_refuse_lost_secrets(struct session *session, memories_error **error)
 {
     AUTO_FREE char *directory = context_secrets_directory(session->context, session->id);
-    if (!was_recovered_without(session) || secrets_rotation(session->secrets) == ROTATION_AT_ONCE ||
-        has_client(session))
+    if (!json_says(record_recovered(session->record), "secrets", "lost") ||
+        secrets_rotation(session->secrets) == ROTATION_AT_ONCE || has_client(session))
         return 0;
     error_set(error, MEMORIES_UNSUPPORTED, "the certificates of %s are lost, which was recovered without them",
               session->id);

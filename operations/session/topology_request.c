@@ -11,20 +11,15 @@
 #include "operations/session/lineages.h"
 #include "operations/session/secrets.h"
 
-static const char *role_of(json_object *spec_nodes_by_name, const char *name)
-{
-    return json_get_string(json_get_object(spec_nodes_by_name, name), "role");
-}
-
 static json_object *topology_node(const struct session *session, json_object *resource, json_object *by_name)
 {
     const char *name = json_get_string(resource, "node");
     json_object *outputs = json_get(resource, "outputs");
     bool is_unseen = json_get(resource, "unseen") || json_get(resource, "unread") ||
                      json_get_bool(session->unseen, json_get_string(resource, "key"), false);
-    AUTO_JSON json_object *node = json_build(JSON_TEXT("name", name), JSON_TEXT("role", role_of(by_name, name)),
-                                             JSON_TEXT("state", json_get_string(resource, "state")),
-                                             JSON_TEXT("key", json_get_string(resource, "key")));
+    AUTO_JSON json_object *node = json_build(
+        JSON_TEXT("name", name), JSON_TEXT("role", json_get_string(json_get_object(by_name, name), "role")),
+        JSON_TEXT("state", json_get_string(resource, "state")), JSON_TEXT("key", json_get_string(resource, "key")));
     if (!node || (is_unseen && json_set_bool(node, "unseen", true)) ||
         json_set(node, "outputs", outputs ? json_ref(outputs) : json_object_new_object()))
         return NULL;

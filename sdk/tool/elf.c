@@ -90,11 +90,6 @@ static int take_dynamic(struct elf *elf, const elf_dynamic *entry, const char *n
     return 0;
 }
 
-static bool is_name(const elf_dynamic *entry)
-{
-    return entry->d_tag == DT_NEEDED || entry->d_tag == DT_RUNPATH || entry->d_tag == DT_RPATH;
-}
-
 static int read_dynamic(struct reader *reader, const elf_section *section)
 {
     size_t string_bytes, count = section->sh_size / sizeof(elf_dynamic);
@@ -103,7 +98,7 @@ static int read_dynamic(struct reader *reader, const elf_section *section)
     if (!strings || !entries)
         return damaged(reader, "dynamic section");
     for (size_t i = 0; i < count && entries[i].d_tag != DT_NULL; i++) {
-        bool named = is_name(&entries[i]);
+        bool named = entries[i].d_tag == DT_NEEDED || entries[i].d_tag == DT_RUNPATH || entries[i].d_tag == DT_RPATH;
         if (named && entries[i].d_un.d_val >= string_bytes)
             return damaged(reader, "library's name");
         if (take_dynamic(reader->elf, &entries[i], named ? strings + entries[i].d_un.d_val : NULL))

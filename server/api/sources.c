@@ -3,18 +3,13 @@
 
 #include "server/api/worker_sources.h"
 
-/* NULL unless a value is asked for a note. A map may have a field of the same name. */
-static const char *note_asked_for(const struct request *request)
-{
-    const char *route = request->argument ? strchr(request->argument, '/') : NULL;
-    return route && !strcmp(route, "/value") ? request_parameter(request, "memory") : NULL;
-}
-
 static int pass_on(struct request *request)
 {
     const struct api *api = request->context;
     AUTO_BUFFER struct buffer path = { 0 }, place = { 0 };
-    const char *id = note_asked_for(request);
+    /* NULL unless a value is asked for a note. A map may have a field of the same name. */
+    const char *route = request->argument ? strchr(request->argument, '/') : NULL;
+    const char *id = route && !strcmp(route, "/value") ? request_parameter(request, "memory") : NULL;
     if (id && worker_sources_find_place(request, id, &place))
         return request->problem.status;
     relay_add_target(&path, request);

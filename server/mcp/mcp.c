@@ -201,14 +201,6 @@ static int run_tool(struct call *call, const struct tool *tool, struct json_span
     return !status && result->failed ? problem_no_memory(&request->problem) : status;
 }
 
-static void add_picture(struct buffer *answer, const struct buffer *png)
-{
-    answer->failed |= png->failed;
-    buffer_add(answer, ",{\"type\":\"image\",\"mimeType\":\"image/png\",\"data\":\"");
-    base64_encode(answer, png->data, png->length, 0);
-    buffer_add(answer, "\"}");
-}
-
 /* A tool's failure is a result, not an error of the protocol: only so does the model see it. */
 static void answer_with_tool(struct call *call, const struct tool *tool, struct json_span arguments)
 {
@@ -224,8 +216,12 @@ static void answer_with_tool(struct call *call, const struct tool *tool, struct 
     answer->failed |= text.failed;
     buffer_add_member(answer, "\"content\":[{\"type\":\"text\",\"text\":", text.data);
     buffer_add(answer, "}");
-    if (png.length)
-        add_picture(answer, &png);
+    if (png.length) {
+        answer->failed |= png.failed;
+        buffer_add(answer, ",{\"type\":\"image\",\"mimeType\":\"image/png\",\"data\":\"");
+        base64_encode(answer, png.data, png.length, 0);
+        buffer_add(answer, "\"}");
+    }
     buffer_add(answer, has_failed ? "],\"isError\":true" : "],\"isError\":false,\"structuredContent\":");
     if (!has_failed)
         buffer_add_bytes(answer, text.data, text.length);

@@ -37,13 +37,6 @@ static bool set_reading(struct store *store, sqlite3 *connection)
     return goes_on;
 }
 
-static void raise_suspicion(struct store *store)
-{
-    fprintf(stderr, "memories-server: %s has failed its check\n", store->files.database_path);
-    files_suspect(&store->files);
-    store->checker.suspects_damage = true;
-}
-
 /* Returns whether it has come to a result. It keeps the usual priority, since the log grows while it reads. */
 static bool check(struct store *store)
 {
@@ -59,8 +52,11 @@ static bool check(struct store *store)
         database->failure = SQLITE_OK; /* an interrupted check may report anything, but the connection is sound */
         return false;
     }
-    if (database->failure && files_are_in_place(&store->files))
-        raise_suspicion(store);
+    if (database->failure && files_are_in_place(&store->files)) {
+        fprintf(stderr, "memories-server: %s has failed its check\n", store->files.database_path);
+        files_suspect(&store->files);
+        store->checker.suspects_damage = true;
+    }
     return true;
 }
 

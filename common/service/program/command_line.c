@@ -84,13 +84,6 @@ static struct option *list_options(const struct command_line *line)
     return known;
 }
 
-static void print_version(const struct command_line *line)
-{
-    printf("%s %s\n", line->program, line->version);
-    if (line->commit)
-        printf("commit %s\n", line->commit);
-}
-
 void command_line_read(const struct command_line *line, int count, char **arguments)
 {
     AUTO_FREE struct option *known = list_options(line);
@@ -105,8 +98,11 @@ void command_line_read(const struct command_line *line, int count, char **argume
     }
     if (help)
         wrap_text(stdout, line->usage, wrap_columns(stdout), WRAP_HELP);
-    else if (version)
-        print_version(line);
+    else if (version) {
+        printf("%s %s\n", line->program, line->version);
+        if (line->commit)
+            printf("commit %s\n", line->commit);
+    }
     if (help || version)
         exit(EXIT_SUCCESS);
     if (optind < count)

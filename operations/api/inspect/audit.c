@@ -200,12 +200,6 @@ static int tell(struct listening *listening, json_object *trail, memories_error 
     return 0;
 }
 
-/* The trail of a deployment ends with "deleted", even if another deployment has taken over its name. */
-static bool is_deleted(json_object *trail)
-{
-    return json_find(trail, "event", "deleted");
-}
-
 /* The audit trail comes before the journal, so that each operation comes after its reason. */
 static int look(struct listening *listening, memories_error **error)
 {
@@ -213,7 +207,8 @@ static int look(struct listening *listening, memories_error **error)
     int failed = trail ? add_news(listening, trail, error) : MEMORIES_FAILED;
     if (failed)
         return failed;
-    bool is_gone = is_deleted(trail);
+    /* The trail of a deployment ends with "deleted", even if another deployment has taken over its name. */
+    bool is_gone = json_find(trail, "event", "deleted");
     json_object_array_sort(trail, by_time);
     if (json_count(trail)) {
         json_object *latest = json_at(trail, json_count(trail) - 1);

@@ -168,14 +168,6 @@ struct merger {
     struct series series[ARRAY_COUNT(known_metrics)]; /* one for each of `names` */
 };
 
-static void merger_clear(struct merger *merger)
-{
-    for (size_t i = 0; i < ARRAY_COUNT(merger->series); i++) {
-        free(merger->series[i].sums);
-        free(merger->series[i].counts);
-    }
-}
-
 static int merger_begin(struct merger *merger, json_object *names, const struct range *range)
 {
     *merger = (struct merger){ .range = *range, .names = names };
@@ -292,7 +284,10 @@ static json_object *merge_metrics(struct session *session, json_object *names, c
         error_no_memory(error);
     else if (!add_all(&merger, session, error) && !(metrics = merged(&merger)))
         error_no_memory(error);
-    merger_clear(&merger);
+    for (size_t i = 0; i < ARRAY_COUNT(merger.series); i++) {
+        free(merger.series[i].sums);
+        free(merger.series[i].counts);
+    }
     return metrics;
 }
 

@@ -15,14 +15,6 @@ static const char start_runner[] =
     "exec python3 -I -S updater.py run \"$1\"; "
     "echo 'memories: the node lacks the program for this; its next update brings it' >&2; exit 125";
 
-static int refuse_unshipped(const struct session *session, memories_error **error)
-{
-    error_set(error, MEMORIES_UNSUPPORTED, "%s has no application with workload.directory, release or jobs",
-              session->id);
-    error_hint(error, "`memories exec %s` runs a program on a node", session->id);
-    return MEMORIES_UNSUPPORTED;
-}
-
 /* name: may be NULL. */
 static int require_named(const struct session *session, json_object *list, const char *noun, const char *name,
                          memories_error **error)
@@ -40,8 +32,12 @@ static int require_named(const struct session *session, json_object *list, const
 static int check(const struct session *session, json_object *shipment, const char *service, const char *job,
                  memories_error **error)
 {
-    if (!shipment || shipment_stand_in(shipment) || !json_get(record_config(session->record), "workload"))
-        return refuse_unshipped(session, error);
+    if (!shipment || shipment_stand_in(shipment) || !json_get(record_config(session->record), "workload")) {
+        error_set(error, MEMORIES_UNSUPPORTED, "%s has no application with workload.directory, release or jobs",
+                  session->id);
+        error_hint(error, "`memories exec %s` runs a program on a node", session->id);
+        return MEMORIES_UNSUPPORTED;
+    }
     int failed = require_named(session, json_get(shipment, "services"), "service", service, error);
     return failed ? failed : require_named(session, json_get(shipment, "jobs"), "job", job, error);
 }

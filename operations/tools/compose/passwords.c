@@ -122,11 +122,6 @@ static bool holds_password(struct import *import, const char *text)
 
 /* ---- Secrets in their place ---- */
 
-static bool is_taken(struct import *import, const char *name)
-{
-    return json_find(import->secrets, "name", name);
-}
-
 struct secret {
     const char *key, *name;
     const char *identity; /* what tells it from others: its kind, and its value or origin */
@@ -152,7 +147,7 @@ static const char *refer(struct import *import, const struct secret *secret)
     if (json_count(import->secrets) >= PASSWORDS_MAX)
         import_fail(import, "", "split the file", "there are more than %d passwords", PASSWORDS_MAX);
     const char *label = import_label(import, secret->name, "password"), *name = label;
-    for (unsigned number = 2; !import->error && is_taken(import, name); number++)
+    for (unsigned number = 2; !import->error && json_find(import->secrets, "name", name); number++)
         name = import_format(import, "%s-%u", label, number);
     if (import->error)
         return "";

@@ -25,17 +25,13 @@ static int32_t describe(struct memories_call *call)
     return plugin_host->result(call, gcp_description);
 }
 
-static const char *project_of(json_object *config)
-{
-    const char *project = json_get_string(config, "project_id");
-    return project ? project : json_get_string(json_get_object(config, "network"), "project_id");
-}
-
 static int init_instance(struct cloud *cloud, json_object *request)
 {
     struct gcp *gcp = (struct gcp *)cloud;
     cloud->client = &gcp->client.common;
-    int failed = gcp_client_init(&gcp->client, project_of(cloud->config));
+    const char *project = json_get_string(cloud->config, "project_id");
+    int failed = gcp_client_init(
+        &gcp->client, project ? project : json_get_string(json_get_object(cloud->config, "network"), "project_id"));
     return failed | token_share(&gcp->client.token, request, NULL, 0);
 }
 

@@ -122,13 +122,6 @@ static int add_connection(const struct lowering *lowering, json_object *node, js
     return failed;
 }
 
-static int add_alert(json_object *alerts, json_object *wanted)
-{
-    return json_add_object(alerts, JSON_REF("type", json_get(wanted, "type")),
-                           JSON_REF("threshold", json_get(wanted, "threshold")),
-                           JSON_INT("duration_s", json_get_int(wanted, "duration", ALERT_DURATION_S)));
-}
-
 /* Only what is wanted beside the defaults, so that the nodes of most deployments know nothing of it. */
 static int add_monitoring(const struct lowering *lowering, json_object *inputs)
 {
@@ -144,7 +137,9 @@ static int add_monitoring(const struct lowering *lowering, json_object *inputs)
     int failed = is_enabled || is_scaled ? 0 : json_set_bool(monitoring, "enabled", false);
     json_object *all = is_enabled && json_count(alerts) ? json_set_new_array(monitoring, "alerts") : NULL;
     json_each_while(alerts, alert, all)
-        failed |= add_alert(all, alert);
+        failed |= json_add_object(all, JSON_REF("type", json_get(alert, "type")),
+                                  JSON_REF("threshold", json_get(alert, "threshold")),
+                                  JSON_INT("duration_s", json_get_int(alert, "duration", ALERT_DURATION_S)));
     return failed | (days ? json_set_int(monitoring, "log_keep_s", days * DAY_S) : 0) | !monitoring;
 }
 

@@ -41,13 +41,6 @@ static int32_t answer_waiting(const struct cluster *cluster, const char *message
     return plugin_result(cluster->call, !answer ? NULL : STEAL(answer));
 }
 
-static int32_t answer_done(const struct cluster *cluster)
-{
-    AUTO_JSON json_object *answer =
-        json_build(JSON_BOOL("done", true), JSON_OBJECT("result", JSON_TEXT("leader_node", cluster->leader->name)));
-    return plugin_result(cluster->call, !answer ? NULL : STEAL(answer));
-}
-
 static int32_t move_to(struct cluster *cluster, const struct member *successor)
 {
     struct memories_call *call = cluster->call;
@@ -73,8 +66,11 @@ int32_t leader_move(struct cluster *cluster)
         return refuse(cluster, MEMORIES_CONFLICT, "no majority of the members is up");
     if (!cluster->leader || !cluster->agreed)
         return answer_waiting(cluster, "the members have not agreed on a leader", NULL);
-    if (successor == cluster->leader)
-        return answer_done(cluster);
+    if (successor == cluster->leader) {
+        AUTO_JSON json_object *answer =
+            json_build(JSON_BOOL("done", true), JSON_OBJECT("result", JSON_TEXT("leader_node", cluster->leader->name)));
+        return plugin_result(cluster->call, !answer ? NULL : STEAL(answer));
+    }
     if (!successor)
         return refuse(cluster, MEMORIES_CONFLICT, "no other voting member is healthy");
     if (successor->healthy && !successor->learner)

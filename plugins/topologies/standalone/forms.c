@@ -87,14 +87,6 @@ static int32_t read_port(struct spec *spec, const char *typed, int *port)
     return MEMORIES_OK;
 }
 
-/* An application need not have a page at /, or show it to everybody. But it must not fail there. */
-static void add_check(struct spec *spec, json_object *workload)
-{
-    json_object *health = json_ensure_object(workload, "health");
-    if (!json_get(health, "path") && !json_get(health, "port"))
-        spec->failed |= json_set_string(health, "path", "/") || json_set_int(health, "status_below", 500);
-}
-
 /* A program whose port the user has named may have that number built in. */
 static int32_t serve_web(struct spec *spec, json_object *workload, json_object *program)
 {
@@ -115,7 +107,10 @@ static int32_t serve_web(struct spec *spec, json_object *workload, json_object *
         spec->failed |= json_add(ports, json_object_new_int(port));
     const char *number = typed ? typed : plugin_format(spec->call, "%d", port);
     spec->failed |= !number || json_set_string(json_ensure_object(program, "environment"), "PORT", number);
-    add_check(spec, workload);
+    /* An application need not have a page at /, or show it to everybody. But it must not fail there. */
+    json_object *health = json_ensure_object(workload, "health");
+    if (!json_get(health, "path") && !json_get(health, "port"))
+        spec->failed |= json_set_string(health, "path", "/") || json_set_int(health, "status_below", 500);
     return MEMORIES_OK;
 }
 

@@ -125,11 +125,6 @@ static void take_health(struct cluster *cluster, struct member *member, const st
         member->problem = cluster_keep(cluster, http_problem(cluster->call, response));
 }
 
-static bool has_alarm(const struct member *member)
-{
-    return alarm_is_known_to(member, ALARM_CORRUPT, NULL);
-}
-
 /*
  * After a leader has ended, the others name it for one more election timeout; and a leader that is cut off from the
  * others goes on naming itself. So the leader is the member that names itself, has just served a read that needs a
@@ -143,7 +138,7 @@ void cluster_find_leader(struct cluster *cluster)
 {
     array_each(cluster->members, cluster->count, member) {
         if (!member->answered || member->leader != member->id || member->is_stranger ||
-            !(member->healthy || has_alarm(member)))
+            !(member->healthy || alarm_is_known_to(member, ALARM_CORRUPT, NULL)))
             continue;
         if (!cluster->leader || member->term > cluster->leader->term)
             cluster->leader = member;

@@ -150,12 +150,6 @@ static int compare_scenes(const void *one, const void *other)
     return a->time_us != b->time_us ? (a->time_us > b->time_us ? -1 : 1) : strcmp(b->id, a->id);
 }
 
-/* Pages overlap if items are added while they are read. */
-static void sort_without_repeats(struct findings *findings)
-{
-    findings->count = array_sort_unique(findings->scenes, findings->count, sizeof *findings->scenes, compare_scenes);
-}
-
 static int take_page(struct gathering *gathering, const struct paging *paging, struct problem *problem)
 {
     struct json_reader reader = span_enter(paging->page.items, JSON_KIND_ARRAY);
@@ -165,7 +159,9 @@ static int take_page(struct gathering *gathering, const struct paging *paging, s
         if (take_item(gathering, item, paging->url.data, problem))
             return problem->status;
     }
-    sort_without_repeats(gathering->findings);
+    /* Pages overlap if items are added while they are read. */
+    gathering->findings->count = array_sort_unique(gathering->findings->scenes, gathering->findings->count,
+                                                   sizeof *gathering->findings->scenes, compare_scenes);
     return 0;
 }
 

@@ -124,14 +124,6 @@ static int fail_with(struct request *request, const struct sample *sample)
     return request->problem.status;
 }
 
-static int answer_picture(struct request *request, const struct order *order, struct sample *sample)
-{
-    if (sample_draw(sample, (int)order->size, &request->answer))
-        return fail_with(request, sample);
-    request->content_type = PNG_MEDIA_TYPE;
-    return 0;
-}
-
 static bool is_of_configuration(const struct problem *problem)
 {
     return !strcmp(problem->code, "out_of_reach") || !strcmp(problem->code, "unsupported_asset");
@@ -254,5 +246,8 @@ int stac_answer_value(struct stac_source *source, struct request *request, const
         return problem_set(&request->problem, 404, "not_found",
                            "no scene of %.60s was found for this place and time; try %s datetime",
                            source->recipe.collection, findings.has_more ? "an earlier" : "another");
-    return answer_picture(request, &order, samples);
+    if (sample_draw(samples, (int)order.size, &request->answer))
+        return fail_with(request, samples);
+    request->content_type = PNG_MEDIA_TYPE;
+    return 0;
 }

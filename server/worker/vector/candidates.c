@@ -90,11 +90,6 @@ static int ask_with_filter(struct candidates *list, struct layer *layer, const O
     return status;
 }
 
-static void sort_unique(struct candidates *list)
-{
-    list->count = array_sort_unique(list->ids, list->count, sizeof *list->ids, compare_int64);
-}
-
 /* ---- Keeping lists ---- */
 
 /* Overwrites the list at `index`. */
@@ -152,7 +147,7 @@ int candidates_find(struct kept_candidates *kept, struct layer *layer, const str
     for (size_t i = 0; i < rectangle_count; i++)
         if ((layer->is_geopackage ? ask_geopackage : ask_with_filter)(list, layer, &rectangles[i], walk, problem))
             return problem->status;
-    sort_unique(list);
+    list->count = array_sort_unique(list->ids, list->count, sizeof *list->ids, compare_int64);
     if (list->count >= KEPT_IDS_MIN)
         keep(kept, list);
     *candidates = STEAL(list);

@@ -26,11 +26,6 @@ static struct lowering begin(struct memories_call *call, const char *deployment,
     };
 }
 
-static json_object *chosen_subnet(const struct lowering *lowering, const char *key)
-{
-    return json_find(lowering->subnets, "key", key);
-}
-
 static int32_t place_nodes(struct lowering *lowering)
 {
     json_object *nodes = json_get_array(lowering->spec, "nodes"),
@@ -43,7 +38,7 @@ static int32_t place_nodes(struct lowering *lowering)
         node->spec = json_at(nodes, i);
         node->name = json_get_string(node->spec, "name");
         node->choice = json_get_object(json_get_object(lowering->choices, "nodes"), node->name);
-        node->subnet = chosen_subnet(lowering, json_get_string(node->choice, "subnet"));
+        node->subnet = json_find(lowering->subnets, "key", json_get_string(node->choice, "subnet"));
         node->image = json_get_object(node->choice, "image");
         if (!node->image && node->subnet)
             node->image = json_get_object(images, json_get_string(node->choice, "architecture"));

@@ -127,11 +127,6 @@ int32_t disks_check(struct preparation *preparation)
 
 /* ---- Disks that outlive their machines ---- */
 
-static bool had_data_disk(const struct demand *demand)
-{
-    return json_get_bool(demand->earlier, "data_disk", false);
-}
-
 /* The nodes of a deployment that began without such disks get none unasked: its user may lack the permissions. */
 static bool gives_disks(const struct preparation *preparation)
 {
@@ -172,7 +167,7 @@ static void choose_disk(struct preparation *preparation, struct demand *demand, 
         json_get_bool(demand->node, "lasting_data", false) && json_get_bool(storage, "keep_data", by_default);
     bool begins_empty =
         !demand->earlier || json_has_string(json_get_array(preparation->request, "replaced"), demand->name);
-    demand->has_data_disk = begins_empty ? is_wanted : had_data_disk(demand);
+    demand->has_data_disk = begins_empty ? is_wanted : json_get_bool(demand->earlier, "data_disk", false);
     if (demand->has_data_disk)
         complete_volume(preparation, demand, begins_empty);
     if (is_wanted && !demand->has_data_disk)

@@ -170,18 +170,13 @@ static const char *list_blocks(struct preparation *preparation, json_object *blo
     return buffer_text(&text);
 }
 
-static const char *list_rules(struct preparation *preparation)
-{
-    struct buffer text = plugin_buffer(preparation->call);
-    for (size_t i = 0; i < openings_count(preparation->spec); i++)
-        append_rule(&text, openings_rule(preparation->spec, i));
-    return buffer_text(&text);
-}
-
 static void note_operators(struct preparation *preparation, json_object *chosen)
 {
     json_object *before = json_get_array(preparation->earlier, "operators");
-    const char *rules = list_rules(preparation), *now = list_blocks(preparation, chosen, NULL);
+    struct buffer text = plugin_buffer(preparation->call);
+    for (size_t i = 0; i < openings_count(preparation->spec); i++)
+        append_rule(&text, openings_rule(preparation->spec, i));
+    const char *rules = buffer_text(&text), *now = list_blocks(preparation, chosen, NULL);
     /* Without any other such port, that of a login key may have been closed so far. */
     bool was_open = openings_count(preparation->spec) > 1 || !json_get(preparation->spec, "login_key");
     const char *earlier = before ? list_blocks(preparation, before, chosen) : was_open ? "everybody" : "";

@@ -23,18 +23,13 @@ json_object *subnets_find(json_object *subnets, const char *key)
     return json_find(subnets, "key", key);
 }
 
-static bool is_in(const struct demand *demand, const struct range *range)
-{
-    return json_says(demand->node, "subnet", range->name);
-}
-
 /* The number of nodes that belong into this subnet and are not placed yet. */
 static size_t count_nodes(const struct preparation *preparation, const struct range *range, bool pool)
 {
     size_t count = 0;
     array_each(preparation->demands, preparation->count, demand) {
         const char *earlier = json_get_string(demand->earlier, "subnet");
-        count += is_in(demand, range) && demand->has_address != pool &&
+        count += json_says(demand->node, "subnet", range->name) && demand->has_address != pool &&
                  !json_find(chosen_subnets(preparation), "key", earlier);
     }
     return count;

@@ -36,11 +36,6 @@ static const char *role_of(const struct demand *demand)
     return json_get_string_or(demand->node, "role", "");
 }
 
-static bool is_available(const struct placing *placing, const char *zone)
-{
-    return text_is_among(zone, placing->available, placing->available_count);
-}
-
 static bool can_have(struct placing *placing, const struct demand *demand, const char *zone)
 {
     const struct preparation *preparation = placing->preparation;
@@ -85,7 +80,7 @@ static int32_t place_where_wanted(struct placing *placing)
     array_each(preparation->demands, preparation->count, demand) {
         if (!demand->zone)
             continue;
-        if (is_available(placing, demand->zone)) {
+        if (text_is_among(demand->zone, placing->available, placing->available_count)) {
             demand->chosen_zone = demand->zone;
             continue;
         }

@@ -21,14 +21,6 @@ static const char *joined(struct form *form, const char *name, const char *membe
     return path ? path : "";
 }
 
-static void add_list(struct form *form, const char *name, json_object *list)
-{
-    for (size_t i = 0; i < json_count(list); i++) {
-        const char *number = plugin_format(form->call, "%s%zu", form->list_word, i + 1);
-        add(form, joined(form, name, number), json_at(list, i));
-    }
-}
-
 /* JSON's words for booleans and numbers are those of the protocols. */
 static void add_scalar(struct form *form, const char *name, json_object *value)
 {
@@ -42,7 +34,10 @@ static void add_scalar(struct form *form, const char *name, json_object *value)
 static void add(struct form *form, const char *name, json_object *value)
 {
     if (json_object_is_type(value, json_type_array)) {
-        add_list(form, name, value);
+        for (size_t i = 0; i < json_count(value); i++) {
+            const char *number = plugin_format(form->call, "%s%zu", form->list_word, i + 1);
+            add(form, joined(form, name, number), json_at(value, i));
+        }
     } else if (json_object_is_type(value, json_type_object)) {
         json_each_member(value, member, inner)
             add(form, joined(form, name, member), inner);

@@ -92,15 +92,6 @@ bool aws_region_is_optional(const char *region)
 
 /* ---- Endpoints that somebody asked for ---- */
 
-/* AWS_ENDPOINT_URL_CLOUDWATCH_LOGS */
-static const char *service_variable(struct memories_call *call, const struct aws_service *service)
-{
-    char *name = plugin_format(call, "AWS_ENDPOINT_URL_%s", service->name);
-    for (char *at = name; at && *at; at++)
-        *at = (char)toupper((unsigned char)*at);
-    return name;
-}
-
 /* The profile may name a section [services NAME] with a place for each service. */
 static const char *profile_url(const struct settings *settings, const struct aws_service *service)
 {
@@ -115,7 +106,10 @@ static const char *configured_url(struct memories_call *call, const struct setti
 {
     if (settings_flag(settings, "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", "ignore_configured_endpoint_urls"))
         return NULL;
-    const char *variable = service_variable(call, service);
+    /* AWS_ENDPOINT_URL_CLOUDWATCH_LOGS */
+    char *variable = plugin_format(call, "AWS_ENDPOINT_URL_%s", service->name);
+    for (char *at = variable; at && *at; at++)
+        *at = (char)toupper((unsigned char)*at);
     const char *url = variable ? text_of_variable(variable) : NULL;
     url = url ? url : text_of_variable("AWS_ENDPOINT_URL");
     return url ? url : profile_url(settings, service);

@@ -34,14 +34,6 @@ static void check_profile(struct doctor *doctor, const struct settings *settings
                NULL);
 }
 
-static void check_files(struct doctor *doctor, const struct settings *settings)
-{
-    const char *const files[] = { settings->config_file, settings->credentials_file };
-    for (size_t i = 0; i < ARRAY_COUNT(files); i++)
-        doctor_add(doctor, i ? "credentials file" : "config file", "ok",
-                   plugin_format(doctor->call, "%s%s", files[i], access(files[i], F_OK) ? " is not there" : ""), NULL);
-}
-
 static const char *check_region(struct doctor *doctor, const struct settings *settings, json_object *config)
 {
     const char *source = text_of_variable("AWS_REGION")           ? "AWS_REGION"
@@ -118,7 +110,10 @@ static int32_t examine(struct doctor *doctor, void *instance)
     if (!settings)
         return MEMORIES_INVALID; /* as above */
     check_profile(doctor, settings);
-    check_files(doctor, settings);
+    const char *const files[] = { settings->config_file, settings->credentials_file };
+    for (size_t i = 0; i < ARRAY_COUNT(files); i++)
+        doctor_add(doctor, i ? "credentials file" : "config file", "ok",
+                   plugin_format(doctor->call, "%s%s", files[i], access(files[i], F_OK) ? " is not there" : ""), NULL);
     const char *region = check_region(doctor, settings, aws->cloud.config);
     int32_t code = check_endpoints(doctor, settings, region), told = doctor_tell(doctor);
     if (!code)

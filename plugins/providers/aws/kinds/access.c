@@ -72,12 +72,6 @@ static int rules_fill_destroy(const struct object *object, json_object *paramete
     return fill_permissions(parameters, object_text(object, "group"), json_get_array(object->outputs, "rules"));
 }
 
-static json_object *rules_made(const struct object *object)
-{
-    return json_build(JSON_TEXT("group", object_text(object, "group")),
-                      JSON_REF("rules", json_get_array(object->inputs, "rules")));
-}
-
 /* One rule for each source, as lower has them. */
 static int add_seen(json_object *rules, json_object *permission, const char *list, const char *member)
 {
@@ -160,7 +154,10 @@ static int32_t set_rules(struct objects *objects, json_object *present)
     else if (!code && error.code)
         object_fail(objects, object, &error);
     else if (!code)
-        object_answer(objects, object, MEMORIES_STATE_READY, rules_made(object), 0);
+        object_answer(objects, object, MEMORIES_STATE_READY,
+                      json_build(JSON_TEXT("group", object_text(object, "group")),
+                                 JSON_REF("rules", json_get_array(object->inputs, "rules"))),
+                      0);
     return code;
 }
 

@@ -140,14 +140,6 @@ static void add_from_network(struct rules *rules, json_object *asked, json_objec
         add_ports(rules, asked, json_get_string(subnet, "cidr"));
 }
 
-/* A load balancer checks its members from its own subnets. */
-static void add_checks(struct rules *rules, json_object *spec, json_object *choices)
-{
-    int port = (int)json_get_int(json_get_object(spec, "load_balancer"), "check_port", 0);
-    json_each_while(json_get_array(json_get_object(choices, "load_balancer"), "subnets"), subnet, port)
-        add_rule(rules, "tcp", port, port, json_get_string(subnet, "cidr"));
-}
-
 json_object *firewall_rules(json_object *spec, json_object *choices)
 {
     json_object *asked = json_get_array(json_get_object(json_get_object(spec, "network"), "firewall"), "rules");
@@ -161,7 +153,10 @@ json_object *firewall_rules(json_object *spec, json_object *choices)
                 add_ports(&rules, rule, source);
         }
     }
-    add_checks(&rules, spec, choices);
+    /* A load balancer checks its members from its own subnets. */
+    int port = (int)json_get_int(json_get_object(spec, "load_balancer"), "check_port", 0);
+    json_each_while(json_get_array(json_get_object(choices, "load_balancer"), "subnets"), subnet, port)
+        add_rule(&rules, "tcp", port, port, json_get_string(subnet, "cidr"));
     return rules.failed ? NULL : STEAL(list);
 }
 

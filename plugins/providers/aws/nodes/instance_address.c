@@ -17,14 +17,6 @@
 
 /* ---- Getting it ---- */
 
-/* The address is taken back if somebody has given it to another instance: the node's certificate contains it. */
-static json_object *association_of(const struct object *object)
-{
-    return json_build(JSON_TEXT("AllocationId", json_get_string(object->inputs, "allocation")),
-                      JSON_TEXT("InstanceId", json_get_string(object->outputs, "instance_id")),
-                      JSON_BOOL("AllowReassociation", true));
-}
-
 /* AWS may not know yet of the address, of the gateway, or that the instance has left the state pending. */
 static bool may_be_too_early(const char *code)
 {
@@ -36,7 +28,11 @@ int32_t instance_associate(struct objects *objects, struct object *object, struc
     const char *wanted = json_get_string(object->inputs, "access_address");
     if (!wanted || text_equals(json_get_string(observed->outputs, "public_ip"), wanted))
         return MEMORIES_OK;
-    AUTO_JSON json_object *parameters = association_of(object);
+    /* The address is taken back if somebody has given it to another instance: the node's certificate contains it. */
+    AUTO_JSON json_object *parameters =
+        json_build(JSON_TEXT("AllocationId", json_get_string(object->inputs, "allocation")),
+                   JSON_TEXT("InstanceId", json_get_string(object->outputs, "instance_id")),
+                   JSON_BOOL("AllowReassociation", true));
     if (!parameters)
         return plugin_no_memory(objects->call);
     const struct aws_request request = { &aws_ec2, "AssociateAddress", parameters };

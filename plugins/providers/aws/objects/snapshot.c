@@ -65,21 +65,17 @@ static int fill_ec2(enum snapshot_list list, const struct snapshot_scope *scope,
     return failed | aws_add_filter(parameters, "tag:" TAG_DEPLOYMENT, scope->deployment);
 }
 
-/* The names of a deployment's alarms begin with its id (lower/watch.c). */
-static int fill_alarms(struct memories_call *call, const char *deployment, json_object *parameters)
-{
-    const char *prefix = plugin_format(call, "memories-%s-", deployment);
-    return !prefix || json_set_string(parameters, "AlarmNamePrefix", prefix) ||
-           json_set_int(parameters, "MaxRecords", ALARMS_PAGE_MAX);
-}
-
 static int fill(struct memories_call *call, enum snapshot_list list, const struct snapshot_scope *scope,
                 json_object *parameters)
 {
     if (questions[list].name)
         return json_set_string(parameters, questions[list].name, scope->names[list]);
-    if (list == LIST_ALARMS)
-        return fill_alarms(call, scope->deployment, parameters);
+    if (list == LIST_ALARMS) {
+        /* The names of a deployment's alarms begin with its id (lower/watch.c). */
+        const char *prefix = plugin_format(call, "memories-%s-", scope->deployment);
+        return !prefix || json_set_string(parameters, "AlarmNamePrefix", prefix) ||
+               json_set_int(parameters, "MaxRecords", ALARMS_PAGE_MAX);
+    }
     if (list == LIST_BALANCERS)
         return json_add_string(json_set_new_array(parameters, "Names"), balancer_name(call, scope->deployment));
     if (list == LIST_TARGET_GROUPS)

@@ -25,13 +25,6 @@ struct identity {
     X509 *certificate;
 };
 
-static void clear(struct identity *identity)
-{
-    EVP_PKEY_free(identity->key);
-    X509_free(identity->certificate);
-    *identity = (struct identity){ 0 };
-}
-
 /* ---- Files ---- */
 
 /* Of several certificates the one that belongs to the key is taken; the others are its issuers. */
@@ -147,6 +140,7 @@ int32_t azure_certificate_exchange(const struct azure_search *search, const stru
                    (long long)(-offset_ms / 1000));
         code = exchange(search, application, &identity, &offset_ms, true, found);
     }
-    clear(&identity);
+    EVP_PKEY_free(identity.key);
+    X509_free(identity.certificate);
     return code;
 }

@@ -82,12 +82,6 @@ static const char *path_of(struct inquiry *inquiry, const char *names, const cha
                      names, "aggregation", "average,total", "top", plugin_format(call, "%d", NODES_MAX), NULL);
 }
 
-/* filter: "Microsoft.ResourceId eq 'ID' or …". NULL: no memory. */
-static json_object *body_of(const char *filter)
-{
-    return json_build(JSON_TEXT("filter", filter));
-}
-
 /* The filter for up to NODES_MAX nodes from *next on. "": there are no more nodes; NULL: no memory. */
 static const char *next_filter(struct inquiry *inquiry, size_t *next)
 {
@@ -182,7 +176,9 @@ static int32_t compose(struct inquiry *inquiry, const char *path, struct rest_re
         const char *filter = next_filter(inquiry, &next);
         if (!filter || !*filter) /* there is no further node */
             return filter ? MEMORIES_OK : plugin_no_memory(inquiry->call);
-        requests[*count] = (struct rest_request){ .method = "POST", .path = path, .body = body_of(filter) };
+        /* The filter is "Microsoft.ResourceId eq 'ID' or …". */
+        requests[*count] =
+            (struct rest_request){ .method = "POST", .path = path, .body = json_build(JSON_TEXT("filter", filter)) };
         if (!requests[(*count)++].body)
             return plugin_no_memory(inquiry->call);
     }

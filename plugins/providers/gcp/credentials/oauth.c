@@ -70,13 +70,6 @@ static int32_t refuse(struct memories_call *call, const char *url, const struct 
     return error.message ? plugin_host->fail(call, &error) : plugin_no_memory(call);
 }
 
-/* A number, or, from some endpoints, the text of one. */
-static int64_t lifetime_ms(json_object *document)
-{
-    json_object *value = json_get(document, "expires_in");
-    return value ? json_object_get_int64(value) * 1000 : 0;
-}
-
 int32_t oauth_exchange(struct memories_call *call, const struct oauth_request *request, int64_t *clock_offset_ms,
                        struct access_token *found)
 {
@@ -93,7 +86,8 @@ int32_t oauth_exchange(struct memories_call *call, const struct oauth_request *r
         return MEMORIES_OK;
     if (!token)
         return refuse(call, request->url, response, document, request->where, request->hint);
-    int64_t lasts_ms = lifetime_ms(document);
+    /* A number, or, from some endpoints, the text of one. */
+    int64_t lasts_ms = json_object_get_int64(json_get(document, "expires_in")) * 1000;
     found->text = plugin_format(call, "%s", token);
     found->expires_ms = lasts_ms ? plugin_host->now_ms(call) + lasts_ms : 0;
     return found->text ? MEMORIES_OK : plugin_no_memory(call);

@@ -75,13 +75,6 @@ static void add_resource(struct discovery *discovery, const struct kind *kind, j
 
 /* ---- Back to what was chosen ---- */
 
-static void add_subnet_choice(struct discovery *discovery, json_object *subnets, json_object *seen, const char *key)
-{
-    discovery->failed |=
-        json_add_object(subnets, JSON_TEXT("key", key), JSON_TEXT("name", json_get_string(seen, "name")),
-                        JSON_TEXT("cidr", json_get_string(seen, "ipCidrRange")));
-}
-
 static void add_node_choice(struct discovery *discovery, json_object *subnets, json_object *seen, const char *key)
 {
     json_object *node = json_set_new_object(json_get_object(discovery->choices, "nodes"), key + strlen(NODE_PREFIX));
@@ -120,7 +113,9 @@ static void add_choices(struct discovery *discovery, const struct rest_list *sub
     discovery->failed |= !json_set_new_object(discovery->choices, "nodes");
     json_each(subnetworks->items, seen)
         if (is_sought(discovery, seen, &deployment, &key, &token))
-            add_subnet_choice(discovery, subnets, seen, key);
+            discovery->failed |=
+                json_add_object(subnets, JSON_TEXT("key", key), JSON_TEXT("name", json_get_string(seen, "name")),
+                                JSON_TEXT("cidr", json_get_string(seen, "ipCidrRange")));
     json_each(instances->items, seen)
         if (is_sought(discovery, seen, &deployment, &key, &token))
             add_node_choice(discovery, subnets, seen, key);

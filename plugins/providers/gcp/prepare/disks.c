@@ -92,14 +92,6 @@ json_object *gcp_disks_for(const struct demand *demand, const char *usual)
     return demand->has_data_disk && json_set_new(disks, "data", lasting_disk(demand, usual)) ? NULL : STEAL(disks);
 }
 
-/* An existing node keeps its disks: others would replace it. */
-static const char *usual_type(const struct demand *demand)
-{
-    const char *recorded = json_get_string(demand->earlier, "disk_type");
-    const char *earlier = json_get_string(demand->earlier, "machine_type");
-    return recorded ? recorded : series_usual_disk(earlier ? earlier : demand->chosen_type);
-}
-
 static int32_t refuse_pair(struct preparation *preparation, const struct demand *demand, const char *role,
                            const char *type)
 {
@@ -134,7 +126,10 @@ static int32_t check_change(struct preparation *preparation, const struct demand
 
 int32_t gcp_disks_choose(struct preparation *preparation, const struct demand *demand, json_object *choice)
 {
-    const char *usual = usual_type(demand);
+    /* An existing node keeps its disks: others would replace it. */
+    const char *recorded = json_get_string(demand->earlier, "disk_type");
+    const char *earlier = json_get_string(demand->earlier, "machine_type");
+    const char *usual = recorded ? recorded : series_usual_disk(earlier ? earlier : demand->chosen_type);
     if (json_set_new(choice, "disks", gcp_disks_for(demand, usual)) || json_set_string(choice, "disk_type", usual))
         return plugin_no_memory(preparation->call);
     json_each_member(json_get(choice, "disks"), role, disk) {

@@ -141,20 +141,15 @@ static int32_t take_answers(struct preparation *preparation, const struct questi
     return MEMORIES_OK;
 }
 
-/* The guess is used until Google has described the machine types. */
-static void guess_architectures(struct preparation *preparation)
-{
-    array_each(preparation->demands, preparation->count, demand)
-        demand->architecture =
-            demand->type ? architecture_by_name(demand->type) : hardware_architecture(demand->hardware);
-}
-
 /* Named types by one question about all places. */
 size_t machines_ask_ahead(struct preparation *preparation, struct question *questions)
 {
     const char *project = gcp_preparing(preparation)->project, *names = named_types(preparation);
     size_t count = 0;
-    guess_architectures(preparation);
+    /* The guess is used until Google has described the machine types. */
+    array_each(preparation->demands, preparation->count, demand)
+        demand->architecture =
+            demand->type ? architecture_by_name(demand->type) : hardware_architecture(demand->hardware);
     if (!names || *names) {
         const char *path = plugin_format(preparation->call, "projects/%s/aggregated/machineTypes", project);
         questions[count++] =

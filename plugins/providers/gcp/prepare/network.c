@@ -202,17 +202,13 @@ static void ask_for_free_block(struct preparation *preparation)
     }
 }
 
-static bool is_earlier(const struct preparation *preparation, const char *key)
-{
-    return json_find(json_get(preparation->earlier, "subnets"), "key", key);
-}
-
 static int32_t check_subnets_free(struct preparation *preparation)
 {
     json_each(json_get_array(preparation->choices, "subnets"), subnet) {
         const char *cidr = json_get_string(subnet, "cidr"), *taker;
         struct block block;
-        if (is_earlier(preparation, json_get_string(subnet, "key")) || !block_parse(cidr, &block))
+        if (json_find(json_get(preparation->earlier, "subnets"), "key", json_get_string(subnet, "key")) ||
+            !block_parse(cidr, &block))
             continue;
         taker = find_taker(preparation, block);
         if (taker)

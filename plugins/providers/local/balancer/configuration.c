@@ -44,20 +44,16 @@ static const char *word(const char *text, const char *allowed, struct problem *p
     return "";
 }
 
-static void write_sources(struct buffer *text, json_object *sources, struct problem *problem)
-{
-    json_each_string(sources, source)
-        buffer_printf(text, "    acl allowed src %s\n", word(source, ADDRESS_CHARACTERS, problem));
-    if (json_count(sources))
-        buffer_add(text, "    tcp-request connection reject unless allowed\n");
-}
-
 /* The servers have no port, so that a connection keeps the one that is set here. */
 static void write_frontend(struct buffer *text, const char *address, json_object *port, struct problem *problem)
 {
     int number = (int)json_get_int(port, "port", 0);
     buffer_printf(text, "\nfrontend port-%d\n    bind %s:%d\n", number, address, number);
-    write_sources(text, json_get(port, "source_ranges"), problem);
+    json_object *sources = json_get(port, "source_ranges");
+    json_each_string(sources, source)
+        buffer_printf(text, "    acl allowed src %s\n", word(source, ADDRESS_CHARACTERS, problem));
+    if (json_count(sources))
+        buffer_add(text, "    tcp-request connection reject unless allowed\n");
     buffer_printf(text, "    tcp-request connection set-dst-port int(%d)\n", (int)json_get_int(port, "node_port", 0));
     if (json_get(port, "primary_check"))
         buffer_printf(text, "    use_backend primary-%d if { nbsrv(primary-%d) eq 1 }\n", number, number);

@@ -85,19 +85,14 @@ static void fail_commands(struct supervisor *supervisor, const char *why)
     log_file_printf(&supervisor->log, "command failed, the services are not started: %s", commands->error);
 }
 
-static void finish_commands(struct supervisor *supervisor)
-{
-    supervisor->commands.state = COMMANDS_DONE;
-    if (commands_note_set_up(supervisor->setup.directory))
-        log_file_printf(&supervisor->log, "can't make " NODE_SET_UP_MARK ": %s", strerror(errno));
-    begin_services(supervisor);
-}
-
 static void run_next_command(struct supervisor *supervisor)
 {
     struct commands *commands = &supervisor->commands;
     if (commands->next == supervisor->definition->command_count) {
-        finish_commands(supervisor);
+        commands->state = COMMANDS_DONE;
+        if (commands_note_set_up(supervisor->setup.directory))
+            log_file_printf(&supervisor->log, "can't make " NODE_SET_UP_MARK ": %s", strerror(errno));
+        begin_services(supervisor);
         return;
     }
     /* The command may undo what former ones in its place have done, also if it fails. */

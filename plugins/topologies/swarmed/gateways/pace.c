@@ -259,14 +259,6 @@ static bool needs_spare(const struct rollout *rollout, const struct verdict *ver
            !service_has_volumes(spec) && !service_has_volumes(spec_of(rollout));
 }
 
-/* All services wait with the same message, and so for the same time. */
-static void await_reports(struct swarm *swarm)
-{
-    swarm_wait(swarm, "waiting for the gateways to tell of the services");
-    if (swarm_waits_for_ms(swarm) > SCHEDULING_MS)
-        swarm->waiting = NULL;
-}
-
 /* A service of which no task works has nothing to lose, and is left to Docker.
  *
  * With fewer replicas Docker would choose which tasks go, maybe the good ones: so these stay until the end. The label
@@ -276,8 +268,12 @@ static int32_t begin_service(const struct rollout *rollout, json_object *spec)
     struct swarm *swarm = rollout->swarm;
     struct verdict verdict;
     int32_t code = gateway_reports_judge(swarm, rollout->service, &verdict);
-    if (!code && !verdict.node && verdict.silent)
-        await_reports(swarm);
+    if (!code && !verdict.node && verdict.silent) {
+        /* All services wait with the same message, and so for the same time. */
+        swarm_wait(swarm, "waiting for the gateways to tell of the services");
+        if (swarm_waits_for_ms(swarm) > SCHEDULING_MS)
+            swarm->waiting = NULL;
+    }
     if (code || !verdict.is_served)
         return code;
     if (needs_spare(rollout, &verdict, spec) && ((code = await_spare(rollout, &verdict)) || swarm->waiting))

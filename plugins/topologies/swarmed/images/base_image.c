@@ -10,20 +10,15 @@
 
 #define PULL_TIMEOUT_MS 3600000
 
-/* For a URL. Without a tag or a digest an engine would pull all tags. NULL: no memory. */
-static const char *reference_of(struct swarm *swarm, json_object *service)
+static const char *path_of(struct swarm *swarm, json_object *service, const char *before, const char *after)
 {
+    /* Without a tag or a digest an engine would pull all tags. */
     const char *image = json_get_string(service, "image"), *slash = strrchr(image, '/');
     struct buffer text = plugin_buffer(swarm->call);
     buffer_add_encoded(&text, image, strlen(image), "/:@");
     if (!strchr(slash ? slash : image, ':'))
         buffer_add(&text, ":latest");
-    return buffer_text(&text);
-}
-
-static const char *path_of(struct swarm *swarm, json_object *service, const char *before, const char *after)
-{
-    const char *reference = reference_of(swarm, service);
+    const char *reference = buffer_text(&text);
     return swarm_keep(swarm, reference ? plugin_format(swarm->call, "%s%s%s", before, reference, after) : NULL);
 }
 
