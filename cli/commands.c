@@ -4,6 +4,8 @@
 #include <limits.h>
 #include <string.h>
 
+#include "common/base/array.h"
+
 #define CONFIG_OPTIONS OPTION(ENV), OPTION(TOPOLOGY), OPTION(PROVIDER), OPTION(SET), OPTION(SECRET)
 #define WORK_OPTIONS OPTION(TIMEOUT), OPTION(WAIT), OPTION(NO_WAIT), OPTION(EVENTS)
 #define CHANGE_OPTIONS WORK_OPTIONS, OPTION(ALLOW_DATA_LOSS)
@@ -408,10 +410,7 @@ const size_t command_count = ARRAY_COUNT(commands);
 
 const struct command *command_find(const char *name)
 {
-    for (size_t i = 0; i < command_count; i++)
-        if (strcmp(commands[i].name, name) == 0)
-            return &commands[i];
-    return NULL;
+    return ARRAY_FIND(commands, command_count, name, name);
 }
 
 static unsigned count_words(const char *text, size_t length)

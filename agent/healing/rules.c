@@ -75,9 +75,8 @@ static int64_t add_evidence(json_object *history, enum finding_group group, int6
 static bool note_well(json_object *history, int64_t look_ms)
 {
     static const char *const over[] = { "starts", "restarts", "is_treated", "only_copy_ms", "told", "heard" };
-    const char *former = json_get_string(history, "group");
     if (!json_get(history, "is_treated") && !json_get(history, "replacements") &&
-        !(former && strcmp(former, group_name(GROUP_WELL)) == 0))
+        !json_says(history, "group", group_name(GROUP_WELL)))
         return false;
     for (size_t i = 0; i < ARRAY_COUNT(over); i++)
         json_object_object_del(history, over[i]);

@@ -18,7 +18,7 @@
 /* "mode=fast|safe (default: safe): how to do it" */
 static void print_argument(const char *key, json_object *property, bool is_required)
 {
-    struct buffer line = { 0 };
+    AUTO_BUFFER struct buffer line = { 0 };
     json_object *choices = json_get_array(property, "enum"), *fallback = json_get(property, "default");
     const char *type = json_get_string(property, "type"), *description = json_get_string(property, "description");
     buffer_printf(&line, "%s=", key);
@@ -37,7 +37,6 @@ static void print_argument(const char *key, json_object *property, bool is_requi
     if (description)
         buffer_printf(&line, ": %s", description);
     text_put_line(stdout, "  ", buffer_text(&line) ? line.data : key);
-    buffer_clear(&line);
 }
 
 static int print_actions(struct program *program, json_object *list)

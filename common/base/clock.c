@@ -48,7 +48,7 @@ void clock_wait(int64_t ms, const atomic_int *cancel)
 
 /* ---- Text ---- */
 
-void clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES])
+char *clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES])
 {
     int64_t ms = time_ms % 1000;
     time_t seconds = (time_t)(time_ms / 1000);
@@ -63,6 +63,7 @@ void clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES])
         snprintf(text + length, CLOCK_TEXT_BYTES - length, ".%03dZ", (int)ms);
     else
         snprintf(text + length, CLOCK_TEXT_BYTES - length, "Z");
+    return text;
 }
 
 int clock_read_fraction_us(const char **at)

@@ -20,8 +20,10 @@ void clock_wait(int64_t ms, const atomic_int *cancel);
 
 #define CLOCK_TEXT_BYTES 32
 
-/* "2026-02-25T12:34:56Z"; with_ms: "2026-02-25T12:34:56.789Z" */
-void clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES]);
+/* "2026-02-25T12:34:56Z"; with_ms: "2026-02-25T12:34:56.789Z". Returns `text`. */
+char *clock_format(int64_t time_ms, bool with_ms, char text[CLOCK_TEXT_BYTES]);
+/* The same in memory that lasts to the end of the enclosing block. */
+#define CLOCK_TEXT(time_ms, with_ms) clock_format(time_ms, with_ms, (char[CLOCK_TEXT_BYTES]){ 0 })
 /* 0, or -1 if the text is not an RFC 3339 time. A time needs "Z" or an offset. A date alone means midnight UTC. */
 int clock_parse(const char *text, int64_t *ms);
 /* The same in microseconds, as PostgreSQL dates its commits. -1 also for NULL, and before 1970. */

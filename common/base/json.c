@@ -8,6 +8,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
+#include "common/base/variadic.h"
 
 /* ---- Reading ---- */
 
@@ -184,6 +185,18 @@ int json_add_string(json_object *array, const char *value)
 {
     json_object *string = value ? json_object_new_string(value) : NULL;
     return string ? json_add(array, string) : MEMORIES_NO_MEMORY;
+}
+
+int json_set_format(json_object *object, const char *key, const char *format, ...)
+{
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
+    return text ? json_set_string(object, key, text) : MEMORIES_NO_MEMORY;
+}
+
+int json_add_format(json_object *array, const char *format, ...)
+{
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
+    return json_add_string(array, text);
 }
 
 int json_add_all(json_object *array, json_object *elements)

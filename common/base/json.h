@@ -3,6 +3,7 @@
 #define COMMON_BASE_JSON_H
 
 #include <memories/kit/json.h>
+#include <memories/kit/text.h>
 
 /* As json_get_string, with `otherwise` in place of NULL. */
 const char *json_get_string_or(json_object *object, const char *key, const char *otherwise);
@@ -26,6 +27,9 @@ json_object *json_find_int(json_object *array, const char *key, int64_t number);
 /* As json_set_string, and as json_set with another reference; but for NULL they leave the object as it is. */
 int json_set_optional_string(json_object *object, const char *key, const char *value);
 int json_set_optional_ref(json_object *object, const char *key, json_object *value);
+/* As json_set_string and json_add_string, with a text as from printf. */
+int json_set_format(json_object *object, const char *key, const char *format, ...) MEMORIES_PRINTF(3, 4);
+int json_add_format(json_object *array, const char *format, ...) MEMORIES_PRINTF(2, 3);
 /* Gives `target` a reference to each member of `source`, which may be NULL. 0 or MEMORIES_NO_MEMORY. */
 int json_set_all(json_object *target, json_object *source);
 /* As json_add_all, for the elements that the array does not have yet. */

@@ -400,8 +400,7 @@ int engine_run(struct engine *engine, json_object *desired, bool stopped, memori
                  !engine_execute(engine, plan, recorded, stopped, !desired || only_switches(plan), &problem)) {
             /* When nothing was recorded before, no resource can have taken outputs that are different now. */
             settled = !json_count(recorded);
-            json_object_put(recorded);
-            recorded = settled ? NULL : store_resource_list(engine->store, engine->deployment, &problem);
+            json_replace(&recorded, settled ? NULL : store_resource_list(engine->store, engine->deployment, &problem));
         }
         plan_free(plan);
     }

@@ -592,11 +592,10 @@ void plan_free(struct plan *plan)
 
 static json_object *operation_json(const struct plan_operation *operation)
 {
-    AUTO_JSON json_object *json = json_object_new_object();
-    if (json_set_string(json, "operation", operation_name(operation->kind)) ||
-        json_set_string(json, "key", operation->key) || json_set_string(json, "type", operation->type) ||
-        json_set_string(json, "node", operation->node) || json_set_string(json, "reason", operation->reason) ||
-        json_set(json, "depends_on", json_object_new_array()))
+    AUTO_JSON json_object *json = json_build(
+        JSON_TEXT("operation", operation_name(operation->kind)), JSON_TEXT("key", operation->key),
+        JSON_TEXT("type", operation->type), JSON_TEXT("node", operation->node), JSON_TEXT("reason", operation->reason));
+    if (!json || json_set(json, "depends_on", json_object_new_array()))
         return NULL;
     return STEAL(json);
 }

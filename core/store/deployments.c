@@ -146,13 +146,12 @@ static char *select_sql(bool brief, const char *rest)
 
 static json_object *row(const struct store *store, sqlite3_stmt *statement, bool brief)
 {
-    AUTO_JSON json_object *record = json_object_new_object();
     int at = 4;
     const char *owner = column_text(statement, 0);
     bool leased = lease_is_alive(store, owner, sqlite3_column_int64(statement, 1));
-    if (json_set_bool(record, "leased", leased) ||
-        json_set_int(record, "revision", lease_revision(sqlite3_column_int64(statement, 3))) ||
-        (leased && json_set(record, "holder", lease_holder(owner, sqlite3_column_int64(statement, 2)))) ||
+    AUTO_JSON json_object *record = json_build(
+        JSON_BOOL("leased", leased), JSON_INT("revision", lease_revision(sqlite3_column_int64(statement, 3))));
+    if (!record || (leased && json_set(record, "holder", lease_holder(owner, sqlite3_column_int64(statement, 2)))) ||
         (!leased && owner && json_set_new(record, "last_work", lease_last_work(owner))))
         return NULL;
     for (size_t i = 0; i < ARRAY_COUNT(columns); i++) {

@@ -37,11 +37,9 @@ static json_object *plain_row(sqlite3_stmt *statement)
 
 static json_object *audit_row(sqlite3_stmt *statement)
 {
-    char at[CLOCK_TEXT_BYTES];
-    clock_format(sqlite3_column_int64(statement, 0), true, at);
-    AUTO_JSON json_object *entry = json_object_new_object();
-    if (json_set_string(entry, "at", at) || put_column(entry, "event", statement, 1) ||
-        put_column(entry, "actor", statement, 2) || put_column_json(entry, "detail", statement, 3))
+    AUTO_JSON json_object *entry = json_build(JSON_TEXT("at", CLOCK_TEXT(sqlite3_column_int64(statement, 0), true)));
+    if (!entry || put_column(entry, "event", statement, 1) || put_column(entry, "actor", statement, 2) ||
+        put_column_json(entry, "detail", statement, 3))
         return NULL;
     return STEAL(entry);
 }

@@ -76,13 +76,11 @@ static char *describe_owner(const char *user, json_object *remark)
     char boot[64], space[64], host[256] = "";
     process_space(boot, sizeof boot, space, sizeof space);
     gethostname(host, sizeof host - 1);
-    AUTO_JSON json_object *owner = json_object_new_object();
-    if (json_set_string(owner, "host", host) || json_set_string(owner, "user", user) ||
-        json_set_int(owner, "pid", getpid()) || json_set_int(owner, "start", start_time(getpid())) ||
-        json_set_string(owner, "boot", boot) || json_set_string(owner, "space", space) ||
-        (remark && json_set(owner, "purpose", json_ref(remark))))
-        return NULL;
-    return json_text(owner);
+    AUTO_JSON json_object *owner =
+        json_build(JSON_TEXT("host", host), JSON_TEXT("user", user), JSON_INT("pid", getpid()),
+                   JSON_INT("start", start_time(getpid())), JSON_TEXT("boot", boot), JSON_TEXT("space", space),
+                   JSON_OPTIONAL_REF("purpose", remark));
+    return owner ? json_text(owner) : NULL;
 }
 
 static bool is_known_dead(json_object *owner)
@@ -124,11 +122,9 @@ json_object *lease_holder(const char *owner, int64_t since_ms)
     AUTO_JSON json_object *parsed = json_parse(owner, "a lease's owner", NULL);
     AUTO_JSON json_object *holder = json_object_new_object();
     const char *user = json_get_string(parsed, "user"), *host = json_get_string(parsed, "host");
-    char since[CLOCK_TEXT_BYTES];
-    clock_format(since_ms, false, since);
     if (json_set_int(holder, "pid", json_get_int(parsed, "pid", 0)) ||
         json_set_string(holder, "user", user ? user : "?") || json_set_string(holder, "host", host ? host : "?") ||
-        json_set_string(holder, "since", since))
+        json_set_string(holder, "since", CLOCK_TEXT(since_ms, false)))
         return NULL;
     json_object *purpose = json_get_object(parsed, "purpose");
     if (purpose && (json_set_string(holder, "program", json_get_string(purpose, "program")) ||
@@ -140,13 +136,10 @@ json_object *lease_holder(const char *owner, int64_t since_ms)
 json_object *lease_last_work(const char *owner)
 {
     AUTO_JSON json_object *parsed = json_parse(owner, "a lease's owner", NULL);
-    AUTO_JSON json_object *work = json_object_new_object();
     const char *boot = json_get_string(parsed, "boot");
     const char *program = json_get_string(json_get(parsed, "purpose"), "program");
-    if (json_set_bool(work, "is_before_boot", boot && *boot && *boot_id() && strcmp(boot, boot_id()) != 0) ||
-        (program && json_set_string(work, "program", program)))
-        return NULL;
-    return STEAL(work);
+    return json_build(JSON_BOOL("is_before_boot", boot && *boot && *boot_id() && strcmp(boot, boot_id()) != 0),
+                      JSON_OPTIONAL_TEXT("program", program));
 }
 
 static bool is_this_process(const char *owner)

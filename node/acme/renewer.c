@@ -73,8 +73,7 @@ static void unlock(const struct work *work)
 
 static void log_chain(const struct work *work, const char *origin)
 {
-    char end[CLOCK_TEXT_BYTES];
-    clock_format(work->record->orders.lifetime.validity.not_after * 1000, false, end);
+    const char *end = CLOCK_TEXT(work->record->orders.lifetime.validity.not_after * 1000, false);
     acme_log(work->wanted->names.items[0], "has come from %s, and ends %s", origin, end);
 }
 

@@ -15,8 +15,7 @@
 static int put_summary(json_object *target, const char *id_name, const char *other_name, json_object *record,
                        const char *status)
 {
-    char created_at[CLOCK_TEXT_BYTES];
-    clock_format(record_created_at_ms(record), false, created_at);
+    const char *created_at = CLOCK_TEXT(record_created_at_ms(record), false);
     const char *name = record_name(record);
     if (json_fill(target, JSON_TEXT(id_name, record_id(record)), JSON_TEXT(other_name, record_id(record)),
                   JSON_OPTIONAL_TEXT("name", name), JSON_TEXT("type", record_topology(record)),

@@ -178,8 +178,7 @@ int archiver_report(struct session *session, json_object *resources, json_object
     const char *why = json_get_string(told, "problem");
     if (!why && lags)
         why = until_s ? "see the log of the service " ARCHIVE_SERVICE : "its first backup is under way";
-    char until[CLOCK_TEXT_BYTES];
-    clock_format(until_s * 1000, false, until);
+    const char *until = CLOCK_TEXT(until_s * 1000, false);
     if (json_set_string(archive, "address", json_get_string(care_archive_key(record_config(session->record)), "to")) ||
         json_set_bool(archive, "lags", lags) || (why && json_set_string(archive, "problem", why)) ||
         (until_s && (json_set_string(archive, "until", until) || json_set_int(archive, "at_risk_s", at_risk_s))))

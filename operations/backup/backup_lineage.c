@@ -76,10 +76,9 @@ int backup_lineage_put(const struct backup_lineage *lineage, json_object *docume
 static int note_in(json_object *set, json_object *saved, const char *path)
 {
     static const char *const members[] = { "revision", NULL };
-    char now[CLOCK_TEXT_BYTES];
-    clock_format(clock_now_ms(), false, now);
     json_object *backup = json_set_new_object(set, "backup");
-    return json_fill(backup, JSON_TEXT("file", path), JSON_TEXT("at", now)) | json_take_members(backup, saved, members);
+    return json_fill(backup, JSON_TEXT("file", path), JSON_TEXT("at", CLOCK_TEXT(clock_now_ms(), false))) |
+           json_take_members(backup, saved, members);
 }
 
 /* A failure is ignored: without the note a loss is only told with an earlier backup. */

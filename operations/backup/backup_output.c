@@ -28,9 +28,8 @@ int backup_output_put_header(struct session *session, json_object *header, memor
 
 static json_object *make_header(const struct backup_output *output, bool is_sealed, memories_error **error)
 {
-    char now[CLOCK_TEXT_BYTES];
-    clock_format(clock_now_ms(), false, now);
-    AUTO_JSON json_object *header = json_build(JSON_TEXT("memories", PACKAGE_VERSION), JSON_TEXT("created_at", now));
+    AUTO_JSON json_object *header =
+        json_build(JSON_TEXT("memories", PACKAGE_VERSION), JSON_TEXT("created_at", CLOCK_TEXT(clock_now_ms(), false)));
     if (!header || backup_lineage_put(&output->lineage, header))
         return error_null(error);
     if (backup_output_put_header(output->session, header, error) ||
@@ -271,10 +270,9 @@ static json_object *list_kept(const struct backup_output *output)
     AUTO_JSON json_object *kept = told ? json_copy(told) : json_object_new_array();
     if (!output->needs_key)
         return STEAL(kept);
-    AUTO_FREE char *path = text_format("%s/memories.key", output->session->context->state_dir);
     json_object *key = json_object_new_object();
     int failed =
-        json_add(kept, key) || !path || json_set_string(key, "path", path) ||
+        json_add(kept, key) || json_set_format(key, "path", "%s/memories.key", output->session->context->state_dir) ||
         json_set_string(key, "why", "it opens the backup's secrets; a backup with a passphrase does not need it");
     return failed ? NULL : STEAL(kept);
 }

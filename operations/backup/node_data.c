@@ -161,9 +161,8 @@ static int add_start_period(struct session *session, json_object *words, json_ob
         int64_t its_ms = json_get_int(service, "start_delay_ms", 0);
         delay_ms = its_ms > delay_ms ? its_ms : delay_ms;
     }
-    AUTO_FREE char *text =
-        text_format("%lld", (long long)(json_get_int(health, "start_period_s", START_PERIOD_S) + delay_ms / 1000));
-    return text ? json_add_string(words, text) : MEMORIES_NO_MEMORY;
+    return json_add_format(words, "%lld",
+                           (long long)(json_get_int(health, "start_period_s", START_PERIOD_S) + delay_ms / 1000));
 }
 
 struct step {

@@ -130,10 +130,9 @@ int restore_check_provider(const struct plugin *provider, memories_error **error
 {
     if (node_data_can(provider))
         return 0;
-    error_set(error, MEMORIES_UNSUPPORTED, "the data of nodes of provider %s can't be reached from here",
-              provider->name);
-    error_hint(error, "use the tools of the programs on them; backup.md of the documentation says what that needs");
-    return MEMORIES_UNSUPPORTED;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED,
+                           "use the tools of the programs on them; backup.md of the documentation says what that needs",
+                           "the data of nodes of provider %s can't be reached from here", provider->name);
 }
 
 static int refuse_unable(const struct plugin *topology, const struct plugin *provider, memories_error **error)

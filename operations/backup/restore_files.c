@@ -69,10 +69,8 @@ static json_object *make_targets(struct session *session, const char *directory,
         failed = json_set(targets, name, places) || !own;
         if (!failed && directory_make(own, 0700, error))
             return NULL;
-        json_each_string_while(data, place, !failed) {
-            AUTO_FREE char *path = text_format("%s%s", own, place + 2);
-            failed = !path || json_set_string(places, place, path);
-        }
+        json_each_string_while(data, place, !failed)
+            failed = json_set_format(places, place, "%s%s", own, place + 2);
     }
     return failed ? error_null(error) : STEAL(targets);
 }

@@ -144,9 +144,7 @@ static int settle_secrets(const struct schema *schema, const memories_config *co
     if (!config->secrets && !json_each_text(config->config, NULL, may_refer, NULL))
         return 0;
     AUTO_JSON json_object *texts = schema_secrets(schema, config->config);
-    if (!texts || note_plain_texts(blueprint, texts))
-        return error_no_memory(error);
-    if (given_secrets_warn(blueprint, config->secrets))
+    if (!texts || note_plain_texts(blueprint, texts) || given_secrets_warn(blueprint, config->secrets))
         return error_no_memory(error);
     json_object *settled = secret_values_settle(texts, config->secrets, blueprint->secrets, error);
     json_replace(&blueprint->secrets, settled);
@@ -217,14 +215,13 @@ static int pin(const memories_context *context, const struct plugin *topology, c
     static const char *const members[] = { "pinned", "executables", NULL };
     if (!topology->ops.topology.converge || !json_get_bool(topology->description, "pins", false))
         return 0;
-    AUTO_JSON json_object *request = json_object_new_object();
     AUTO_JSON json_object *answer = NULL;
     json_object *kept = blueprint->is_new_config ? NULL : json_get_object(blueprint->earlier, "pinned");
     const char *architecture = architecture_expected(blueprint->spec, provider->description, blueprint->choices);
-    if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", environment->deployment) ||
-        json_set_bool(request, "pin", true) || json_set(request, "spec", json_ref(blueprint->spec)) ||
-        json_set_string(request, "architecture", architecture) || json_set(request, "pinned", json_ref(kept)) ||
-        (context && packing_tell_files(context, request)))
+    AUTO_JSON json_object *request = json_build(
+        JSON_INT("version", 1), JSON_TEXT("deployment", environment->deployment), JSON_BOOL("pin", true),
+        JSON_REF("spec", blueprint->spec), JSON_TEXT("architecture", architecture), JSON_REF("pinned", kept));
+    if (!request || (context && packing_tell_files(context, request)))
         return error_no_memory(error);
     int failed =
         call_document(topology, environment, "converge", topology->ops.topology.converge, request, &answer, error);
@@ -302,19 +299,18 @@ int blueprint_prepare(const struct plugin *provider, void *instance, const struc
         blueprint->choices = earlier_choices ? json_ref(earlier_choices) : json_object_new_object();
         return blueprint->choices ? 0 : error_no_memory(error);
     }
-    AUTO_JSON json_object *request = json_object_new_object();
     AUTO_JSON json_object *answer = NULL;
-    if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", environment->deployment) ||
-        json_set_new(request, "spec", spec_for(provider, blueprint->spec)) ||
-        json_set(request, "choices", json_ref(earlier_choices)) ||
-        (blueprint->proven && json_set(request, "proven_choices", json_ref(blueprint->proven))) ||
+    AUTO_JSON json_object *request =
+        json_build(JSON_INT("version", 1), JSON_TEXT("deployment", environment->deployment),
+                   JSON_NEW("spec", spec_for(provider, blueprint->spec)), JSON_REF("choices", earlier_choices),
+                   JSON_OPTIONAL_REF("proven_choices", blueprint->proven));
+    if (!request ||
         (blueprint->present_config && blueprint->present &&
-         (json_set(request, "former_config", json_ref(blueprint->present_config)) ||
-          json_set_new(request, "former_spec", spec_for(provider, blueprint->present)))) ||
-        (blueprint->machine && json_set(request, "machine", json_ref(blueprint->machine))) ||
-        (blueprint->replaced && json_set(request, "replaced", json_ref(blueprint->replaced))) ||
-        (blueprint->given_up && json_set(request, "given_up", json_ref(blueprint->given_up))) ||
-        (blueprint->reason && json_set_string(request, "reason", blueprint->reason)))
+         json_fill(request, JSON_REF("former_config", blueprint->present_config),
+                   JSON_NEW("former_spec", spec_for(provider, blueprint->present)))) ||
+        json_fill(request, JSON_OPTIONAL_REF("machine", blueprint->machine),
+                  JSON_OPTIONAL_REF("replaced", blueprint->replaced),
+                  JSON_OPTIONAL_REF("given_up", blueprint->given_up), JSON_OPTIONAL_TEXT("reason", blueprint->reason)))
         return error_no_memory(error);
     int failed = call_instance_question(provider, environment, "prepare", provider->ops.provider.prepare, instance,
                                         request, &answer, error);
@@ -378,18 +374,17 @@ int blueprint_lower_again(const struct plugin *provider, void *instance, const s
     AUTO_JSON json_object *answer = NULL;
     AUTO_JSON json_object *spec = spec_for(provider, blueprint->spec);
     json_object *whole = spec ? secret_values_put(spec, blueprint->secrets) : NULL;
-    if (!whole || json_set(request, "spec", whole) || json_set_int(request, "version", 1) ||
-        json_set_string(request, "deployment", environment->deployment) ||
-        json_set(request, "choices", json_ref(blueprint->choices)) ||
+    if (!whole || json_set(request, "spec", whole) ||
+        json_fill(request, JSON_INT("version", 1), JSON_TEXT("deployment", environment->deployment),
+                  JSON_REF("choices", blueprint->choices)) ||
         (blueprint->is_first && json_set_bool(request, "is_first", true)))
         return error_no_memory(error);
     int failed = call_instance_document(provider, environment, "lower", provider->ops.provider.lower, instance, request,
                                         &answer, error);
     if (!failed)
         failed = document_check(schema_resources, answer, provider, "resources", error);
-    if (!failed) {
+    if (!failed)
         json_replace(&blueprint->resources, json_ref(json_get_array(answer, "resources")));
-    }
     if (!failed && kept_add_resources(blueprint->spec, blueprint->resources))
         failed = error_no_memory(error);
     if (!failed && environment->secrets)

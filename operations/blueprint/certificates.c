@@ -171,9 +171,7 @@ int certificates_tell_authority(const struct secrets *secrets, json_object *requ
     struct dates dates;
     if ((step != ROTATION_LEAVE && step != ROTATION_AT_ONCE) || !secrets_dates(secrets, AUTHORITY, &dates))
         return 0;
-    char date[CLOCK_TEXT_BYTES];
-    clock_format(dates.until_ms, false, date);
-    return json_set_string(request, "new_authority", date);
+    return json_set_string(request, "new_authority", CLOCK_TEXT(dates.until_ms, false));
 }
 
 static int refuse_any(json_object *file, const char *reference, void *user_data)
@@ -258,13 +256,12 @@ static char *advice(const struct secrets *secrets, const char *deployment)
  * certificates. */
 static int report_exchange(const char *deployment, json_object *status, memories_error **error)
 {
-    const char *word = json_get_string(status, "status");
     json_object *report = json_get_object(status, "certificates");
     AUTO_FREE char *warning =
         text_format("nodes with certificates of the former authority are refused: `memories resume "
                     "%s` brings them others",
                     deployment);
-    if (word && !strcmp(word, "running"))
+    if (json_says(status, "status", "running"))
         return 0;
     return !warning || json_set_string(report, "warning", warning) || json_set_string(status, "message", warning)
                ? error_no_memory(error)
@@ -288,11 +285,9 @@ static bool judge_clock(const struct secrets *secrets, char **warning)
     struct dates client;
     if (!secrets_dates(secrets, "secret:client/certificate", &client) || client.from_ms <= earlier_ms)
         return false;
-    char now[CLOCK_TEXT_BYTES], from[CLOCK_TEXT_BYTES];
-    clock_format(earlier_ms, false, now);
-    clock_format(client.from_ms, false, from);
+    const char *from = CLOCK_TEXT(client.from_ms, false);
     *warning = text_format("this machine's clock says %s, but the certificates are valid from %s on: correct the clock",
-                           now, from);
+                           CLOCK_TEXT(earlier_ms, false), from);
     return true;
 }
 
@@ -302,8 +297,7 @@ int certificates_report(const struct secrets *secrets, const char *deployment, j
     int64_t end_ms = certificates_end_ms(secrets, resources), left_ms = end_ms - clock_true_ms();
     if (end_ms == INT64_MAX)
         return 0;
-    char date[CLOCK_TEXT_BYTES];
-    clock_format(end_ms, false, date);
+    const char *date = CLOCK_TEXT(end_ms, false);
     json_object *report = json_object_new_object();
     if (json_set(status, "certificates", report) || json_set_string(report, DATE, date) ||
         json_set_int(report, "days_left", left_ms > 0 ? left_ms / DAY_MS : left_ms / DAY_MS - 1))

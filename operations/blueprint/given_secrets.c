@@ -90,10 +90,8 @@ static int check_for_sites(json_object *spec, json_object *entry, const char *pe
     int64_t until_ms = gateway_site_dates(pem).until_ms;
     if (!lacking && !(is_new && until_ms <= clock_true_ms()))
         return 0;
-    char date[CLOCK_TEXT_BYTES];
-    clock_format(until_ms, false, date);
     error_set(error, MEMORIES_INVALID, "the site's certificate can't be used: it %s %s",
-              lacking ? "does not cover" : "has expired at", lacking ? lacking : date);
+              lacking ? "does not cover" : "has expired at", lacking ? lacking : CLOCK_TEXT(until_ms, false));
     error_where(error, "%s", json_get_string(entry, "where"));
     error_hint(error, "give another one, or leave out `certificate` to have one ordered; this shows what it is for: "
                       "openssl x509 -noout -dates -ext subjectAltName -in FILE");
@@ -141,8 +139,7 @@ int given_secrets_report(json_object *record, json_object *status, memories_erro
         bool is_young = json_get_bool(entry, "is_site", false) && left_ms > (until_ms - dates.from_ms) / 3;
         if (!until_ms || left_ms > WARNING_MS || is_young)
             continue;
-        char date[CLOCK_TEXT_BYTES];
-        clock_format(until_ms, false, date);
+        const char *date = CLOCK_TEXT(until_ms, false);
         AUTO_FREE char *warning = text_format(
             "%s %s %s; give a new one with: memories update %s --secret %s=FILE", json_get_string(entry, "where"),
             until_ms > clock_true_ms() ? "ends at" : "has ended at", date, record_id(record), name ? name : "NAME");

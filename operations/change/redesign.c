@@ -225,9 +225,8 @@ static int design_with_members(struct redesign *redesign, memories_error **error
         failed = check_nodes(session, record_choices(session->record), redesign->blueprint.choices, error);
     if (failed)
         return failed;
-    json_object_put(redesign->membership);
-    redesign->membership = membership_after(session, &redesign->update, choices,
-                                            choice_nodes(redesign->blueprint.choices), redesign->listed);
+    json_replace(&redesign->membership, membership_after(session, &redesign->update, choices,
+                                                         choice_nodes(redesign->blueprint.choices), redesign->listed));
     if (!redesign->membership)
         return error_no_memory(error);
     return membership_has_same_joined(redesign->membership, designed_with)

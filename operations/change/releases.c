@@ -42,9 +42,7 @@ int64_t releases_number(json_object *release)
 
 static json_object *new_origin(int64_t number, int64_t at_ms, const char *actor, const char *reason)
 {
-    char at[CLOCK_TEXT_BYTES];
-    clock_format(at_ms, false, at);
-    return json_build(JSON_INT("number", number), JSON_TEXT("at", at), JSON_TEXT("actor", actor),
+    return json_build(JSON_INT("number", number), JSON_TEXT("at", CLOCK_TEXT(at_ms, false)), JSON_TEXT("actor", actor),
                       JSON_TEXT("reason", reason));
 }
 

@@ -70,10 +70,9 @@ int service_restart_record(struct session *session, const char *service, memorie
     int failed = require(session, service, &nodes, error);
     if (failed)
         return failed;
-    char now[CLOCK_TEXT_BYTES];
-    clock_format(clock_now_ms(), true, now);
     AUTO_JSON json_object *restart = json_object_new_object();
-    if (json_set_string(restart, "service", service) || json_set_string(restart, "at", now) ||
+    if (json_set_string(restart, "service", service) ||
+        json_set_string(restart, "at", CLOCK_TEXT(clock_now_ms(), true)) ||
         (nodes && json_set(restart, "nodes", json_ref(nodes))))
         return error_no_memory(error);
     session_audit(session, "restart", json_ref(restart));

@@ -195,8 +195,7 @@ memories_config *config_on_top(const memories_config *config, json_object *recor
     if (!copy || !copy->assignments)
         return STEAL(copy);
     AUTO_JSON json_object *assignments = STEAL(copy->assignments);
-    json_object_put(copy->config);
-    copy->config = recorded ? json_copy(recorded) : json_object_new_object();
+    json_replace(&copy->config, recorded ? json_copy(recorded) : json_object_new_object());
     int failed = copy->config ? 0 : error_no_memory(error);
     json_each_string_while(assignments, assignment, !failed)
         failed = memories_config_set(copy, assignment, error);

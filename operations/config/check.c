@@ -33,9 +33,7 @@ static void add_finding(struct findings *findings, const char *path, const char 
 {
     memories_error *error = NULL;
     findings->no_memory |= !path || !message;
-    if (findings->no_memory)
-        return;
-    if (findings->count++ >= FINDINGS_MAX)
+    if (findings->no_memory || findings->count++ >= FINDINGS_MAX)
         return;
     error_set(&error, MEMORIES_INVALID, "%s", message);
     error_where(&error, "%s", path);

@@ -81,12 +81,11 @@ int key_path_parse(const char *text, json_object **steps, memories_error **error
     do {
         AUTO_JSON json_object *step = NULL;
         size_t length = read_step(at, !json_count(read), &step);
-        if (!length || json_count(read) == JSON_DEPTH_MAX) {
-            error_set(error, MEMORIES_INVALID, "\"%s\" is not a path of keys", text);
-            error_hint(error, "write network.cidr=10.0.0.0/16, node_specs[0].zone=us-west1-a or "
-                              "workload.environment[log.level]=info");
-            return MEMORIES_INVALID;
-        }
+        if (!length || json_count(read) == JSON_DEPTH_MAX)
+            return error_with_hint(error, MEMORIES_INVALID,
+                                   "write network.cidr=10.0.0.0/16, node_specs[0].zone=us-west1-a or "
+                                   "workload.environment[log.level]=info",
+                                   "\"%s\" is not a path of keys", text);
         if (!step || json_add(read, STEAL(step)))
             return error_no_memory(error);
         at += length;

@@ -134,10 +134,9 @@ struct http_client *context_http(memories_context *context, memories_error **err
 static int open_instance(memories_context *context, json_object *config, struct provider_questions *questions,
                          memories_error **error)
 {
-    AUTO_JSON json_object *request = json_object_new_object();
-    if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", NULL) ||
-        json_set_string(request, "state_dir", context->state_dir) ||
-        json_set(request, "config", config ? json_ref(config) : json_object_new_object()))
+    AUTO_JSON json_object *request =
+        json_build(JSON_INT("version", 1), JSON_TEXT("deployment", NULL), JSON_TEXT("state_dir", context->state_dir));
+    if (!request || json_set(request, "config", config ? json_ref(config) : json_object_new_object()))
         return error_no_memory(error);
     return call_open(questions->provider, &questions->environment, request, &questions->instance, error);
 }
@@ -191,14 +190,12 @@ static char *event_json(const struct memories_event *event, const memories_error
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
         json_set_optional_string(json, parts[i].name, parts[i].value);
     if (event->total) {
-        json_set_int(json, "done", event->done);
-        json_set_int(json, "total", event->total);
+        json_fill(json, JSON_INT("done", event->done), JSON_INT("total", event->total));
         json_set(json, "progress", json_new_double(event->progress));
     }
-    if (event->bytes_total) {
-        json_set_int(json, "bytes_done", (int64_t)event->bytes_done);
-        json_set_int(json, "bytes_total", (int64_t)event->bytes_total);
-    }
+    if (event->bytes_total)
+        json_fill(json, JSON_INT("bytes_done", (int64_t)event->bytes_done),
+                  JSON_INT("bytes_total", (int64_t)event->bytes_total));
     json_set_int(json, "elapsed_ms", event->elapsed_ms);
     if (error)
         json_set(json, "error", error_to_json(error));

@@ -146,8 +146,7 @@ static int design(struct session *session, struct admission_change *change, memo
         return 0;
     }
     int failed = blueprint_recorded(session->record, &blueprint, error);
-    json_object_put(blueprint.choices);
-    blueprint.choices = choices_with(session, change);
+    json_replace(&blueprint.choices, choices_with(session, change));
     if (!failed && !blueprint.choices)
         failed = error_no_memory(error);
     if (!failed)

@@ -201,8 +201,7 @@ static int look(json_object **answer, void *user_data, memories_error **error)
         return resources && !programs ? error_no_memory(error) : MEMORIES_FAILED;
     json_object *members = json_get_array(status, "members");
     bool is_settled = clock_monotonic_ms() - passage->began_ms >= ELECTION_MS;
-    json_object_put(passage->turn);
-    passage->turn = gate_choose(passage->gate, members, is_settled);
+    json_replace(&passage->turn, gate_choose(passage->gate, members, is_settled));
     *answer = json_object_new_object();
     if (!passage->turn || json_set_bool(*answer, "done", json_first_entry(passage->turn)))
         return error_no_memory(error);

@@ -127,11 +127,10 @@ int object_set_back(struct place *place, const char *name, const char *fault, me
 
 int object_foreign(struct place *place, const char *name, memories_error **error)
 {
-    error_set(error, MEMORIES_FAILED,
-              "the shared state at %s is not what this machine has seen there: %s belongs to another shared state",
-              place_address(place), name);
-    error_hint(error,
-               "this machine's cache may be the last copy of the former one: take each deployment out with "
-               "`memories state pull ID --from-cache`, then run `memories state leave`, join again, and push it");
-    return MEMORIES_FAILED;
+    return error_with_hint(
+        error, MEMORIES_FAILED,
+        "this machine's cache may be the last copy of the former one: take each deployment out with "
+        "`memories state pull ID --from-cache`, then run `memories state leave`, join again, and push it",
+        "the shared state at %s is not what this machine has seen there: %s belongs to another shared state",
+        place_address(place), name);
 }

@@ -119,10 +119,8 @@ static json_object *command_for(const struct reading *reading, json_object *size
     int failed = json_add_string(words, "sh") || json_add_string(words, "-c") ||
                  json_add_string(words, script_unit_logs) || json_add_string(words, "sh") ||
                  json_add_string(words, units_log_directory(reading->session)) || json_add_string(words, lines);
-    json_each_member(sizes, log, bytes) {
-        AUTO_FREE char *known = text_format("%s=%lld", log, (long long)json_object_get_int64(bytes));
-        failed = failed || json_add_string(words, known);
-    }
+    json_each_member(sizes, log, bytes)
+        failed = failed || json_add_format(words, "%s=%lld", log, (long long)json_object_get_int64(bytes));
     return failed ? NULL : STEAL(words);
 }
 

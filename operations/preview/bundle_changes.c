@@ -96,8 +96,7 @@ static int explain_first_copy(json_object *line)
     const char *before = json_get_string(line, "before");
     if (!before || bundle_digest(before) || !bundle_digest(json_get_string(line, "after")))
         return 0;
-    AUTO_FREE char *text = text_format("%s; a copy is kept from now on", json_get_string(line, "text"));
-    return text ? json_set_string(line, "text", text) : MEMORIES_NO_MEMORY;
+    return json_set_format(line, "text", "%s; a copy is kept from now on", json_get_string(line, "text"));
 }
 
 int bundle_changes_add(memories_context *context, json_object *lines, bool *has_files)

@@ -131,8 +131,7 @@ static int reword_effect(json_object *line, json_object *keys)
         const char *key = input_of(json_object_array_get_idx(keys, i)), *found = strstr(key, list);
         if (!found || !rest_of(found, list))
             continue;
-        AUTO_FREE char *reworded = text_format("%.*s%s", (int)(found - key), key, text);
-        return reworded ? json_set_string(line, "text", reworded) : MEMORIES_NO_MEMORY;
+        return json_set_format(line, "text", "%.*s%s", (int)(found - key), key, text);
     }
     return list ? 0 : MEMORIES_NO_MEMORY;
 }

@@ -32,8 +32,7 @@ struct member {
 static int add_inner(const char *name, json_object *before, json_object *after, void *user_data)
 {
     const struct member *member = user_data;
-    AUTO_FREE char *path = text_format("%s.%s", member->parent, name);
-    return path ? json_add_string(member->names, path) : MEMORIES_NO_MEMORY;
+    return json_add_format(member->names, "%s.%s", member->parent, name);
 }
 
 /* Adds only the name: the values of variables are secrets. */

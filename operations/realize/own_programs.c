@@ -26,8 +26,7 @@ static int pack_once(struct own_programs *programs, const char *path, memories_c
     const struct tree tree = { path, true, context->state_dir, .cancel = &context->cancel };
     if (pack_tree(&tree, programs->intake, &manifest, digest, error))
         return MEMORIES_FAILED;
-    AUTO_FREE char *reference = text_format(BUNDLE_PREFIX "%s", digest);
-    return !reference || json_set_string(programs->packed, path, reference) ? error_no_memory(error) : 0;
+    return json_set_format(programs->packed, path, BUNDLE_PREFIX "%s", digest) ? error_no_memory(error) : 0;
 }
 
 /* name: of a file or folder of the installation. */

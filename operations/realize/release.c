@@ -352,9 +352,8 @@ int session_release_check(struct session *session, json_object *spec, json_objec
     if (!recorded)
         return MEMORIES_FAILED;
     AUTO_JSON json_object *request = request_of(session, recorded, leaving, error);
-    if (!request || json_set(request, "spec", json_ref(spec)) || json_set_bool(request, "check", true) ||
-        json_set_bool(request, "keep_data", keep_data) ||
-        json_set_string(request, "force_new_cluster", force_new_cluster))
+    if (!request || json_fill(request, JSON_REF("spec", spec), JSON_BOOL("check", true),
+                              JSON_BOOL("keep_data", keep_data), JSON_TEXT("force_new_cluster", force_new_cluster)))
         return request ? error_no_memory(error) : MEMORIES_NO_MEMORY;
     return ask_whether(session, request, losses, error);
 }

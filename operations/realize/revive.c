@@ -157,10 +157,8 @@ int session_revive(struct session *session, memories_error **error)
     bool can_tell = json_count(programs) || json_count(json_get_array(report, "silent"));
     AUTO_JSON json_object *chosen = programs ? find_halted(programs) : NULL;
     /* The programs of a successor may keep ending until the topology has taken it in. */
-    if (chosen && !json_object_object_length(chosen) && !has_young(programs) && !session->has_leaving && can_tell) {
-        json_object_put(chosen);
-        chosen = await_silence(session, error);
-    }
+    if (chosen && !json_object_object_length(chosen) && !has_young(programs) && !session->has_leaving && can_tell)
+        json_replace(&chosen, await_silence(session, error));
     if (atomic_load(&session->context->cancel))
         return session_cancelled(session, error);
     AUTO_JSON json_object *names = chosen ? json_keys(chosen) : NULL;
@@ -197,8 +195,7 @@ static json_object *await_hung(struct session *session, memories_error **error)
             session_cancelled(session, error);
             return NULL;
         }
-        json_object_put(resources);
-        resources = session_refresh(session, error);
+        json_replace(&resources, session_refresh(session, error));
     }
 }
 

@@ -7,11 +7,8 @@
 
 static json_object *new_request(const char *deployment, json_object *resources)
 {
-    AUTO_JSON json_object *request = json_object_new_object();
-    if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", deployment) ||
-        (resources && json_set(request, "resources", json_ref(resources))))
-        return NULL;
-    return STEAL(request);
+    return json_build(JSON_INT("version", 1), JSON_TEXT("deployment", deployment),
+                      JSON_OPTIONAL_REF("resources", resources));
 }
 
 json_object *provider_discover(const struct plugin *provider, void *instance,

@@ -105,12 +105,10 @@ static int add_for_user(struct environment *environment, struct buffer *text, co
         buffer_add(text, user->authority);
         return 0;
     }
-    if (!text_begins_with(reference, SECRET_TOKEN)) {
-        error_set(error, MEMORIES_INVALID, "can't use %s: its clients need the key that manages it",
-                  environment->session->id);
-        error_hint(error, "to hand that over, pass the files that `memories env` names as secrets");
-        return MEMORIES_INVALID;
-    }
+    if (!text_begins_with(reference, SECRET_TOKEN))
+        return error_with_hint(error, MEMORIES_INVALID,
+                               "to hand that over, pass the files that `memories env` names as secrets",
+                               "can't use %s: its clients need the key that manages it", environment->session->id);
     const char *token = secrets_get(environment->session->secrets, reference, NULL, error);
     if (!token)
         return MEMORIES_FAILED;

@@ -12,8 +12,7 @@ bool lineages_are_suspended(const struct session *session)
 
 static int load(struct session *session, memories_error **error)
 {
-    json_object_put(session->lineages);
-    session->lineages = store_lineages_find(session->store, session->id, error);
+    json_replace(&session->lineages, store_lineages_find(session->store, session->id, error));
     return session->lineages ? 0 : MEMORIES_FAILED;
 }
 
@@ -43,8 +42,7 @@ int lineages_keep(struct session *session, json_object *changed, memories_error 
     int failed = store_lineages_replace(session->store, session->id, revision, session->lineages, changed, error);
     if (failed)
         return failed;
-    json_object_put(session->lineages);
-    session->lineages = json_ref(changed);
+    json_replace(&session->lineages, json_ref(changed));
     return 0;
 }
 

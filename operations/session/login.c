@@ -94,13 +94,11 @@ static int ask_slot(struct session *session, const char *name, instance_document
 int login_ask(struct login *login, struct session *session, const struct login_request *asked, memories_error **error)
 {
     const struct plugin *provider = session->provider;
-    if (!provider->ops.provider.enter) {
-        error_set(error, MEMORIES_UNSUPPORTED, "provider %s %s can't run programs on its nodes", provider->name,
-                  provider->version);
-        error_hint(error,
-                   "its plugin lacks the slot `enter` (since 1.2): ask for a newer one, or log in by other means");
-        return MEMORIES_UNSUPPORTED;
-    }
+    if (!provider->ops.provider.enter)
+        return error_with_hint(
+            error, MEMORIES_UNSUPPORTED,
+            "its plugin lacks the slot `enter` (since 1.2): ask for a newer one, or log in by other means",
+            "provider %s %s can't run programs on its nodes", provider->name, provider->version);
     int failed = require_key(session, error);
     if (failed)
         return failed;

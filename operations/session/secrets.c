@@ -188,8 +188,7 @@ static int add_pem(json_object *values, struct secrets *secrets, const char *key
     const char *private_key = secrets_get(secrets, second, NULL, NULL);
     if (!certificate || !private_key)
         return 0;
-    AUTO_FREE char *pem = text_format("%s%s", certificate, private_key);
-    return !pem || json_set_string(values, key, pem);
+    return json_set_format(values, key, "%s%s", certificate, private_key);
 }
 
 static int add_sites(json_object *values, struct secrets *secrets, json_object *orders)

@@ -243,8 +243,7 @@ struct session *session_new(memories_context *context, const char *id, const cha
 
 int session_use_record(struct session *session, json_object *record, memories_error **error)
 {
-    json_object_put(session->record);
-    session->record = record;
+    json_replace(&session->record, record);
     admission_learn(&session->admission, record);
     session->environment.admission = session->tunnels ? NULL : &session->admission;
     return legacy_translate(record_spec(record)) || filter_learn(session, NULL) ? error_no_memory(error) : 0;

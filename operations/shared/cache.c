@@ -149,8 +149,7 @@ int cache_each_file(const char *directory, cache_visit_fn *visit, void *data)
 
 static char *make_former(const struct state *state, memories_error **error)
 {
-    char now[CLOCK_TEXT_BYTES];
-    clock_format(clock_now_ms(), false, now);
+    const char *now = CLOCK_TEXT(clock_now_ms(), false);
     AUTO_FREE char *parent = cache_path(state, FORMER, NULL);
     AUTO_FREE char *former = parent ? text_format("%s/%s.XXXXXX", parent, now) : NULL;
     if (!former)

@@ -93,10 +93,9 @@ static bool is_indirect(json_object *resources)
 static int prepare_visit(json_object *port, const char *site, bool has_no_way)
 {
     int number = (int)json_get_int(port, "port", 0);
-    AUTO_FREE char *hint =
-        text_format("let the port pass the host's firewall (ufw allow %d/tcp) and the hoster's", number);
-    return !hint || json_set_string(port, "hint", hint) || json_set_string(port, "site", site) ||
-           json_set_bool(port, "indirect", has_no_way) ||
+    return json_set_format(port, "hint", "let the port pass the host's firewall (ufw allow %d/tcp) and the hoster's",
+                           number) ||
+           json_set_string(port, "site", site) || json_set_bool(port, "indirect", has_no_way) ||
            (site && has_no_way && json_add_string(json_set_new_array(port, "hosts"), site));
 }
 

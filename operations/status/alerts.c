@@ -26,8 +26,7 @@ static int add_alert(json_object *status, json_object *raised)
     static const char *const copied[] = { "node", "type", "threshold", "duration_s", NULL };
     json_object *alert = json_add_new_object(json_ensure_array(status, "alerts"));
     AUTO_FREE char *message = describe(raised);
-    char since[CLOCK_TEXT_BYTES];
-    clock_format(json_get_int(raised, "since_ms", 0), false, since);
+    const char *since = CLOCK_TEXT(json_get_int(raised, "since_ms", 0), false);
     double value = json_get_double(raised, "value");
     return !message || json_take_members(alert, raised, copied) ||
            json_set(alert, "value", json_object_new_double(round(value * 1e4) / 1e4)) ||

@@ -31,11 +31,9 @@ static json_object *ask_node(struct session *session, json_object *resource, jso
 
 static int set_time(json_object *object, const char *key, int64_t time_ms)
 {
-    char text[CLOCK_TEXT_BYTES];
     if (time_ms <= 0)
         return 0;
-    clock_format(time_ms, false, text);
-    return json_set_string(object, key, text);
+    return json_set_string(object, key, CLOCK_TEXT(time_ms, false));
 }
 
 static int add_last(json_object *status, json_object *job, json_object *told)

@@ -314,10 +314,8 @@ void programs_explain(struct session *session, memories_error **error)
     AUTO_JSON json_object *shown = find_all(programs, program_is_in_trouble);
     /* all programs run, and yet the topology waited too long: the last lines of a few may still help */
     bool are_few = json_count(programs) <= SHOWN_MAX;
-    if (shown && !json_count(shown) && code == MEMORIES_TIMEOUT && (are_few || are_on_one_node(programs))) {
-        json_object_put(shown);
-        shown = are_few ? json_ref(programs) : find_all(programs, is_of_user);
-    }
+    if (shown && !json_count(shown) && code == MEMORIES_TIMEOUT && (are_few || are_on_one_node(programs)))
+        json_replace(&shown, are_few ? json_ref(programs) : find_all(programs, is_of_user));
     if (!json_count(shown) || add_last_lines(session, resources, shown))
         return;
     mark_damaged(session, shown);

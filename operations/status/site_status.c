@@ -84,17 +84,14 @@ static char *describe(json_object *entry, enum site_state state, const struct fi
 
 static int set_time(json_object *entry, const char *key, int64_t ms)
 {
-    char text[CLOCK_TEXT_BYTES];
-    clock_format(ms, false, text);
-    return json_set_string(entry, key, ms ? text : NULL);
+    return json_set_string(entry, key, ms ? CLOCK_TEXT(ms, false) : NULL);
 }
 
 /* What a site and each of its names have alike. */
 static int fill_entry(json_object *entry, const char *host, const char *path, const struct finding *finding,
                       int64_t now_ms)
 {
-    AUTO_FREE char *name = text_format("%s%s", host, path ? path : "");
-    return !name || json_set_string(entry, "name", name) ||
+    return json_set_format(entry, "name", "%s%s", host, path ? path : "") ||
            json_set_string(entry, "status", state_names[judge(finding, now_ms)]) ||
            set_time(entry, "valid_until", time_ms(finding->first_to_end, "not_after")) ||
            set_time(entry, "next_try", finding->next_try_ms) ||

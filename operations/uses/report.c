@@ -97,9 +97,8 @@ static const char *find_change(struct session *other, json_object *user, size_t 
 
 static int warn(json_object *entry, const char *trouble, const char *verb, const char *id)
 {
-    AUTO_FREE char *warning = text_format("the deployment that it uses as %s %s; run: memories %s %s",
-                                          json_get_string(entry, "name"), trouble, verb, id);
-    return !warning || json_set_string(entry, "warning", warning);
+    return json_set_format(entry, "warning", "the deployment that it uses as %s %s; run: memories %s %s",
+                           json_get_string(entry, "name"), trouble, verb, id);
 }
 
 /* Gives the entry a "warning" if one is due. 0 or non-zero. */

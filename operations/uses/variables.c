@@ -69,11 +69,10 @@ static int add_variables(json_object *all, json_object *variables, const char *n
         return refuse(MEMORIES_INVALID, name, "it has no variables for clients",
                       "connect to the addresses that `memories status` prints; on local, with network.join", error);
     json_each_member(variables, variable, value) {
-        if (value && json_get(all, variable)) {
-            error_set(error, MEMORIES_INVALID, "can't use %s: one before it gives %s too", name, variable);
-            error_hint(error, "use one of them, and pass what `memories env` prints for the other as secrets");
-            return MEMORIES_INVALID;
-        }
+        if (value && json_get(all, variable))
+            return error_with_hint(error, MEMORIES_INVALID,
+                                   "use one of them, and pass what `memories env` prints for the other as secrets",
+                                   "can't use %s: one before it gives %s too", name, variable);
         if (value && json_set(all, variable, json_ref(value)))
             return error_no_memory(error);
     }

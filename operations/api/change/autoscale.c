@@ -178,12 +178,10 @@ static json_object *percent(double value)
 
 static json_object *decision_json(const struct decision *decision, bool dry_run)
 {
-    char at[CLOCK_TEXT_BYTES];
-    clock_format(decision->now_ms, false, at);
-    AUTO_JSON json_object *json = json_build(JSON_TEXT("at", at), JSON_TEXT("action", decision->action),
-                                             JSON_TEXT("reason", decision->reason), JSON_TEXT("group", decision->group),
-                                             JSON_INT("count", decision->count), JSON_INT("wanted", decision->wanted),
-                                             JSON_INT("min", decision->min), JSON_INT("max", decision->max));
+    AUTO_JSON json_object *json = json_build(
+        JSON_TEXT("at", CLOCK_TEXT(decision->now_ms, false)), JSON_TEXT("action", decision->action),
+        JSON_TEXT("reason", decision->reason), JSON_TEXT("group", decision->group), JSON_INT("count", decision->count),
+        JSON_INT("wanted", decision->wanted), JSON_INT("min", decision->min), JSON_INT("max", decision->max));
     int failed = !json || json_set(json, "utilization", decision->measured ? percent(decision->utilization) : NULL) ||
                  json_set(json, "target", percent(decision->target)) ||
                  json_fill(json, JSON_INT("nodes", (int64_t)decision->measured),

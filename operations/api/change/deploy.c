@@ -86,9 +86,8 @@ int memories_validate(memories_context *context, const memories_config *given, c
     AUTO_JSON json_object *answer = json_object_new_object();
     bool has_accounts = json_get_bool(provider->description, "accounts", true);
     int failed = (!has_accounts && bootstrap_settle_users(blueprint.spec, NULL, NULL, blueprint.notes)) ||
-                 json_set_bool(answer, "valid", true) || json_set_string(answer, "topology", config->topology) ||
-                 json_set_string(answer, "provider", config->provider) ||
-                 json_set(answer, "notes", json_ref(blueprint.notes));
+                 json_fill(answer, JSON_BOOL("valid", true), JSON_TEXT("topology", config->topology),
+                           JSON_TEXT("provider", config->provider), JSON_REF("notes", blueprint.notes));
     blueprint_clear(&blueprint);
     if (!failed && json)
         failed = !(*json = json_text(answer));

@@ -393,8 +393,7 @@ static int compare(struct recovery *recovery)
     if (!failed)
         failed = date_certificates(recovery, &dated);
     if (!failed && dated) {
-        json_object_put(answer);
-        answer = ask_about_adopted(recovery);
+        json_replace(&answer, ask_about_adopted(recovery));
         failed = answer ? 0 : MEMORIES_FAILED;
     }
     json_object *changed = json_get_object(answer, "changed");

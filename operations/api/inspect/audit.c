@@ -14,9 +14,7 @@
 
 static int put_time(json_object *entry, const char *name, int64_t at_ms)
 {
-    char text[CLOCK_TEXT_BYTES];
-    clock_format(at_ms, true, text);
-    return json_set_string(entry, name, text);
+    return json_set_string(entry, name, CLOCK_TEXT(at_ms, true));
 }
 
 /* A line of the journal in the form that lines of the audit trail have. */

@@ -85,10 +85,8 @@ static json_object *remark_new(const char *program, const char *text, const char
     if (check_text(program, "program", MEMORIES_PROGRAM_BYTES_MAX, error) ||
         check_text(text, name, MEMORIES_REMARK_BYTES_MAX, error))
         return NULL;
-    AUTO_JSON json_object *remark = json_object_new_object();
-    if (json_set_string(remark, "program", program) || json_set_string(remark, "text", text))
-        return error_null(error);
-    return STEAL(remark);
+    AUTO_JSON json_object *remark = json_build(JSON_TEXT("program", program), JSON_TEXT("text", text));
+    return remark ? STEAL(remark) : error_null(error);
 }
 
 int memories_context_set_purpose(memories_context *context, const struct memories_purpose *given,

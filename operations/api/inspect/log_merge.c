@@ -222,8 +222,7 @@ static int first_record(struct log_merge *merge, struct piece *piece, const stru
 static int hand_out(const struct record *record, memories_log_line_fn *on_line, void *user_data)
 {
     const char *node = (const char *)(record + 1), *log = node + record->node_bytes;
-    char timestamp[CLOCK_TEXT_BYTES];
-    clock_format(record->time_ms, true, timestamp);
+    const char *timestamp = CLOCK_TEXT(record->time_ms, true);
     const struct memories_log_line line = {
         .size = sizeof line,
         .node = node,

@@ -72,12 +72,10 @@ static int parse_range(const char *start, const char *end, uint32_t period_s, st
     if (start && clock_parse(start, &range->start_ms))
         return error_set(error, MEMORIES_INVALID, "the start \"%s\" is not a time like 2026-02-24T00:00:00Z", start);
     if (range->start_ms >= range->end_ms) {
-        char first[CLOCK_TEXT_BYTES], last[CLOCK_TEXT_BYTES];
-        clock_format(range->start_ms, false, first);
-        clock_format(range->end_ms, false, last);
+        const char *last = CLOCK_TEXT(range->end_ms, false);
         return error_with_hint(error, MEMORIES_INVALID,
                                "without an end it is now, and without a start an hour before the end",
-                               "the start, %s, is not before the end, %s", first, last);
+                               "the start, %s, is not before the end, %s", CLOCK_TEXT(range->start_ms, false), last);
     }
     if ((range->end_ms - range->start_ms) / 1000 / range->period_s <= POINTS_MAX)
         return 0;
@@ -238,10 +236,8 @@ static int add_all(struct merger *merger, struct session *session, memories_erro
 
 static json_object *make_point(int64_t at_ms, double value, const char *unit)
 {
-    char timestamp[CLOCK_TEXT_BYTES];
-    clock_format(at_ms, false, timestamp);
     /* four decimals are enough for every unit here */
-    AUTO_JSON json_object *point = json_build(JSON_TEXT("timestamp", timestamp));
+    AUTO_JSON json_object *point = json_build(JSON_TEXT("timestamp", CLOCK_TEXT(at_ms, false)));
     if (!point || json_set(point, "value", json_object_new_double(round(value * 1e4) / 1e4)) ||
         json_set_string(point, "unit", unit))
         return NULL;

@@ -73,9 +73,7 @@ static int put_test(const struct shelf *shelf, json_object *entry, const char *p
 
 static int put_time(json_object *entry, int64_t seconds)
 {
-    char text[CLOCK_TEXT_BYTES];
-    clock_format(seconds * 1000, false, text);
-    return json_set_string(entry, "at", text);
+    return json_set_string(entry, "at", CLOCK_TEXT(seconds * 1000, false));
 }
 
 static int put_name(json_object *entry, const char *name, const struct backup_name *told)

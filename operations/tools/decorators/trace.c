@@ -178,10 +178,9 @@ static void write_line(const struct trace *trace, json_object *line)
 /* The members that every line begins with. */
 static json_object *line_new(const struct trace *trace, const struct memories_call *call, const char *event)
 {
-    char at[CLOCK_TEXT_BYTES];
-    clock_format(clock_now_ms(), true, at);
-    return json_build(JSON_TEXT("at", at), JSON_TEXT("plugin", trace->plugin), JSON_INT("call", (int64_t)call->number),
-                      JSON_TEXT("slot", call->slot), JSON_TEXT("event", event));
+    return json_build(JSON_TEXT("at", CLOCK_TEXT(clock_now_ms(), true)), JSON_TEXT("plugin", trace->plugin),
+                      JSON_INT("call", (int64_t)call->number), JSON_TEXT("slot", call->slot),
+                      JSON_TEXT("event", event));
 }
 
 static int set_redacted(json_object *line, const char *name, json_object *document)

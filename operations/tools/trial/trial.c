@@ -307,12 +307,10 @@ static int try_stages(struct run *run, json_object *found, memories_error **erro
 /* The report, without anything that identifies the account or its user. */
 static char *report(const struct run *run, json_object *found, int64_t began_ms)
 {
-    char began[CLOCK_TEXT_BYTES];
-    clock_format(began_ms, false, began);
     AUTO_FREE char *abi = text_format("%u.%u", MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
     AUTO_JSON json_object *document = json_object_new_object();
     if (!abi || json_set_string(document, "memories", memories_version()) || json_set_string(document, "abi", abi) ||
-        json_set_string(document, "began_at", began) || json_set_all(document, found) ||
+        json_set_string(document, "began_at", CLOCK_TEXT(began_ms, false)) || json_set_all(document, found) ||
         json_set(document, "incidents", json_ref(run->incidents)))
         return NULL;
     AUTO_JSON json_object *anonymous = recorder_report(run->recorder, document);

@@ -85,9 +85,7 @@ static json_object *discover(struct trial *trial, memories_error **error)
     const memories_config *config = trial->config;
     AUTO_SESSION struct session *session =
         session_new(trial->context, trial->id, NULL, config->topology, config->provider, config->config, error);
-    json_object *answer =
-        session ? provider_discover(session->provider, session->instance, &session->environment, NULL, error) : NULL;
-    return answer;
+    return session ? provider_discover(session->provider, session->instance, &session->environment, NULL, error) : NULL;
 }
 
 static size_t count_key(json_object *resources, const char *key)

@@ -216,14 +216,11 @@ static json_object *assemble(const struct local *local, const struct memories_op
     const char *node = local_node_of_key(operation->key);
     struct fabric_names names;
     fabric_names(local, &names);
-    AUTO_JSON json_object *definition = json_object_new_object();
-    int failed = json_set_int(definition, "version", DOCUMENT_VERSION);
-    failed |= json_set_string(definition, "deployment", local->deployment);
-    failed |= json_set_string(definition, "key", operation->key);
-    failed |= json_set_string(definition, "name", node);
-    failed |= json_set_string(definition, "hostname", node);
-    failed |= json_set_string(definition, "token", operation->token);
-    failed |= json_set_int(definition, "generation", operation->generation);
+    AUTO_JSON json_object *definition =
+        json_build(JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("deployment", local->deployment),
+                   JSON_TEXT("key", operation->key), JSON_TEXT("name", node), JSON_TEXT("hostname", node),
+                   JSON_TEXT("token", operation->token), JSON_INT("generation", operation->generation));
+    int failed = !definition;
     bool has_namespaces = local_has_namespaces(isolation);
     failed |= json_set_string(definition, "isolation", isolation);
     failed |= set_isolation(local, definition, &names, node, has_namespaces);
@@ -237,9 +234,8 @@ static json_object *assemble(const struct local *local, const struct memories_op
     failed |= json_set_int(definition, "metrics_interval_ms", METRICS_INTERVAL_MS);
     if (json_get(inputs, "monitoring"))
         failed |= copy_member(definition, inputs, "monitoring");
-    failed |= json_set_int(definition, "log_bytes_max", LOG_BYTES_MAX);
-    failed |= json_set_int(definition, "log_files", LOG_FILES);
-    failed |= json_set_new(definition, "inputs", provider_inputs(inputs));
+    failed |= json_fill(definition, JSON_INT("log_bytes_max", LOG_BYTES_MAX), JSON_INT("log_files", LOG_FILES),
+                        JSON_NEW("inputs", provider_inputs(inputs)));
     return failed ? NULL : STEAL(definition);
 }
 

@@ -46,11 +46,10 @@ struct reading {
 static void finish_period(struct reading *reading)
 {
     array_each(reading->series, METRIC_COUNT, series) {
-        if (series->points && series->weight > 0) {
-            json_object *point = json_add_new_object(series->points);
-            reading->failed |= json_set_int(point, "timestamp_ms", reading->start_ms + reading->period * reading->period_ms);
-            reading->failed |= json_set_new(point, "value", json_object_new_double(series->sum / series->weight));
-        }
+        if (series->points && series->weight > 0)
+            reading->failed |= json_add_object(
+                series->points, JSON_INT("timestamp_ms", reading->start_ms + reading->period * reading->period_ms),
+                JSON_NEW("value", json_object_new_double(series->sum / series->weight)));
         series->sum = series->weight = 0;
     }
 }
@@ -156,14 +155,13 @@ static int32_t read_node(const struct local *local, const struct request *reques
 
 static int32_t read_request(struct memories_call *call, json_object *document, struct request *request)
 {
-    json_object *names = json_get_array(document, "metrics");
     request->start_ms = json_get_int(document, "start_ms", 0);
     request->end_ms = json_get_int(document, "end_ms", 0);
     request->period_ms = json_get_int(document, "period_s", 0) * 1000;
     if (request->period_ms <= 0 || request->end_ms < request->start_ms)
         return plugin_fail(call, MEMORIES_INVALID, "period_s", NULL,
                            "metrics need a period above 0 and an end after the start");
-    json_each_string(names, name) {
+    json_each_string(json_get_array(document, "metrics"), name) {
         bool is_known = false;
         for (size_t k = 0; k < METRIC_COUNT; k++)
             is_known |= !strcmp(name, metric_names[k]);

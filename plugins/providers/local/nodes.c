@@ -79,13 +79,12 @@ json_object *node_outputs(const struct local *local, json_object *definition)
     AUTO_FREE char *data = directory ? text_format("%s/data", directory) : NULL;
     AUTO_JSON json_object *outputs = json_object_new_object();
     int failed = data || !name ? json_set_string(outputs, "data_directory", data) : MEMORIES_NO_MEMORY;
-    failed |= json_set_string(outputs, "instance_id", json_get_string(definition, "instance_id"));
-    failed |= json_set_string(outputs, "address", address);
-    failed |= json_set_string(outputs, "private_address", private_address);
-    failed |= json_set_string(outputs, "public_ip", json_get_bool(inputs, "public_ip", false) ? address : NULL);
-    failed |= json_set_string(outputs, "zone", json_get_string(inputs, "zone"));
-    failed |= json_set_string(outputs, "machine_type", json_get_string(inputs, "machine_type"));
-    failed |= json_set_string(outputs, "isolation", json_get_string(definition, "isolation"));
+    failed |= json_fill(outputs, JSON_TEXT("instance_id", json_get_string(definition, "instance_id")),
+                        JSON_TEXT("address", address), JSON_TEXT("private_address", private_address),
+                        JSON_TEXT("public_ip", json_get_bool(inputs, "public_ip", false) ? address : NULL),
+                        JSON_TEXT("zone", json_get_string(inputs, "zone")),
+                        JSON_TEXT("machine_type", json_get_string(inputs, "machine_type")),
+                        JSON_TEXT("isolation", json_get_string(definition, "isolation")));
     return failed ? NULL : STEAL(outputs);
 }
 

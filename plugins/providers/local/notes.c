@@ -21,8 +21,7 @@ int notes_add(json_object *notes, const char *where, const char *format, ...)
 {
     char text[1024];
     VARIADIC_WRITE(text, sizeof text, format);
-    json_object *note = json_add_new_object(notes);
-    return json_set_string(note, "where", where) | json_set_string(note, "text", text);
+    return json_add_object(notes, JSON_TEXT("where", where), JSON_TEXT("text", text));
 }
 
 /* Reads the state of the disk of a directory that may not exist before the first deployment. */

@@ -90,11 +90,10 @@ static const char *needed_outside(const struct preparation *preparation)
 /* The spec says when the topology's nodes need more isolation than processes have. */
 static int32_t refuse_process(struct preparation *preparation)
 {
-    const char *topology = json_get_string(preparation->spec, "topology");
     problem_set(&preparation->problem, MEMORIES_INVALID,
                 "expected auto, namespace or machine, found process: the nodes of %s need a network, mounts and "
                 "processes of their own",
-                topology ? topology : "this topology");
+                json_get_string_or(preparation->spec, "topology", "this topology"));
     problem_where(&preparation->problem, "config.isolation");
     return problem_hint(&preparation->problem, "leave isolation out");
 }
@@ -118,12 +117,10 @@ static int32_t choose_machine_root(struct preparation *preparation)
 
 static int32_t choose_machine(struct preparation *preparation)
 {
-    if (nspawn_check(&preparation->problem) || choose_machine_root(preparation)) {
+    if (nspawn_check(&preparation->problem) || choose_machine_root(preparation))
         return problem_where(&preparation->problem, "config.isolation");
-    }
     preparation->has_namespaces = true;
-    int failed = json_set_bool(preparation->choices, "accounts", true) |
-                 json_set_string(preparation->choices, "service_units", "memories-");
+    int failed = json_fill(preparation->choices, JSON_BOOL("accounts", true), JSON_TEXT("service_units", "memories-"));
     return failed ? problem_no_memory(&preparation->problem) : 0;
 }
 

@@ -31,22 +31,19 @@ static int set_id(json_object *object, const char *key, uint64_t id)
 static int add_member(json_object *list, const struct cluster *cluster, const struct member *member)
 {
     json_object *entry = json_add_new_object(list);
-    int failed = json_set_string(entry, "name", member->name);
-    failed |= json_set_string(entry, "role", role_of(cluster, member));
-    failed |= json_set_bool(entry, "healthy", member->healthy);
-    failed |= json_set_bool(entry, "bootstrapped", member->answered); /* with its key */
-    failed |= json_set_string(entry, "address", member->url);
-    failed |= json_set_string(entry, "message", member->problem);
+    int failed = json_fill(entry, JSON_TEXT("name", member->name), JSON_TEXT("role", role_of(cluster, member)),
+                           JSON_BOOL("healthy", member->healthy),
+                           JSON_BOOL("bootstrapped", member->answered)); /* with its key */
+    failed |= json_fill(entry, JSON_TEXT("address", member->url), JSON_TEXT("message", member->problem));
     failed |= cluster_report_member(member, entry);
     if (!member->answered)
         return failed;
     failed |= member->healthy ? 0 : json_set_bool(entry, "reached", true);
     failed |= set_id(entry, "member_id", member->id);
-    failed |= json_set_int(entry, "term", (int64_t)member->term);
-    failed |= json_set_int(entry, "committed_index", (int64_t)member->index);
-    failed |= json_set_int(entry, "applied_index", (int64_t)member->applied);
-    failed |= json_set_int(entry, "db_size_bytes", (int64_t)member->db_size_bytes);
-    failed |= json_set_string(entry, "version", member->version);
+    failed |=
+        json_fill(entry, JSON_INT("term", (int64_t)member->term), JSON_INT("committed_index", (int64_t)member->index),
+                  JSON_INT("applied_index", (int64_t)member->applied),
+                  JSON_INT("db_size_bytes", (int64_t)member->db_size_bytes), JSON_TEXT("version", member->version));
     return failed;
 }
 
@@ -182,18 +179,16 @@ static int add_room(const struct cluster *cluster, json_object *document)
 static int add_environment(struct cluster *cluster, json_object *document)
 {
     const char *endpoints = "";
-    array_each(cluster->members, cluster->count, member) {
+    array_each(cluster->members, cluster->count, member)
         if (member->url)
             endpoints = cluster_keep(cluster, plugin_format(cluster->call, "%s%shttps://%%{%s}%s", endpoints,
                                                             *endpoints ? "," : "", member->name,
                                                             strrchr(member->base, ':')));
-    }
-    json_object *environment = json_set_new_object(document, "environment");
-    return json_set_string(environment, "ETCDCTL_API", "3") |
-           json_set_string(environment, "ETCDCTL_ENDPOINTS", endpoints) |
-           json_set_string(environment, "ETCDCTL_CACERT", "secret:ca/certificate") |
-           json_set_string(environment, "ETCDCTL_CERT", "secret:client/certificate") |
-           json_set_string(environment, "ETCDCTL_KEY", "secret:client/key");
+    return json_fill(document, JSON_OBJECT("environment", JSON_TEXT("ETCDCTL_API", "3"),
+                                           JSON_TEXT("ETCDCTL_ENDPOINTS", endpoints),
+                                           JSON_TEXT("ETCDCTL_CACERT", "secret:ca/certificate"),
+                                           JSON_TEXT("ETCDCTL_CERT", "secret:client/certificate"),
+                                           JSON_TEXT("ETCDCTL_KEY", "secret:client/key")));
 }
 
 int32_t consensus_status(struct memories_call *call, const char *request)
@@ -214,9 +209,8 @@ int32_t consensus_status(struct memories_call *call, const char *request)
     struct judgement judgement = judge(&cluster);
     const struct member *informed = cluster_find_best_informed(&cluster);
     int failed = cluster.out_of_memory ? MEMORIES_NO_MEMORY : 0;
-    failed |= json_set_string(document, "status", judgement.status);
-    failed |= json_set_string(document, "message", judgement.message);
-    failed |= json_set_string(document, "leader", cluster.leader ? cluster.leader->name : NULL);
+    failed |= json_fill(document, JSON_TEXT("status", judgement.status), JSON_TEXT("message", judgement.message),
+                        JSON_TEXT("leader", cluster.leader ? cluster.leader->name : NULL));
     failed |= informed ? json_set_int(document, "term", (int64_t)informed->term) : json_set(document, "term", NULL);
     failed |= informed ? json_set_int(document, "committed_index", (int64_t)informed->index)
                        : json_set(document, "committed_index", NULL);
@@ -236,7 +230,7 @@ int32_t consensus_status(struct memories_call *call, const char *request)
     if (code)
         return code;
     if (problem && !strcmp(judgement.status, "running"))
-        failed |= json_set_string(document, "status", "degraded") | json_set_bool(document, "can_roll", true) |
+        failed |= json_fill(document, JSON_TEXT("status", "degraded"), JSON_BOOL("can_roll", true)) |
                   json_set_string(document, "message",
                                   cluster_keep(&cluster, plugin_format(call, "%s; %s", judgement.message, problem)));
     return plugin_result(call, failed || cluster.out_of_memory ? NULL : STEAL(document));

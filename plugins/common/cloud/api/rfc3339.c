@@ -32,7 +32,5 @@ int64_t rfc3339_parse(const char *text)
 
 const char *rfc3339_format(struct memories_call *call, int64_t time_ms)
 {
-    char text[CLOCK_TEXT_BYTES];
-    clock_format(time_ms, false, text);
-    return plugin_format(call, "%s", text);
+    return plugin_format(call, "%s", CLOCK_TEXT(time_ms, false));
 }

@@ -38,13 +38,12 @@ static int32_t ask(struct aws_client *client, struct memories_call *call, json_o
     if (!parameters || (is_latest && json_set_string(parameters, "Latest", "true")))
         return plugin_no_memory(call);
     const struct aws_request request = { &aws_ec2, "GetConsoleOutput", parameters };
-    struct aws_reply reply = { 0 };
+    AUTO_AWS_REPLY struct aws_reply reply = { 0 };
     int32_t code = aws_send(client, call, aws_region_of(outputs), &request, 1, &reply);
     const char *output = json_get_string(reply.document, "output");
     console->error = reply.error;
     if (output)
         decode(output, console);
-    aws_replies_clear(&reply, 1);
     return code;
 }
 
@@ -87,10 +86,8 @@ static json_object *events_between(void *context, int64_t since_ms, int64_t unti
     int failed = json_set_string(parameters, "logGroupName", reading->log_group);
     failed |= json_set_int(parameters, "startTime", since_ms);
     failed |= until_ms ? json_set_int(parameters, "endTime", until_ms - 1) : 0; /* which is within */
-    if (reading->node) {
-        const char *prefix = plugin_format(reading->call, "%s/", reading->node);
-        failed |= prefix ? json_set_string(parameters, "logStreamNamePrefix", prefix) : MEMORIES_NO_MEMORY;
-    }
+    if (reading->node)
+        failed |= json_set_format(parameters, "logStreamNamePrefix", "%s/", reading->node);
     struct aws_list list = {
         .service = &aws_logs,
         .action = "FilterLogEvents",

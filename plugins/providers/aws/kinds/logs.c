@@ -51,8 +51,7 @@ static int32_t ask(struct objects *objects, const char *action, json_object *par
 
 static json_object *with_name(const struct object *object)
 {
-    AUTO_JSON json_object *parameters = json_object_new_object();
-    return json_set_string(parameters, "logGroupName", object_text(object, "log_group")) ? NULL : STEAL(parameters);
+    return json_build(JSON_TEXT("logGroupName", object_text(object, "log_group")));
 }
 
 static json_object *with_arn(const struct objects *objects, const struct object *object)

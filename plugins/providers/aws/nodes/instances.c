@@ -252,10 +252,9 @@ static int instance_compare(const struct snapshot *snapshot, const struct object
     json_object *seen =
         snapshot_find(snapshot, LIST_INSTANCES, "instanceId", json_get_string(object->outputs, "instance_id"));
     const char *wanted = user_data_fingerprint(snapshot->call, object->inputs);
-    const char *runs = json_get_string(object->outputs, "runs");
     if (!wanted)
         return MEMORIES_NO_MEMORY;
-    return (runs && !strcmp(wanted, runs) ? 0 : json_add_string(names, "bootstrap")) |
+    return (json_says(object->outputs, "runs", wanted) ? 0 : json_add_string(names, "bootstrap")) |
            kind_compare_text(object, "instance_type", json_get_string(seen, "instanceType"), names) |
            kind_compare_text(object, "image", json_get_string(seen, "imageId"), names) |
            kind_compare_text(object, "address", json_get_string(seen, "privateIpAddress"), names);

@@ -72,8 +72,7 @@ static int fill(struct memories_call *call, enum snapshot_list list, const struc
         return json_set_string(parameters, questions[list].name, scope->names[list]);
     if (list == LIST_ALARMS) {
         /* The names of a deployment's alarms begin with its id (lower/watch.c). */
-        const char *prefix = plugin_format(call, "memories-%s-", scope->deployment);
-        return !prefix || json_set_string(parameters, "AlarmNamePrefix", prefix) ||
+        return json_set_format(parameters, "AlarmNamePrefix", "memories-%s-", scope->deployment) ||
                json_set_int(parameters, "MaxRecords", ALARMS_PAGE_MAX);
     }
     if (list == LIST_BALANCERS)

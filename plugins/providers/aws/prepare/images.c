@@ -95,10 +95,8 @@ int images_ask(struct preparation *preparation)
     json_object *parameters = json_object_new_object();
     json_object *names = json_set_new_array(parameters, image ? "ImageId" : "Names");
     int failed = image ? json_add_string(names, image) : 0;
-    for (size_t i = 0; !image && i < ARRAY_COUNT(architectures); i++) {
-        const char *name = plugin_format(preparation->call, IMAGE_PARAMETER, architectures[i].debian);
-        failed |= name ? json_add_string(names, name) : MEMORIES_NO_MEMORY;
-    }
+    for (size_t i = 0; !image && i < ARRAY_COUNT(architectures); i++)
+        failed |= json_add_format(names, IMAGE_PARAMETER, architectures[i].debian);
     return failed | questions_add(questions_of(preparation), image ? ASK_IMAGE : ASK_PARAMETERS, parameters);
 }
 

@@ -240,11 +240,10 @@ static void note_missing_metrics(struct preparation *preparation, const struct d
 {
     json_object *monitoring = json_get_object(preparation->spec, "monitoring");
     json_object *alerts = json_get_array(monitoring, "alerts"), *metrics = json_get_array(monitoring, "metrics");
-    const char *hypervisor = json_get_string(type, "hypervisor");
     bool wanted = metrics && json_has_string(metrics, "disk_io");
     json_each(alerts, alert)
         wanted |= json_says(alert, "type", "disk");
-    if (wanted && json_get_bool(monitoring, "enabled", true) && hypervisor && !strcmp(hypervisor, "xen"))
+    if (wanted && json_get_bool(monitoring, "enabled", true) && json_says(type, "hypervisor", "xen"))
         preparation_note(preparation, preparation_where(preparation, demand),
                          "EC2 measures no disks of a %s: there is no disk_io, and no alarm for it; types of the Nitro "
                          "system have them",

@@ -85,11 +85,10 @@ static bool is_pool(json_object *subnet)
 
 static json_object *find_subnet(json_object *subnets, const char *name, const char *zone, bool pool)
 {
-    json_each(subnets, subnet) {
-        const char *of = json_get_string(subnet, "name");
-        if (of && !strcmp(of, name) && !strcmp(json_get_string(subnet, "zone"), zone) && is_pool(subnet) == pool)
+    json_each(subnets, subnet)
+        if (json_says(subnet, "name", name) && !strcmp(json_get_string(subnet, "zone"), zone) &&
+            is_pool(subnet) == pool)
             return subnet;
-    }
     return NULL;
 }
 
@@ -266,11 +265,9 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
                            range->is_fixed ? "subnet" : "network", range->name, zone);
     block_format(block, text);
     json_object *subnet = json_add_new_object(chosen_subnets(preparation));
-    preparation->failed |= json_set_string(subnet, "key", key);
-    preparation->failed |= json_set_string(subnet, "name", range->name);
-    preparation->failed |= json_set_string(subnet, "zone", zone);
-    preparation->failed |= json_set_string(subnet, "cidr", text);
-    preparation->failed |= json_set_bool(subnet, "public", range->is_public);
+    preparation->failed |=
+        json_fill(subnet, JSON_TEXT("key", key), JSON_TEXT("name", range->name), JSON_TEXT("zone", zone),
+                  JSON_TEXT("cidr", text), JSON_BOOL("public", range->is_public));
     return MEMORIES_OK;
 }
 
@@ -340,7 +337,6 @@ static void take_existing(struct preparation *preparation)
 static int32_t check_existing(struct preparation *preparation)
 {
     json_object *subnets = questions_items(questions_of(preparation), ASK_SUBNETS);
-    json_object *groups = questions_items(questions_of(preparation), ASK_GROUPS);
     const char *vpc = json_get_string(json_at(subnets, 0), "vpcId");
     const char *wanted = json_get_string(preparation->cloud->config, "vpc_id");
     const struct aws_list *failed = questions_error(questions_of(preparation), ASK_GROUPS);
@@ -354,7 +350,7 @@ static int32_t check_existing(struct preparation *preparation)
     if (wanted && vpc && strcmp(wanted, vpc) != 0)
         return plugin_fail(preparation->call, MEMORIES_INVALID, "config.vpc_id", "correct it, or leave it out",
                            "the subnets are in %s", vpc);
-    json_each_while(groups, group, vpc)
+    json_each_while(questions_items(questions_of(preparation), ASK_GROUPS), group, vpc)
         if (strcmp(json_get_string(group, "vpcId"), vpc) != 0)
             return plugin_fail(preparation->call, MEMORIES_INVALID, "config.security_group_ids",
                                "choose security groups of that VPC", "%s is not in %s, which the subnets are in",
@@ -441,10 +437,9 @@ static int32_t add_node(struct preparation *preparation, json_object *nodes, con
     preparation->failed |= json_set_string(choice, "address", address);
     json_object *addresses = json_set_new_array(choice, "addresses");
     preparation->failed |= address ? json_add_string(addresses, address) : !addresses;
-    preparation->failed |= json_set_string(choice, "zone", zone);
-    preparation->failed |= json_set_string(choice, "subnet", json_get_string(subnet, "key"));
-    preparation->failed |= json_set_string(choice, "instance_type", demand->chosen_type);
-    preparation->failed |= json_set_string(choice, "architecture", demand->architecture);
+    preparation->failed |=
+        json_fill(choice, JSON_TEXT("zone", zone), JSON_TEXT("subnet", json_get_string(subnet, "key")),
+                  JSON_TEXT("instance_type", demand->chosen_type), JSON_TEXT("architecture", demand->architecture));
     return MEMORIES_OK;
 }
 

@@ -178,9 +178,8 @@ static int32_t name_static_addresses(struct preparation *preparation)
     array_each(preparation->demands, preparation->count, demand) {
         if (!json_get_bool(demand->node, "static_ip", false))
             continue;
-        const char *key = plugin_format(preparation->call, ADDRESS_PREFIX "%s", demand->name);
         json_object *choice = json_get_object(json_get_object(preparation->choices, "nodes"), demand->name);
-        preparation->failed |= key ? json_set_string(choice, "access_resource", key) : MEMORIES_NO_MEMORY;
+        preparation->failed |= json_set_format(choice, "access_resource", ADDRESS_PREFIX "%s", demand->name);
     }
     return MEMORIES_OK;
 }

@@ -138,7 +138,7 @@ static void register_provider(struct memories_call *call, const struct azure_set
         .path =
             name && scope ? plugin_format(call, "%s/providers/%s/register?api-version=2021-04-01", scope, name) : NULL,
     };
-    struct rest_reply answer = { 0 };
+    AUTO_REPLY struct rest_reply answer = { 0 };
     if (request.path && !rest_exchange(call, &azure_api, setting, &request, 1, &answer) && !answer.error.code) {
         reply->error.code = MEMORIES_THROTTLED; /* it will be registered within minutes, so the core goes on trying */
         reply->error.retry_after_ms = REGISTERING_MS;
@@ -147,7 +147,6 @@ static void register_provider(struct memories_call *call, const struct azure_set
         if (!reply->error.message)
             reply->error = rest_out_of_memory();
     }
-    rest_replies_clear(&answer, 1);
 }
 
 int32_t azure_send(struct azure_client *client, struct memories_call *call, const struct rest_request *requests,

@@ -322,7 +322,7 @@ static int32_t find_secrets(struct discovery *discovery, const struct kind *kind
     const struct rest_request request = { .method = "GET",
                                           .path = url_query(discovery->call, json_get_string(seen, "id"), "api-version",
                                                             kind->version, "$expand", "userData", NULL) };
-    struct rest_reply reply = { 0 };
+    AUTO_REPLY struct rest_reply reply = { 0 };
     int32_t code = request.path ? azure_send(&provider_of(discovery)->client, discovery->call, &request, 1, &reply)
                                 : plugin_no_memory(discovery->call);
     const char *data = json_get_string(json_get_object(reply.document, "properties"), "userData");
@@ -330,7 +330,6 @@ static int32_t find_secrets(struct discovery *discovery, const struct kind *kind
         code = plugin_host->fail(discovery->call, &reply.error);
     else if (!code && data && user_data_secrets(discovery->call, data, inputs, discovery->secrets))
         code = plugin_no_memory(discovery->call);
-    rest_replies_clear(&reply, 1);
     return code;
 }
 

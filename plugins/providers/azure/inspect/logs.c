@@ -139,7 +139,7 @@ static json_object *events_between(void *context, int64_t since_ms, int64_t unti
                                           .path = plugin_format(reading->call, "/v1/workspaces/%s/query",
                                                                 reading->workspace),
                                           .body = body };
-    struct rest_reply reply;
+    AUTO_REPLY struct rest_reply reply = { 0 };
     if (!body || send_patiently(reading, &request, &reply))
         return NULL;
     if (reply.error.code && reply.status != 404) {
@@ -149,9 +149,7 @@ static json_object *events_between(void *context, int64_t since_ms, int64_t unti
     if (json_get_object(reply.document, "error"))
         plugin_log(reading->call, MEMORIES_LOG_WARNING, "Log Analytics returned only a part of the lines");
     json_object *table = json_at(json_get_array(reply.document, "tables"), 0);
-    json_object *events = events_of(reading, json_get_array(table, "rows"));
-    rest_replies_clear(&reply, 1);
-    return events;
+    return events_of(reading, json_get_array(table, "rows"));
 }
 
 /* Lines of a deleted node only tell the name of its machine. */

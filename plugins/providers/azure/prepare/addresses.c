@@ -34,10 +34,8 @@ static int32_t choose(struct preparation *preparation, const struct demand *dema
     int32_t code = was_reserved && !is_static && !has_resource ? ask_never_reserved(preparation, demand, &never) : 0;
     if ((was_reserved && !never) || (is_static && !has_resource))
         preparation->failed |= json_set_bool(choice, "reserved_address", true);
-    if (is_static) {
-        const char *key = plugin_format(preparation->call, ADDRESS_PREFIX "%s", demand->name);
-        preparation->failed |= key ? json_set_string(choice, "access_resource", key) : MEMORIES_NO_MEMORY;
-    }
+    if (is_static)
+        preparation->failed |= json_set_format(choice, "access_resource", ADDRESS_PREFIX "%s", demand->name);
     return code;
 }
 

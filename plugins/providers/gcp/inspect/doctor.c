@@ -44,10 +44,9 @@ static int32_t check_endpoints(struct doctor *doctor, const struct gcp_settings 
 static const char *ask_principal(struct gcp_client *client, struct memories_call *call)
 {
     const struct rest_request request = { .service = GCP_USER, .method = "GET", .path = "userinfo" };
-    struct rest_reply reply;
+    AUTO_REPLY struct rest_reply reply = { 0 };
     const char *email = gcp_send(client, call, &request, 1, &reply) ? NULL : json_get_string(reply.document, "email");
     email = plugin_copy(call, email);
-    rest_replies_clear(&reply, 1);
     return email;
 }
 

@@ -119,10 +119,8 @@ int32_t disk_change(struct objects *objects, struct object *object, const char *
 
 static int disk_fill(const struct objects *objects, const struct object *object, json_object *body)
 {
-    const char *type =
-        plugin_format(objects->call, "projects/%s/zones/%s/diskTypes/%s", json_get_string(objects->home, "project"),
-                      object_text(object, "zone"), json_get_string(object->inputs, "type"));
-    return (type ? json_set_string(body, "type", type) : MEMORIES_NO_MEMORY) |
+    return json_set_format(body, "type", "projects/%s/zones/%s/diskTypes/%s", json_get_string(objects->home, "project"),
+                           object_text(object, "zone"), json_get_string(object->inputs, "type")) |
            kind_copy(body, "labels", object, "labels") |
            disk_fill_numbers(objects->call, object->inputs, "sizeGb", body);
 }

@@ -31,11 +31,9 @@ static int add_disk(const struct objects *objects, const struct group *group, co
     if (boot)
         failed |= json_set_string(parameters, "sourceImage", json_get_string(inputs, "image"));
     /* A disk that has the name already would be attached in place of a new one. */
-    if (group->count == 1) {
-        const char *name = plugin_format(objects->call, "%.48s-%.8s%s", group->names[0],
-                                         group->members[0]->operation->token, boot ? "" : "-data");
-        failed |= name ? json_set_string(parameters, "diskName", name) : MEMORIES_NO_MEMORY;
-    }
+    if (group->count == 1)
+        failed |= json_set_format(parameters, "diskName", "%.48s-%.8s%s", group->names[0],
+                                  group->members[0]->operation->token, boot ? "" : "-data");
     return failed | disk_fill_numbers(objects->call, asked, "diskSizeGb", parameters);
 }
 

@@ -67,8 +67,7 @@ int seen_complete(struct memories_call *call, const struct kind *kind, const cha
     const char *name = seen_path(seen);
     if (!name || strchr(name, '/'))
         return 0;
-    const char *path = plugin_format(call, "projects/%s/%s/%s", project, kind->collection, name);
-    return path ? json_set_string(seen, "resourceName", path) : MEMORIES_NO_MEMORY;
+    return json_set_format(seen, "resourceName", "projects/%s/%s/%s", project, kind->collection, name);
 }
 
 const char *kind_collection(struct memories_call *call, const struct kind *kind, const char *project, const char *place)
@@ -272,8 +271,7 @@ static int32_t find_unanswered(struct objects *objects)
         /* The request was accepted, and its operation may still be at work. */
         if (!object->seen && object->outputs && object_may_be_hidden(objects, object))
             continue;
-        json_object_put(object->outputs);
-        object->outputs = object->seen ? seen_outputs(object->kind, object->seen) : NULL;
+        json_replace(&object->outputs, object->seen ? seen_outputs(object->kind, object->seen) : NULL);
         object->is_found = object->outputs;
         if (object->is_found)
             object_note_seen(objects, object);

@@ -176,8 +176,7 @@ static int lower_member(const struct lowering *lowering, json_object *resource, 
 
 static int add_rule_port(json_object *ports, int64_t port)
 {
-    AUTO_FREE char *text = text_format("%d", (int)port);
-    return text ? json_add_string(ports, text) : MEMORIES_NO_MEMORY;
+    return json_add_format(ports, "%d", (int)port);
 }
 
 int balancer_admit(json_object *spec, json_object *choices, json_object *firewall)

@@ -154,12 +154,10 @@ static json_object *init_request(struct swarm *swarm, const struct swarm_node *n
     AUTO_JSON json_object *body = json_object_new_object();
     int failed = form_set_addresses(swarm, node, body);
     failed |= json_add_string(json_set_new_array(body, "DefaultAddrPool"), json_get_string(wanted, "address_pool"));
-    failed |= json_set_int(body, "SubnetSize", json_get_int(wanted, "subnet_prefix", 24));
-    json_object *spec = json_set_new_object(body, "Spec");
-    json_object *labels = json_set_new_object(spec, "Labels");
-    failed |= json_set_string(labels, LABEL_DEPLOYMENT, swarm->deployment);
-    failed |= json_set_int(json_set_new_object(spec, "Dispatcher"), "HeartbeatPeriod", heartbeat_period_ns(swarm));
-    failed |= json_set_int(json_set_new_object(spec, "Orchestration"), "TaskHistoryRetentionLimit", TASK_HISTORY);
+    failed |= json_fill(body, JSON_INT("SubnetSize", json_get_int(wanted, "subnet_prefix", 24)),
+                        JSON_OBJECT("Spec", JSON_OBJECT("Labels", JSON_TEXT(LABEL_DEPLOYMENT, swarm->deployment)),
+                                    JSON_OBJECT("Dispatcher", JSON_INT("HeartbeatPeriod", heartbeat_period_ns(swarm))),
+                                    JSON_OBJECT("Orchestration", JSON_INT("TaskHistoryRetentionLimit", TASK_HISTORY))));
     return failed ? NULL : STEAL(body);
 }
 

@@ -114,9 +114,8 @@ static void add_file(struct wish *wish, json_object *files, const char *path, co
 /* Whether a service with a volume may run on the node that was added last. */
 static bool may_hold_volume(struct spec *spec)
 {
-    json_object *services = json_get_array(spec->document, "services");
     json_object *node = json_at(spec->nodes, json_count(spec->nodes) - 1);
-    json_each(services, service)
+    json_each(json_get_array(spec->document, "services"), service)
         if (json_count(json_get(service, "volumes")) && placement_may_allow(service, node))
             return true;
     return false;
@@ -146,10 +145,8 @@ static void add_node(struct wish *wish, const char *role, int number, json_objec
     add_file(wish, files, "%c/tls/node.crt",
              holder ? plugin_format(spec->call, "secret:%s/certificate", holder) : NULL);
     add_file(wish, files, "%c/tls/node.key", holder ? plugin_format(spec->call, "secret:%s/key", holder) : NULL);
-    json_object *file = json_add_new_object(files);
-    spec->failed |= json_set_string(file, "path", "%c/daemon.json");
-    spec->failed |= json_set_string(file, "content", "{}\n");
-    spec->failed |= json_set_string(file, "mode", "0644");
+    spec->failed |= json_add_object(files, JSON_TEXT("path", "%c/daemon.json"), JSON_TEXT("content", "{}\n"),
+                                    JSON_TEXT("mode", "0644"));
     const struct engine engine = { .port = wish->engine_port, .is_manager = manager, .is_encrypted = wish->encrypted };
     plan_engine(spec, bootstrap, &engine);
 
@@ -176,19 +173,17 @@ static void add_encryption(struct wish *wish)
 {
     json_object *firewall = json_get_object(json_get_object(wish->spec->document, "network"), "firewall");
     json_object *rule = json_add_new_object(json_get_array(firewall, "rules"));
-    wish->spec->failed |= json_set_string(rule, "name", "memories-encrypted");
-    wish->spec->failed |= json_set_string(rule, "protocol", ESP_PROTOCOL);
+    wish->spec->failed |= json_fill(rule, JSON_TEXT("name", "memories-encrypted"), JSON_TEXT("protocol", ESP_PROTOCOL));
     wish->spec->failed |= !json_set_new_array(rule, "ports");
     wish->spec->failed |= json_add_string(json_set_new_array(rule, "source_ranges"), "network");
 }
 
 static void note_plain_traffic(struct wish *wish)
 {
-    json_object *note = json_add_new_object(json_set_new_array(wish->spec->document, "cloud_notes"));
-    wish->spec->failed |= json_set_string(note, "where", "config.swarm.encrypted");
-    wish->spec->failed |= json_set_string(note, "text",
-                                          "traffic between services on different nodes is not encrypted; let them "
-                                          "use TLS, or set this key to true");
+    wish->spec->failed |= json_add_object(
+        json_set_new_array(wish->spec->document, "cloud_notes"), JSON_TEXT("where", "config.swarm.encrypted"),
+        JSON_TEXT("text", "traffic between services on different nodes is not encrypted; let them "
+                          "use TLS, or set this key to true"));
 }
 
 /* Mutual TLS guards the engines. What they say among themselves stays inside of the network. */
@@ -219,11 +214,10 @@ static int32_t add_network(struct wish *wish)
 static void add_swarm(struct wish *wish)
 {
     json_object *swarm = json_set_new_object(wish->spec->document, "swarm");
-    wish->spec->failed |= json_set_int(swarm, "engine_port", wish->engine_port);
-    wish->spec->failed |= json_set_string(swarm, "address_pool", wish->address_pool);
-    wish->spec->failed |= json_set_int(swarm, "subnet_prefix", POOL_SUBNET_PREFIX);
     wish->spec->failed |=
-        json_set_int(swarm, "heartbeat_period_s", json_get_int(wish->swarm, "heartbeat_period_s", HEARTBEAT_PERIOD_S));
+        json_fill(swarm, JSON_INT("engine_port", wish->engine_port), JSON_TEXT("address_pool", wish->address_pool),
+                  JSON_INT("subnet_prefix", POOL_SUBNET_PREFIX),
+                  JSON_INT("heartbeat_period_s", json_get_int(wish->swarm, "heartbeat_period_s", HEARTBEAT_PERIOD_S)));
     if (wish->encrypted)
         wish->spec->failed |= json_set_bool(swarm, "encrypted", true);
 }
@@ -231,8 +225,7 @@ static void add_swarm(struct wish *wish)
 static json_object *add_group(struct wish *wish, json_object *groups, const char *role, const char *key, int count)
 {
     json_object *group = json_set_new_object(groups, role);
-    wish->spec->failed |= json_set_string(group, "config", key);
-    wish->spec->failed |= json_set_int(group, "count", count);
+    wish->spec->failed |= json_fill(group, JSON_TEXT("config", key), JSON_INT("count", count));
     return group;
 }
 

@@ -102,9 +102,8 @@ static int32_t check_placement(struct services *services, json_object *asked, si
 
 static bool takes_port_of_node(const struct services *services, json_object *asked)
 {
-    json_object *ports = json_get_array(asked, "ports");
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (!plan_port_is_balanced(services->spec, json_at(ports, i)))
+    json_each(json_get_array(asked, "ports"), port)
+        if (!plan_port_is_balanced(services->spec, port))
             return true;
     return false;
 }
@@ -164,12 +163,10 @@ static void add_ports(struct services *services, json_object *service, json_obje
     json_object *ports = json_get_array(asked, "ports");
     json_object *list = json_count(ports) ? json_set_new_array(service, "ports") : NULL;
     json_each(ports, from) {
-        json_object *port = json_add_new_object(list);
-        const char *protocol = json_get_string(from, "protocol");
         int64_t published = json_get_int(from, "published", 0);
-        services->spec->failed |= json_set_int(port, "published", published);
-        services->spec->failed |= json_set_int(port, "target", json_get_int(from, "target", published));
-        services->spec->failed |= json_set_string(port, "protocol", protocol ? protocol : "tcp");
+        services->spec->failed |= json_add_object(list, JSON_INT("published", published),
+                                                  JSON_INT("target", json_get_int(from, "target", published)),
+                                                  JSON_TEXT("protocol", json_get_string_or(from, "protocol", "tcp")));
     }
 }
 

@@ -59,9 +59,8 @@ static int add_addresses(struct swarm *swarm, struct tally *tally, const struct 
     int failed = 0;
     json_each_while(ports, port, node && node->connect) {
         int length = (int)(strrchr(node->connect, ':') - node->connect);
-        const char *address =
-            plugin_format(swarm->call, "%.*s:%d", length, node->connect, (int)json_get_int(port, "published", 0));
-        failed |= json_add_string(tally->addresses, address);
+        failed |= json_add_format(tally->addresses, "%.*s:%d", length, node->connect,
+                                  (int)json_get_int(port, "published", 0));
     }
     return failed;
 }

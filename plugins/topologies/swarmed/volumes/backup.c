@@ -289,10 +289,9 @@ static json_object *list_warnings(const struct swarm *swarm)
         const char *problem = image_archive_problem(swarm, service);
         if (!problem)
             continue;
-        const char *text = plugin_format(
-            swarm->call, "the image that service %s runs is not in %s: %s; keep an archive of that image too",
-            json_get_string(service, "name"), json_get_string(service, "image_archive"), problem);
-        if (!text || json_add_string(warnings, text))
+        if (json_add_format(warnings,
+                            "the image that service %s runs is not in %s: %s; keep an archive of that image too",
+                            json_get_string(service, "name"), json_get_string(service, "image_archive"), problem))
             return NULL;
     }
     return STEAL(warnings);
