@@ -20,23 +20,18 @@ static bool is_harmless_member(const char *name)
 
 static void hide_texts(json_object *value)
 {
-    if (json_object_is_type(value, json_type_string)) {
+    if (json_object_is_type(value, json_type_string))
         json_object_set_string(value, HIDDEN);
-    } else if (json_object_is_type(value, json_type_array)) {
-        json_each(value, element)
-            hide_texts(element);
-    } else if (json_object_is_type(value, json_type_object)) {
-        json_each_member(value, name, member) {
-            if (!json_object_is_type(member, json_type_string) || !is_harmless_member(name))
-                hide_texts(member);
-        }
+    json_each(value, element)
+        hide_texts(element);
+    json_each_member(value, name, member) {
+        if (!json_object_is_type(member, json_type_string) || !is_harmless_member(name))
+            hide_texts(member);
     }
 }
 
 static void clean_config(const struct store *store, json_object *config)
 {
-    if (!json_object_is_type(config, json_type_object))
-        return;
     json_each_member(config, name, value) {
         if (!text_is_listed(name, store->harmless_keys))
             hide_texts(value);
@@ -48,17 +43,12 @@ static void clean_config(const struct store *store, json_object *config)
 
 static void clean_causes(json_object *value)
 {
-    if (json_object_is_type(value, json_type_array)) {
-        json_each(value, element)
-            clean_causes(element);
-    } else if (json_object_is_type(value, json_type_object)) {
-        const char *message = json_get_string(value, "message");
-        if (message && strstr(message, FAILED_COMMAND))
-            json_object_object_del(value, "cause");
-        json_each_member(value, name, member) {
-            clean_causes(member);
-        }
-    }
+    if (strstr(json_get_string_or(value, "message", ""), FAILED_COMMAND))
+        json_object_object_del(value, "cause");
+    json_each(value, element)
+        clean_causes(element);
+    json_each_member(value, name, member)
+        clean_causes(member);
 }
 
 /* clean_detail(event, detail) in SQL */

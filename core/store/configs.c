@@ -25,16 +25,12 @@ static int visit_rows(struct store *store, const char *sql, const char *member, 
 static int visit_table(struct store *store, const char *table, store_config_fn *visit, void *user_data,
                        memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *schema =
-        database_prepare(store, "SELECT 1 FROM sqlite_schema WHERE type = 'table' AND name = ?1", error);
+    bool exists;
+    int failed = database_has_table(store, table, &exists, error);
+    if (failed || !exists)
+        return failed;
     AUTO_FREE char *sql = text_format("SELECT unseal(sealed_content) FROM %s", table);
-    if (!schema || !sql)
-        return schema ? error_no_memory(error) : MEMORIES_FAILED;
-    bind_text(schema, 1, table);
-    int code = sqlite3_step(schema);
-    if (code != SQLITE_ROW)
-        return code == SQLITE_DONE ? 0 : database_error(store, "list configurations", error);
-    return visit_rows(store, sql, "config", visit, user_data, error);
+    return sql ? visit_rows(store, sql, "config", visit, user_data, error) : error_no_memory(error);
 }
 
 static int visit_all(struct store *store, store_config_fn *visit, void *user_data, memories_error **error)

@@ -479,23 +479,14 @@ sqlite3_stmt *database_prepare_kept(struct store *store, const char *sql, memori
 
 void bind_text(sqlite3_stmt *statement, int number, const char *text)
 {
-    if (text)
-        sqlite3_bind_text(statement, number, text, -1, SQLITE_TRANSIENT);
-    else
-        sqlite3_bind_null(statement, number);
+    sqlite3_bind_text(statement, number, text, -1, SQLITE_TRANSIENT);
 }
 
 int bind_json(sqlite3_stmt *statement, int number, json_object *json)
 {
-    if (!json) {
-        sqlite3_bind_null(statement, number);
-        return 0;
-    }
-    AUTO_FREE char *text = json_text(json);
-    if (!text)
-        return MEMORIES_NO_MEMORY;
+    AUTO_FREE char *text = json ? json_text(json) : NULL;
     bind_text(statement, number, text);
-    return 0;
+    return json && !text ? MEMORIES_NO_MEMORY : 0;
 }
 
 const char *column_text(sqlite3_stmt *statement, int column)
@@ -534,12 +525,24 @@ int statement_run(struct store *store, sqlite3_stmt *statement, const char *doin
     return failed;
 }
 
-int database_run_with(struct store *store, const char *sql, const struct sql_value *values, int count,
-                      const char *doing, memories_error **error)
+json_object *statement_rows(struct store *store, sqlite3_stmt *statement, row_reader *read_row, const char *doing,
+                            memories_error **error)
 {
-    sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
-    if (!statement)
-        return MEMORIES_FAILED;
+    AUTO_JSON json_object *list = json_object_new_array();
+    int code;
+    while ((code = sqlite3_step(statement)) == SQLITE_ROW) {
+        json_object *entry = read_row(store, statement);
+        if (!entry || json_add(list, entry))
+            return error_null(error);
+    }
+    if (code == SQLITE_DONE)
+        return list ? STEAL(list) : error_null(error);
+    database_error(store, doing, error);
+    return NULL;
+}
+
+static int bind_values(sqlite3_stmt *statement, const struct sql_value *values, int count)
+{
     int failed = 0;
     for (int i = 0; i < count; i++) {
         if (values[i].is_number)
@@ -549,7 +552,28 @@ int database_run_with(struct store *store, const char *sql, const struct sql_val
         else
             bind_text(statement, i + 1, values[i].text);
     }
-    failed = failed ? error_no_memory(error) : statement_run(store, statement, doing, error);
+    return failed;
+}
+
+int database_run_with(struct store *store, const char *sql, const struct sql_value *values, int count,
+                      const char *doing, memories_error **error)
+{
+    sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
+    if (!statement)
+        return MEMORIES_FAILED;
+    int failed =
+        bind_values(statement, values, count) ? error_no_memory(error) : statement_run(store, statement, doing, error);
     sqlite3_clear_bindings(statement);
     return failed;
+}
+
+int database_find_with(struct store *store, sqlite3_stmt **row, const char *sql, const struct sql_value *values,
+                       int count, const char *doing, memories_error **error)
+{
+    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(store, sql, error);
+    if (!statement || bind_values(statement, values, count))
+        return statement ? error_no_memory(error) : MEMORIES_FAILED;
+    int code = sqlite3_step(statement);
+    *row = code == SQLITE_ROW ? STEAL(statement) : NULL;
+    return *row || code == SQLITE_DONE ? 0 : database_error(store, doing, error);
 }

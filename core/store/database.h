@@ -69,6 +69,10 @@ int database_end_as(struct store *store, enum commit commit, int failed, memorie
         code_;                                                                       \
     })
 
+/* The same for work that only the holder of the deployment's lease may do. */
+#define FENCED_TRANSACTION(store, commit, deployment, fence, work, error) \
+    TRANSACTION(store, commit, lease_check(store, deployment, fence, error) ?: (work), error)
+
 int database_execute(struct store *store, const char *sql, const char *doing, memories_error **error);
 
 /* For the tables that are created when they are first needed. */
@@ -104,6 +108,11 @@ int put_column_json(json_object *object, const char *name, sqlite3_stmt *stateme
 /* Runs a statement that returns no rows, and resets it so that it can be used again. */
 int statement_run(struct store *store, sqlite3_stmt *statement, const char *doing, memories_error **error);
 
+/* An array of what `read_row` makes of each row: a new reference, or NULL without memory. */
+typedef json_object *row_reader(const struct store *store, sqlite3_stmt *row);
+json_object *statement_rows(struct store *store, sqlite3_stmt *statement, row_reader *read_row, const char *doing,
+                            memories_error **error);
+
 /* The value of a parameter, borrowed. A text or document that is NULL stands for SQL's NULL. */
 struct sql_value {
     const char *text;
@@ -115,12 +124,17 @@ struct sql_value {
 #define SQL_JSON(value) ((struct sql_value){ .json = (value) })
 #define SQL_INT(value) ((struct sql_value){ .is_number = true, .number = (value) })
 
+#define SQL_VALUES(...) (struct sql_value[]){ __VA_ARGS__ }, ARRAY_COUNT(((struct sql_value[]){ __VA_ARGS__ }))
+
 /* Runs `sql`, which returns no rows, with these values for ?1, ?2, … The statement is kept, but not the values. */
-#define DATABASE_RUN(store, doing, error, sql, ...)                    \
-    database_run_with(store, sql, (struct sql_value[]){ __VA_ARGS__ }, \
-                      ARRAY_COUNT(((struct sql_value[]){ __VA_ARGS__ })), doing, error)
+#define DATABASE_RUN(store, doing, error, sql, ...) database_run_with(store, sql, SQL_VALUES(__VA_ARGS__), doing, error)
 int database_run_with(struct store *store, const char *sql, const struct sql_value *values, int count,
                       const char *doing, memories_error **error);
+/* Runs a query up to its first row. *row, for AUTO_STATEMENT, stays NULL if there is none. */
+#define DATABASE_FIND(store, row, doing, error, sql, ...) \
+    database_find_with(store, row, sql, SQL_VALUES(__VA_ARGS__), doing, error)
+int database_find_with(struct store *store, sqlite3_stmt **row, const char *sql, const struct sql_value *values,
+                       int count, const char *doing, memories_error **error);
 
 /* To be called within a transaction: 0 as long as `fence` belongs to the deployment's present lease. */
 int lease_check(struct store *store, const char *deployment, int64_t fence, memories_error **error);

@@ -51,15 +51,14 @@ static int bind_member(sqlite3_stmt *statement, int number, const struct column 
 
 static char *insert_sql(void)
 {
-    struct buffer names = { 0 }, values = { 0 };
+    AUTO_BUFFER struct buffer names = { 0 }, values = { 0 };
     for (size_t i = 0; i < ARRAY_COUNT(columns); i++) {
         buffer_printf(&names, "%s%s%s", i ? ", " : "", columns[i].content == SEALED ? "sealed_" : "", columns[i].name);
         buffer_printf(&values, columns[i].content == SEALED ? "%sseal(?%zu)" : "%s?%zu", i ? ", " : "", i + 1);
     }
-    AUTO_FREE char *name_list = buffer_take(&names);
-    AUTO_FREE char *value_list = buffer_take(&values);
-    return name_list && value_list ? text_format("INSERT INTO deployments (%s) VALUES (%s)", name_list, value_list)
-                                   : NULL;
+    return names.failed || values.failed
+               ? NULL
+               : text_format("INSERT INTO deployments (%s) VALUES (%s)", names.data, values.data);
 }
 
 static int conflict(json_object *record, memories_error **error)
@@ -77,18 +76,13 @@ static int conflict(json_object *record, memories_error **error)
 static int refuse_two_meanings(struct store *store, json_object *record, memories_error **error)
 {
     const char *id = json_get_string(record, "id"), *name = json_get_string(record, "name");
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store, "SELECT id = ?2 FROM deployments WHERE id = ?2 OR name = ?1 LIMIT 1", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, id);
-    bind_text(statement, 2, name);
-    int code = sqlite3_step(statement);
-    if (code == SQLITE_DONE)
-        return 0;
-    if (code != SQLITE_ROW)
-        return database_error(store, "look for deployments of this name", error);
-    if (!sqlite3_column_int(statement, 0))
+    AUTO_STATEMENT sqlite3_stmt *row = NULL;
+    int failed = DATABASE_FIND(store, &row, "look for deployments of this name", error,
+                               "SELECT id = ?2 FROM deployments WHERE id = ?2 OR name = ?1 LIMIT 1", SQL_TEXT(id),
+                               SQL_TEXT(name));
+    if (!row)
+        return failed;
+    if (!sqlite3_column_int(row, 0))
         return error_set(error, MEMORIES_CONFLICT, "the id %s is the name of another deployment", id);
     return error_with_hint(error, MEMORIES_CONFLICT, "choose another --name",
                            "the name %s is the id of another deployment", name);
@@ -144,9 +138,10 @@ static char *select_sql(bool brief, const char *rest)
     return buffer_take(&sql);
 }
 
-static json_object *row(const struct store *store, sqlite3_stmt *statement, bool brief)
+static json_object *record_row(const struct store *store, sqlite3_stmt *statement)
 {
     int at = 4;
+    bool brief = sqlite3_column_count(statement) < at + (int)ARRAY_COUNT(columns);
     const char *owner = column_text(statement, 0);
     bool leased = lease_is_alive(store, owner, sqlite3_column_int64(statement, 1));
     AUTO_JSON json_object *record = json_build(
@@ -166,22 +161,6 @@ static json_object *row(const struct store *store, sqlite3_stmt *statement, bool
     return STEAL(record);
 }
 
-static json_object *rows(struct store *store, sqlite3_stmt *statement, bool brief, memories_error **error)
-{
-    AUTO_JSON json_object *list = json_object_new_array();
-    int code;
-    while ((code = sqlite3_step(statement)) == SQLITE_ROW) {
-        json_object *record = row(store, statement, brief);
-        if (!record || json_add(list, record))
-            return error_null(error);
-    }
-    if (code != SQLITE_DONE) {
-        database_error(store, "read the deployments", error);
-        return NULL;
-    }
-    return STEAL(list);
-}
-
 static void ambiguous(const char *id, json_object *candidates, memories_error **error)
 {
     AUTO_FREE char *listed = json_join(candidates, "id", ", ", SIZE_MAX);
@@ -192,13 +171,11 @@ static void ambiguous(const char *id, json_object *candidates, memories_error **
 static json_object *select_by(struct store *store, const char *rest, const char *id, memories_error **error)
 {
     AUTO_FREE char *sql = select_sql(false, rest);
-    sqlite3_stmt *statement = sql ? database_prepare_kept(store, sql, error) : NULL;
+    AUTO_RESET sqlite3_stmt *statement = sql ? database_prepare_kept(store, sql, error) : NULL;
     if (!statement)
         return sql ? NULL : error_null(error);
     bind_text(statement, 1, id);
-    json_object *list = rows(store, statement, false, error);
-    sqlite3_reset(statement);
-    return list;
+    return statement_rows(store, statement, record_row, "read the deployments", error);
 }
 
 /* The deployments that `id` may mean: one with exactly this id or name, or else all whose ids begin with it. */
@@ -249,12 +226,7 @@ json_object *store_deployment_list(struct store *store, bool brief, memories_err
         return error_null(error);
     LOCK_SCOPE(&store->lock);
     AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(store, sql, error);
-    return statement ? rows(store, statement, brief, error) : NULL;
-}
-
-static const struct column *find_column(const char *name)
-{
-    return ARRAY_FIND(columns, ARRAY_COUNT(columns), name, name);
+    return statement ? statement_rows(store, statement, record_row, "read the deployments", error) : NULL;
 }
 
 static int update_column(struct store *store, const char *id, const struct column *column, json_object *value,
@@ -276,7 +248,7 @@ static int update(struct store *store, const char *id, int64_t fence, json_objec
 {
     int failed = lease_check(store, id, fence, error);
     json_each_member(changes, name, value) {
-        const struct column *column = find_column(name);
+        const struct column *column = ARRAY_FIND(columns, ARRAY_COUNT(columns), name, name);
         if (!failed)
             failed = column ? update_column(store, id, column, value, error)
                             : error_set(error, MEMORIES_INTERNAL, "a deployment has no member %s", name);
@@ -304,18 +276,12 @@ int store_deployment_settle(struct store *store, struct lease *lease, json_objec
     return failed;
 }
 
-static int remove_deployment(struct store *store, const char *id, int64_t fence, memories_error **error)
-{
-    int failed = lease_check(store, id, fence, error);
-    if (failed)
-        return failed;
-    return DATABASE_RUN(store, "remove the deployment's record", error, "DELETE FROM deployments WHERE id = ?1",
-                        SQL_TEXT(id));
-}
-
 int store_deployment_delete(struct store *store, const char *id, int64_t fence, memories_error **error)
 {
-    int failed = TRANSACTION(store, COMMIT_NOW, remove_deployment(store, id, fence, error), error);
+    int failed = FENCED_TRANSACTION(store, COMMIT_NOW, id, fence,
+                                    DATABASE_RUN(store, "remove the deployment's record", error,
+                                                 "DELETE FROM deployments WHERE id = ?1", SQL_TEXT(id)),
+                                    error);
     if (!failed)
         history_trim_deleted(store);
     return failed;

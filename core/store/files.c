@@ -6,8 +6,9 @@
 #include "core/base/json.h"
 #include "core/store/database.h"
 
-static json_object *list(struct store *store, const char *deployment, const char *prefix, memories_error **error)
+json_object *store_file_list(struct store *store, const char *deployment, const char *prefix, memories_error **error)
 {
+    LOCK_SCOPE(&store->lock);
     static const char sql[] = "SELECT name, unseal(sealed_content) FROM files"
                               " WHERE deployment = ?1 AND substr(name, 1, length(?2)) = ?2 ORDER BY name";
     AUTO_JSON json_object *files = json_object_new_object();
@@ -24,12 +25,6 @@ static json_object *list(struct store *store, const char *deployment, const char
         return STEAL(files);
     database_error(store, "read the deployment's files", error);
     return NULL;
-}
-
-json_object *store_file_list(struct store *store, const char *deployment, const char *prefix, memories_error **error)
-{
-    LOCK_SCOPE(&store->lock);
-    return list(store, deployment, prefix, error);
 }
 
 int files_change(struct store *store, const char *deployment, int64_t fence, json_object *files, memories_error **error)

@@ -6,23 +6,13 @@
 /* An audit trail is trimmed when it has this many entries too many, so that most entries cost one transaction. */
 #define AUDIT_SLACK 50
 
-/* In all statements, ?1 is the deployment and ?2 a number. */
-static sqlite3_stmt *prepare(struct store *store, const char *sql, const char *deployment, int64_t number)
-{
-    sqlite3_stmt *statement = database_prepare(store, sql, NULL);
-    if (statement) {
-        bind_text(statement, 1, deployment);
-        sqlite3_bind_int64(statement, 2, number);
-    }
-    return statement;
-}
-
-/* The sequence number that a query gives; 0: it gives none. */
+/* The sequence number that a query gives; 0: it gives none. In all statements, ?1 is the deployment and ?2 a number. */
 static int64_t find_sequence(struct store *store, const char *sql, const char *deployment, int64_t number)
 {
     LOCK_SCOPE(&store->lock);
-    AUTO_STATEMENT sqlite3_stmt *statement = prepare(store, sql, deployment, number);
-    return statement && sqlite3_step(statement) == SQLITE_ROW ? sqlite3_column_int64(statement, 0) : 0;
+    AUTO_STATEMENT sqlite3_stmt *row = NULL;
+    DATABASE_FIND(store, &row, "read the history", NULL, sql, SQL_TEXT(deployment), SQL_INT(number));
+    return row ? sqlite3_column_int64(row, 0) : 0;
 }
 
 /* Runs statements, which end with NULL, in one transaction. ?2 is `last`, the newest row that may go; 0: none may. */
@@ -31,10 +21,8 @@ static void remove_up_to(struct store *store, const char *const *statements, con
     if (!last || database_begin(store, NULL))
         return;
     int failed = 0;
-    for (const char *const *sql = statements; *sql && !failed; sql++) {
-        AUTO_STATEMENT sqlite3_stmt *statement = prepare(store, *sql, deployment, last);
-        failed = statement ? statement_run(store, statement, "remove old history", NULL) : MEMORIES_FAILED;
-    }
+    for (const char *const *sql = statements; *sql && !failed; sql++)
+        failed = DATABASE_RUN(store, "remove old history", NULL, *sql, SQL_TEXT(deployment), SQL_INT(last));
     database_end_as(store, COMMIT_SOON, failed, NULL);
 }
 

@@ -11,7 +11,7 @@
 
 /* ---- Reading ---- */
 
-static json_object *resource_row(sqlite3_stmt *statement)
+static json_object *resource_row(const struct store *store, sqlite3_stmt *statement)
 {
     AUTO_JSON json_object *resource = json_object_new_object();
     if (put_column(resource, "key", statement, 0) || put_column(resource, "type", statement, 1) ||
@@ -24,7 +24,7 @@ static json_object *resource_row(sqlite3_stmt *statement)
 }
 
 /* The columns under their names. Outputs stay text, because they are only compared. */
-static json_object *plain_row(sqlite3_stmt *statement)
+static json_object *plain_row(const struct store *store, sqlite3_stmt *statement)
 {
     AUTO_JSON json_object *row = json_object_new_object();
     for (int i = 0; i < sqlite3_column_count(statement); i++) {
@@ -35,51 +35,32 @@ static json_object *plain_row(sqlite3_stmt *statement)
     return STEAL(row);
 }
 
-static json_object *audit_row(sqlite3_stmt *statement)
+static json_object *audit_row(const struct store *store, sqlite3_stmt *statement)
 {
     AUTO_JSON json_object *entry = json_build(JSON_TEXT("at", CLOCK_TEXT(sqlite3_column_int64(statement, 0), true)));
     if (!entry || put_column(entry, "event", statement, 1) || put_column(entry, "actor", statement, 2) ||
-        put_column_json(entry, "detail", statement, 3))
+        put_column_json(entry, "detail", statement, 3) ||
+        (text_equals(sqlite3_column_name(statement, 4), "sequence") && put_column(entry, "sequence", statement, 4)))
         return NULL;
     return STEAL(entry);
 }
 
-static json_object *collect(struct store *store, sqlite3_stmt *statement, json_object *(*read_row)(sqlite3_stmt *),
-                            memories_error **error)
-{
-    AUTO_JSON json_object *list = json_object_new_array();
-    int code;
-    while ((code = sqlite3_step(statement)) == SQLITE_ROW) {
-        json_object *entry = read_row(statement);
-        if (!entry || json_add(list, entry))
-            return error_null(error);
-    }
-    if (code != SQLITE_DONE) {
-        database_error(store, "read the store", error);
-        return NULL;
-    }
-    return STEAL(list);
-}
-
 /* The rows that `sql` finds for the deployment (?1), at most this many (?2). */
 static json_object *list_limited(struct store *store, const char *sql, const char *deployment, int64_t limit,
-                                 json_object *(*read_row)(sqlite3_stmt *), memories_error **error)
+                                 row_reader *read_row, memories_error **error)
 {
     LOCK_SCOPE(&store->lock);
-    sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
-    json_object *list = NULL;
-    if (statement) {
-        bind_text(statement, 1, deployment);
-        if (sqlite3_bind_parameter_count(statement) > 1)
-            sqlite3_bind_int64(statement, 2, limit);
-        list = collect(store, statement, read_row, error);
-    }
-    sqlite3_reset(statement);
-    return list;
+    AUTO_RESET sqlite3_stmt *statement = database_prepare_kept(store, sql, error);
+    if (!statement)
+        return NULL;
+    bind_text(statement, 1, deployment);
+    if (sqlite3_bind_parameter_count(statement) > 1)
+        sqlite3_bind_int64(statement, 2, limit);
+    return statement_rows(store, statement, read_row, "read the store", error);
 }
 
-static json_object *list_rows(struct store *store, const char *sql, const char *deployment,
-                              json_object *(*read_row)(sqlite3_stmt *), memories_error **error)
+static json_object *list_rows(struct store *store, const char *sql, const char *deployment, row_reader *read_row,
+                              memories_error **error)
 {
     return list_limited(store, sql, deployment, STORE_ALL, read_row, error);
 }
@@ -179,21 +160,12 @@ int store_audit_knows_deleted(struct store *store, const char *id_or_name, bool 
     return by_name ? 0 : MEMORIES_FAILED;
 }
 
-static json_object *numbered_audit_row(sqlite3_stmt *statement)
-{
-    json_object *entry = audit_row(statement);
-    if (!entry || !put_column(entry, "sequence", statement, 4))
-        return entry;
-    json_object_put(entry);
-    return NULL;
-}
-
 json_object *store_audit_after(struct store *store, const char *deployment, int64_t *after, memories_error **error)
 {
     json_object *trail = list_limited(store,
                                       "SELECT at_ms, event, actor, detail, sequence FROM audit"
                                       " WHERE deployment = ?1 AND sequence > ?2 ORDER BY sequence",
-                                      deployment, *after, numbered_audit_row, error);
+                                      deployment, *after, audit_row, error);
     json_each(trail, entry) {
         *after = json_get_int(entry, "sequence", *after);
         json_object_object_del(entry, "sequence");
@@ -274,47 +246,29 @@ int store_journal_intent(struct store *store, const char *deployment, int64_t fe
 
 /* ---- Resources without a past ---- */
 
-static int insert_resource(struct store *store, sqlite3_stmt *statement, json_object *resource, int64_t position,
-                           memories_error **error)
-{
-    static const char *const texts[] = { "key", "type", "node", "state", "token", "doubt" };
-    static const char *const documents[] = { "inputs", "outputs", "depends_on" };
-    int at = 2, failed = 0;
-    sqlite3_bind_int64(statement, at++, position);
-    sqlite3_bind_int64(statement, at++, json_get_int(resource, "generation", 1));
-    for (size_t i = 0; i < ARRAY_COUNT(texts); i++)
-        bind_text(statement, at++, json_get_string(resource, texts[i]));
-    for (size_t i = 0; i < ARRAY_COUNT(documents); i++)
-        failed |= bind_json(statement, at++, json_get(resource, documents[i]));
-    return failed ? error_no_memory(error) : statement_run(store, statement, "record the resources", error);
-}
-
 int resources_insert(struct store *store, const char *deployment, json_object *resources, memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(
-        store,
+    static const char sql[] =
         "INSERT INTO resources (deployment, position, generation, key, type, node, state, token, doubt, sealed_inputs,"
-        " outputs, depends_on) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, seal(?10), ?11, ?12)",
-        error);
-    int failed = statement ? 0 : MEMORIES_FAILED;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        bind_text(statement, 1, deployment);
-        failed = insert_resource(store, statement, json_object_array_get_idx(resources, i), (int64_t)i + 1, error);
+        " outputs, depends_on) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, seal(?10), ?11, ?12)";
+    int failed = 0, position = 0;
+    json_each_while(resources, one, !failed) {
+        position++;
+        failed = DATABASE_RUN(store, "record the resources", error, sql, SQL_TEXT(deployment), SQL_INT(position),
+                              SQL_INT(json_get_int(one, "generation", 1)), SQL_TEXT(json_get_string(one, "key")),
+                              SQL_TEXT(json_get_string(one, "type")), SQL_TEXT(json_get_string(one, "node")),
+                              SQL_TEXT(json_get_string(one, "state")), SQL_TEXT(json_get_string(one, "token")),
+                              SQL_TEXT(json_get_string(one, "doubt")), SQL_JSON(json_get(one, "inputs")),
+                              SQL_JSON(json_get(one, "outputs")), SQL_JSON(json_get(one, "depends_on")));
     }
     return failed;
-}
-
-static int adopt(struct store *store, const char *deployment, int64_t fence, json_object *resources,
-                 memories_error **error)
-{
-    int failed = lease_check(store, deployment, fence, error);
-    return failed ? failed : resources_insert(store, deployment, resources, error);
 }
 
 int store_resource_adopt(struct store *store, const char *deployment, int64_t fence, json_object *resources,
                          memories_error **error)
 {
-    return TRANSACTION(store, COMMIT_NOW, adopt(store, deployment, fence, resources, error), error);
+    return FENCED_TRANSACTION(store, COMMIT_NOW, deployment, fence,
+                              resources_insert(store, deployment, resources, error), error);
 }
 
 /* ---- Outcomes ---- */

@@ -18,6 +18,7 @@
 #define LEASE_MS 15000
 /* Far more than any lease lasts. */
 #define LEASE_AHEAD_MAX_MS (10 * 60 * 1000)
+#define LEASE_SQL "SELECT lease_owner, lease_since_ms, lease_expires_ms, lease_fence FROM deployments WHERE id = ?1"
 
 /* One line of a small system file, without its end; "" when it can't be read. */
 static void read_line(const char *path, char *line, size_t size)
@@ -87,9 +88,7 @@ static bool is_known_dead(json_object *owner)
 {
     char boot[64], space[64];
     process_space(boot, sizeof boot, space, sizeof space);
-    const char *owner_boot = json_get_string(owner, "boot"), *owner_space = json_get_string(owner, "space");
-    if (!owner_boot || !*owner_boot || !owner_space || !*owner_space || strcmp(owner_boot, boot) != 0 ||
-        strcmp(owner_space, space) != 0)
+    if (!*boot || !*space || !json_says(owner, "boot", boot) || !json_says(owner, "space", space))
         return false;
     return start_time(json_get_int(owner, "pid", 0)) != json_get_int(owner, "start", -1);
 }
@@ -174,21 +173,14 @@ static int no_deployment(const char *deployment, memories_error **error)
 /* Fails if another process has the lease; otherwise returns the present fencing number. */
 static int check_free(struct store *store, const char *deployment, int64_t *fence, memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(
-        store, "SELECT lease_owner, lease_since_ms, lease_expires_ms, lease_fence FROM deployments WHERE id = ?1",
-        error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, deployment);
-    int code = sqlite3_step(statement);
-    if (code == SQLITE_DONE)
-        return no_deployment(deployment, error);
-    if (code != SQLITE_ROW)
-        return database_error(store, "read a lease", error);
-    *fence = sqlite3_column_int64(statement, 3);
-    const char *owner = column_text(statement, 0);
-    if (lease_is_alive(store, owner, sqlite3_column_int64(statement, 2)))
-        return busy(deployment, owner, sqlite3_column_int64(statement, 1), error);
+    AUTO_STATEMENT sqlite3_stmt *row = NULL;
+    int failed = DATABASE_FIND(store, &row, "read a lease", error, LEASE_SQL, SQL_TEXT(deployment));
+    if (!row)
+        return failed ? failed : no_deployment(deployment, error);
+    *fence = sqlite3_column_int64(row, 3);
+    const char *owner = column_text(row, 0);
+    if (lease_is_alive(store, owner, sqlite3_column_int64(row, 2)))
+        return busy(deployment, owner, sqlite3_column_int64(row, 1), error);
     return 0;
 }
 
@@ -273,43 +265,24 @@ int store_deployment_begin(struct store *store, json_object *record, int64_t ttl
 
 int lease_check(struct store *store, const char *deployment, int64_t fence, memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        database_prepare(store, "SELECT lease_fence FROM deployments WHERE id = ?1", error);
-    if (!statement)
-        return MEMORIES_FAILED;
-    bind_text(statement, 1, deployment);
-    int code = sqlite3_step(statement);
-    if (code == SQLITE_ROW && sqlite3_column_int64(statement, 0) == fence)
-        return 0;
-    if (code != SQLITE_ROW && code != SQLITE_DONE)
-        return database_error(store, "read a lease", error);
+    AUTO_STATEMENT sqlite3_stmt *row = NULL;
+    int failed = DATABASE_FIND(store, &row, "read a lease", error, LEASE_SQL, SQL_TEXT(deployment));
+    if (failed || (row && sqlite3_column_int64(row, 3) == fence))
+        return failed;
     error_set(error, MEMORIES_BUSY, "another process has taken over the work on %s", deployment);
     error_hint(error, "`memories show %s --audit` tells what it does", deployment);
     return MEMORIES_BUSY;
 }
 
-static int renew(struct store *store, const struct lease *lease, int64_t ttl_ms, memories_error **error)
-{
-    int failed = lease_check(store, lease->deployment, lease->fence, error);
-    if (failed)
-        return failed;
-    return DATABASE_RUN(store, "renew the lease", error, "UPDATE deployments SET lease_expires_ms = ?1 WHERE id = ?2",
-                        SQL_INT(store_now_ms(store) + ttl_ms), SQL_TEXT(lease->deployment));
-}
-
 /* The request is stored in the owner's text, so that it ends together with the lease. Older versions ignore it. */
 static int request_end(struct store *store, const char *deployment, memories_error **error)
 {
-    AUTO_STATEMENT sqlite3_stmt *read =
-        database_prepare(store, "SELECT lease_owner, lease_expires_ms FROM deployments WHERE id = ?1", error);
-    if (!read)
-        return MEMORIES_FAILED;
-    bind_text(read, 1, deployment);
-    int code = sqlite3_step(read);
-    if (code != SQLITE_ROW)
-        return code == SQLITE_DONE ? no_deployment(deployment, error) : database_error(store, "read a lease", error);
-    const char *owner = column_text(read, 0);
-    if (!lease_is_alive(store, owner, sqlite3_column_int64(read, 1)))
+    AUTO_STATEMENT sqlite3_stmt *row = NULL;
+    int failed = DATABASE_FIND(store, &row, "read a lease", error, LEASE_SQL, SQL_TEXT(deployment));
+    if (!row)
+        return failed ? failed : no_deployment(deployment, error);
+    const char *owner = column_text(row, 0);
+    if (!lease_is_alive(store, owner, sqlite3_column_int64(row, 2)))
         return 0;
     AUTO_JSON json_object *parsed = json_parse(owner, "a lease's owner", error);
     AUTO_FREE char *asked = parsed && !json_set_bool(parsed, "interrupt", true) ? json_text(parsed) : NULL;
@@ -326,24 +299,20 @@ int store_lease_interrupt(struct store *store, const char *deployment, memories_
 
 bool store_lease_is_interrupted(struct store *store, const struct lease *lease)
 {
-    pthread_mutex_lock(&store->lock);
-    sqlite3_stmt *statement =
-        database_prepare(store, "SELECT lease_owner FROM deployments WHERE id = ?1 AND lease_fence = ?2", NULL);
-    AUTO_JSON json_object *owner = NULL;
-    if (statement) {
-        bind_text(statement, 1, lease->deployment);
-        sqlite3_bind_int64(statement, 2, lease->fence);
-        const char *text = sqlite3_step(statement) == SQLITE_ROW ? column_text(statement, 0) : NULL;
-        owner = text ? json_parse(text, "a lease's owner", NULL) : NULL;
-    }
-    sqlite3_finalize(statement);
-    pthread_mutex_unlock(&store->lock);
+    LOCK_SCOPE(&store->lock);
+    AUTO_STATEMENT sqlite3_stmt *row = NULL;
+    DATABASE_FIND(store, &row, "read a lease", NULL, LEASE_SQL, SQL_TEXT(lease->deployment));
+    AUTO_JSON json_object *owner = row && sqlite3_column_int64(row, 3) == lease->fence ? column_json(row, 0) : NULL;
     return json_get_bool(owner, "interrupt", false);
 }
 
 int store_lease_renew(struct store *store, const struct lease *lease, int64_t ttl_ms, memories_error **error)
 {
-    return TRANSACTION(store, COMMIT_NOW, renew(store, lease, ttl_ms, error), error);
+    return FENCED_TRANSACTION(store, COMMIT_NOW, lease->deployment, lease->fence,
+                              DATABASE_RUN(store, "renew the lease", error,
+                                           "UPDATE deployments SET lease_expires_ms = ?1 WHERE id = ?2",
+                                           SQL_INT(store_now_ms(store) + ttl_ms), SQL_TEXT(lease->deployment)),
+                              error);
 }
 
 /* The owner stays on record, for lease_last_work. */

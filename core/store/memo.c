@@ -10,12 +10,10 @@
 static int64_t read_version(struct store *store)
 {
     LOCK_SCOPE(&store->lock);
-    sqlite3_stmt *statement = database_prepare_kept(store, "PRAGMA data_version", NULL);
-    int64_t version = statement && sqlite3_step(statement) == SQLITE_ROW
-                          ? sqlite3_column_int64(statement, 0) + sqlite3_total_changes(store->database)
-                          : -1;
-    sqlite3_reset(statement);
-    return version;
+    AUTO_RESET sqlite3_stmt *statement = database_prepare_kept(store, "PRAGMA data_version", NULL);
+    return statement && sqlite3_step(statement) == SQLITE_ROW
+               ? sqlite3_column_int64(statement, 0) + sqlite3_total_changes(store->database)
+               : -1;
 }
 
 const char *store_memo_get(struct store *store)

@@ -92,15 +92,17 @@ int store_release_keep(struct store *store, const char *deployment, int64_t fenc
 /* ---- Reading ---- */
 
 /* Of a row that begins with number and origin. New reference; NULL without memory. */
-static json_object *origin_of(sqlite3_stmt *row)
+static json_object *origin_of(const struct store *store, sqlite3_stmt *row)
 {
     AUTO_JSON json_object *origin = column_text(row, 1) ? column_json(row, 1) : json_object_new_object();
     return put_column(origin, "number", row, 0) ? NULL : STEAL(origin);
 }
 
-static int find(struct store *store, const char *deployment, int64_t number, json_object **release,
-                memories_error **error)
+int store_release_find(struct store *store, const char *deployment, int64_t number, json_object **release,
+                       memories_error **error)
 {
+    *release = NULL;
+    LOCK_SCOPE(&store->lock);
     AUTO_STATEMENT sqlite3_stmt *statement =
         prepare(store,
                 "SELECT number, origin, unseal(sealed_content) FROM (SELECT * FROM kept WHERE deployment = ?1"
@@ -113,41 +115,16 @@ static int find(struct store *store, const char *deployment, int64_t number, jso
     if (code != SQLITE_ROW)
         return code == SQLITE_DONE ? 0 : database_error(store, "read the release", error);
     AUTO_JSON json_object *found = column_json(statement, 2);
-    if (json_set_new(found, "origin", origin_of(statement)))
+    if (json_set_new(found, "origin", origin_of(store, statement)))
         return error_no_memory(error);
     *release = STEAL(found);
     return 0;
 }
 
-int store_release_find(struct store *store, const char *deployment, int64_t number, json_object **release,
-                       memories_error **error)
-{
-    *release = NULL;
-    LOCK_SCOPE(&store->lock);
-    return find(store, deployment, number, release, error);
-}
-
-static json_object *list_origins(struct store *store, const char *deployment, memories_error **error)
-{
-    AUTO_JSON json_object *origins = json_object_new_array();
-    AUTO_STATEMENT sqlite3_stmt *statement =
-        prepare(store, "SELECT number, origin FROM kept WHERE deployment = ?1 ORDER BY number", deployment, error);
-    if (!statement || !origins)
-        return statement ? error_null(error) : NULL;
-    int code;
-    while ((code = sqlite3_step(statement)) == SQLITE_ROW) {
-        json_object *origin = origin_of(statement);
-        if (!origin || json_add(origins, origin))
-            return error_null(error);
-    }
-    if (code == SQLITE_DONE)
-        return STEAL(origins);
-    database_error(store, "read the releases", error);
-    return NULL;
-}
-
 json_object *store_release_origins(struct store *store, const char *deployment, memories_error **error)
 {
     LOCK_SCOPE(&store->lock);
-    return list_origins(store, deployment, error);
+    AUTO_STATEMENT sqlite3_stmt *statement =
+        prepare(store, "SELECT number, origin FROM kept WHERE deployment = ?1 ORDER BY number", deployment, error);
+    return statement ? statement_rows(store, statement, origin_of, "read the releases", error) : NULL;
 }

@@ -149,16 +149,11 @@ static void unhex_text(sqlite3_context *context, int count, sqlite3_value **valu
 static char *evaluate(struct store *store, const char *sql, const char *text, memories_error **error)
 {
     LOCK_SCOPE(&store->lock);
-    AUTO_STATEMENT sqlite3_stmt *statement = database_prepare(store, sql, error);
-    char *result = NULL;
-    if (statement) {
-        bind_text(statement, 1, text);
-        if (sqlite3_step(statement) != SQLITE_ROW)
-            database_error(store, "use the store's key", error);
-        else if (!(result = strdup(column_text(statement, 0) ? column_text(statement, 0) : "")))
-            error_no_memory(error);
-    }
-    return result;
+    AUTO_STATEMENT sqlite3_stmt *row = NULL;
+    if (DATABASE_FIND(store, &row, "use the store's key", error, sql, SQL_TEXT(text)))
+        return NULL;
+    char *result = strdup(column_text(row, 0) ? column_text(row, 0) : "");
+    return result ? result : error_null(error);
 }
 
 char *store_seal(struct store *store, const char *text, memories_error **error)
