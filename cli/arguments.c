@@ -107,15 +107,11 @@ static int set_size(struct program *program, const char *group, size_t group_len
             return GO_ON;
         }
     }
-    struct memories_group_size *more = reallocarray(settings->sizes, settings->size_count + 1, sizeof *more);
     char *name = strndup(group, group_length);
-    settings->sizes = more ? more : settings->sizes;
-    if (!more || !name) {
-        free(name);
-        return report_no_memory(program);
-    }
-    more[settings->size_count++] = (struct memories_group_size){ name, count };
-    return GO_ON;
+    if (name && ARRAY_APPEND(settings->sizes, settings->size_count, (struct memories_group_size){ name, count }))
+        return GO_ON;
+    free(name);
+    return report_no_memory(program);
 }
 
 static int set_node_count(struct program *program, const char *option, const char *group, const char *value)
@@ -137,11 +133,8 @@ static int set_group(struct program *program, const char *value)
 
 bool settings_add(struct settings *settings, enum option_id id, const char *value)
 {
-    struct given_option *longer = reallocarray(settings->sequence, settings->sequence_count + 1, sizeof *longer);
-    if (!longer)
+    if (!ARRAY_APPEND(settings->sequence, settings->sequence_count, (struct given_option){ id, value }))
         return false;
-    longer[settings->sequence_count++] = (struct given_option){ id, value };
-    settings->sequence = longer;
     settings->given.has[id] = true;
     return !value || append(&settings->values[id], value);
 }

@@ -235,8 +235,7 @@ static void *thread_main(void *user_data)
             paint(progress, interrupt_news(progress), true);
         else if (progress->held && clock_monotonic_ms() - progress->last_line_ms >= LINE_MS)
             put_line(progress, progress->held, progress->held_gist, clock_monotonic_ms());
-        struct timespec until = condition_deadline(FRAME_MS);
-        pthread_cond_timedwait(&progress->wake, &progress->lock, &until);
+        condition_wait(&progress->wake, &progress->lock, FRAME_MS);
     }
     if (progress->live)
         paint(progress, interrupt_news(progress), false);

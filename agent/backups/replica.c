@@ -6,6 +6,7 @@
 #include <memories/backups.h>
 
 #include "agent/visit/visit.h"
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 
 #define PROVIDER "local"
@@ -30,10 +31,7 @@ static const char *const left_out[] = {
     "uses",
 };
 
-static void cleanup_config(memories_config **config)
-{
-    memories_config_free(*config);
-}
+DEFINE_CLEANUP(cleanup_config, memories_config, memories_config_free)
 #define AUTO_CONFIG __attribute__((cleanup(cleanup_config)))
 
 /* ---- Its configuration ---- */

@@ -6,12 +6,10 @@
 
 #include <memories/memories.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/text.h"
 
-static inline void cleanup_error(memories_error **error)
-{
-    memories_error_free(*error);
-}
+DEFINE_CLEANUP(cleanup_error, memories_error, memories_error_free)
 #define AUTO_ERROR __attribute__((cleanup(cleanup_error), unused))
 
 /* "where: message: cause (hint)". It lacks what programs have printed, which may contain secrets. */

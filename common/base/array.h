@@ -41,6 +41,9 @@ static inline bool array_reserve(void *pointer, size_t *capacity, size_t wanted,
 }
 
 #define ARRAY_RESERVE(items, capacity, wanted) array_reserve(&(items), &(capacity), wanted, sizeof *(items))
+/* Adds an item to a short array that keeps no capacity. False as above. */
+#define ARRAY_APPEND(items, count, ...) \
+    (ARRAY_RESERVE(items, (size_t){ 0 }, (count) + 1) && ((items)[(count)++] = (__VA_ARGS__), true))
 
 /* As qsort, but quick for an array that is in order already; an empty one may be NULL. */
 static inline void array_sort(void *items, size_t count, size_t item_bytes, int (*compare)(const void *, const void *))

@@ -21,10 +21,15 @@ static inline void cleanup_fd(int *fd)
     *fd = -1;
 }
 
-static inline void cleanup_lock(pthread_mutex_t **mutex)
-{
-    pthread_mutex_unlock(*mutex);
-}
+/* Defines a function for the attribute `cleanup` of a `type *`, which hands it to `release` unless it is NULL. */
+#define DEFINE_CLEANUP(name, type, release)  \
+    static inline void name(type **variable) \
+    {                                        \
+        if (*variable)                       \
+            release(*variable);              \
+    }
+
+DEFINE_CLEANUP(cleanup_lock, pthread_mutex_t, pthread_mutex_unlock)
 
 /* Holds a mutex from here to the end of the scope. The value of a `return` is computed while it is held. */
 #define LOCK_SCOPE(mutex)                                                      \
@@ -42,6 +47,13 @@ static inline void cleanup_lock(pthread_mutex_t **mutex)
         (variable) = NULL;                       \
         stolen_;                                 \
     })
+
+static inline int steal_fd(int *fd)
+{
+    int stolen = *fd;
+    *fd = -1;
+    return stolen;
+}
 
 #define ARRAY_COUNT(array) (sizeof(array) / sizeof((array)[0]))
 

@@ -17,3 +17,9 @@ struct timespec condition_deadline(int64_t ms)
     int64_t ns = now.tv_nsec + ms * 1000000;
     return (struct timespec){ .tv_sec = now.tv_sec + (time_t)(ns / 1000000000), .tv_nsec = (long)(ns % 1000000000) };
 }
+
+void condition_wait(pthread_cond_t *condition, pthread_mutex_t *mutex, int64_t ms)
+{
+    struct timespec deadline = condition_deadline(ms);
+    pthread_cond_timedwait(condition, mutex, &deadline);
+}

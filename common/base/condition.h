@@ -11,5 +11,7 @@ void condition_init(pthread_cond_t *condition);
 
 /* The deadline for pthread_cond_timedwait that is `ms` from now. */
 struct timespec condition_deadline(int64_t ms);
+/* Waits once, for at most so long. */
+void condition_wait(pthread_cond_t *condition, pthread_mutex_t *mutex, int64_t ms);
 
 #endif

@@ -5,11 +5,9 @@
 #include <dirent.h>
 #include <stddef.h>
 
-static inline void cleanup_dir(DIR **directory)
-{
-    if (*directory)
-        closedir(*directory);
-}
+#include "common/base/cleanup.h"
+
+DEFINE_CLEANUP(cleanup_dir, DIR, closedir)
 #define AUTO_DIR __attribute__((cleanup(cleanup_dir)))
 
 /* As readdir. A directory that could not be opened, NULL, has none. */

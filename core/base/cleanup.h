@@ -6,10 +6,7 @@
 
 #include <memories/memories.h>
 
-static inline void cleanup_error(memories_error **error)
-{
-    memories_error_free(*error);
-}
+DEFINE_CLEANUP(cleanup_error, memories_error, memories_error_free)
 
 #define AUTO_ERROR __attribute__((cleanup(cleanup_error), unused))
 

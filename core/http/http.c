@@ -238,8 +238,7 @@ static bool wait_for(struct http_client *client, struct batch *batch, const atom
 {
     LOCK_SCOPE(&client->lock);
     while (batch->left) {
-        struct timespec until = condition_deadline(CANCEL_LOOK_MS);
-        pthread_cond_timedwait(&client->completion, &client->lock, &until);
+        condition_wait(&client->completion, &client->lock, CANCEL_LOOK_MS);
         if (!batch->cancelled && cancel && atomic_load(cancel)) {
             batch->cancelled = true;
             curl.multi_wakeup(client->multi);

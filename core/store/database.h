@@ -80,18 +80,12 @@ int database_has_table(struct store *store, const char *name, bool *exists, memo
 
 /* A prepared statement, to be freed by AUTO_STATEMENT; NULL with an error. */
 sqlite3_stmt *database_prepare(struct store *store, const char *sql, memories_error **error);
-static inline void cleanup_statement(sqlite3_stmt **statement)
-{
-    sqlite3_finalize(*statement);
-}
+DEFINE_CLEANUP(cleanup_statement, sqlite3_stmt, sqlite3_finalize)
 #define AUTO_STATEMENT __attribute__((cleanup(cleanup_statement)))
 /* For a frequent query, which takes longer to prepare than to run: the statement lasts as long as the store. The caller
  * resets it before it gives the lock back, as AUTO_RESET does. */
 sqlite3_stmt *database_prepare_kept(struct store *store, const char *sql, memories_error **error);
-static inline void cleanup_kept(sqlite3_stmt **statement)
-{
-    sqlite3_reset(*statement);
-}
+DEFINE_CLEANUP(cleanup_kept, sqlite3_stmt, sqlite3_reset)
 #define AUTO_RESET __attribute__((cleanup(cleanup_kept)))
 
 /* Sets the parameters of a statement, which are numbered from 1. NULL stands for SQL's NULL. JSON is stored as text. */

@@ -9,6 +9,7 @@
 
 #include <stdatomic.h>
 
+#include "common/base/cleanup.h"
 #include "operations/archive/backup_file.h"
 #include "operations/archive/stream.h"
 
@@ -40,10 +41,7 @@ int backup_source_settle(memories_backup_file *source, const char *path, memorie
 char *backup_private_directory(const char *parent, int *lock, memories_error **error);
 /* Another reference, for memories_backup_file_free. NULL for NULL. */
 memories_backup_file *backup_source_ref(memories_backup_file *source);
-static inline void cleanup_backup_source(memories_backup_file **source)
-{
-    memories_backup_file_free(*source);
-}
+DEFINE_CLEANUP(cleanup_backup_source, memories_backup_file, memories_backup_file_free)
 #define AUTO_BACKUP_SOURCE __attribute__((cleanup(cleanup_backup_source)))
 
 /* Changes the header of a sealed backup before it is written to the plain copy. */

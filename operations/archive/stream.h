@@ -14,15 +14,14 @@
 
 #include <memories/memories.h>
 
+#include "common/base/cleanup.h"
+
 struct backup_stream;
 
 /* Reads the first line, and refuses what is not a backup. fd and `name`, which is for errors, are borrowed. */
 struct backup_stream *backup_stream_new(int fd, const char *name, memories_error **error);
 void backup_stream_free(struct backup_stream *stream);
-static inline void cleanup_backup_stream(struct backup_stream **stream)
-{
-    backup_stream_free(*stream);
-}
+DEFINE_CLEANUP(cleanup_backup_stream, struct backup_stream, backup_stream_free)
 #define AUTO_BACKUP_STREAM __attribute__((cleanup(cleanup_backup_stream)))
 
 /* The first line, with its line end. Borrowed. */

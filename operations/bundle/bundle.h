@@ -15,6 +15,7 @@
 #include <openssl/evp.h>
 #include <stdbool.h>
 
+#include "common/base/cleanup.h"
 #include "common/product/names.h"
 
 #define BUNDLE_DIGEST_BYTES 65 /* 64 hexadecimal digits and a NUL */
@@ -36,10 +37,7 @@ char *bundle_object_path(const char *state_dir, const char *sha256);
 /* Computes a digest, with EVP_DigestUpdate in between. They fail only without memory. */
 EVP_MD_CTX *bundle_hash_new(void);
 int bundle_hash_end(EVP_MD_CTX *hash, char digest[BUNDLE_DIGEST_BYTES]);
-static inline void cleanup_hash(EVP_MD_CTX **hash)
-{
-    EVP_MD_CTX_free(*hash);
-}
+DEFINE_CLEANUP(cleanup_hash, EVP_MD_CTX, EVP_MD_CTX_free)
 #define AUTO_HASH __attribute__((cleanup(cleanup_hash), unused))
 
 #endif

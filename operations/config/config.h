@@ -14,6 +14,8 @@
 #include <memories/environments.h>
 #include <memories/memories.h>
 
+#include "common/base/cleanup.h"
+
 struct plugin;
 struct schema;
 
@@ -44,10 +46,7 @@ memories_config *config_on_top(const memories_config *config, json_object *recor
 /* assignment.c: where the schema wants text, puts the values of memories_config_set into the tree as they were typed.
  */
 int config_settle_typed(const memories_config *config, const struct schema *schema, memories_error **error);
-static inline void cleanup_config(memories_config **config)
-{
-    memories_config_free(*config);
-}
+DEFINE_CLEANUP(cleanup_config, memories_config, memories_config_free)
 #define AUTO_CONFIG __attribute__((cleanup(cleanup_config), unused))
 
 /* The provider that replaces the one in every configuration: MEMORIES_PROVIDER in memories(1); NULL: none. */

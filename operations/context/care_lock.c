@@ -73,8 +73,7 @@ int memories_care_begin(memories_context *context, memories_error **error)
     struct flock lock = whole_file();
     if (fd < 0 || fcntl(fd, F_OFD_SETLK, &lock) != 0)
         return refuse(context, path, errno, error);
-    context->care_lock_fd = fd;
-    fd = -1;
+    context->care_lock_fd = steal_fd(&fd);
     held_count++;
     store_stay_open(context->store);
     return 0;

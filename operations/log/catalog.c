@@ -57,12 +57,7 @@ bool catalog_add_key(struct catalog *catalog, const struct catalog_key *key)
 
 bool catalog_add_log(struct catalog *catalog, const struct log *log)
 {
-    struct log *logs = reallocarray(catalog->logs, catalog->log_count + 1, sizeof *logs);
-    if (!logs)
-        return false;
-    logs[catalog->log_count++] = *log;
-    catalog->logs = logs;
-    return true;
+    return ARRAY_APPEND(catalog->logs, catalog->log_count, *log);
 }
 
 void catalog_remove_log(struct catalog *catalog, struct log *row)

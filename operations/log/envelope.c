@@ -130,10 +130,7 @@ static int give(struct stream *stream, const unsigned char *bytes, size_t count)
     return stream->buffer->failed ? ENOMEM : 0;
 }
 
-static void cleanup_cipher(EVP_CIPHER_CTX **cipher)
-{
-    EVP_CIPHER_CTX_free(*cipher);
-}
+DEFINE_CLEANUP(cleanup_cipher, EVP_CIPHER_CTX, EVP_CIPHER_CTX_free)
 #define AUTO_CIPHER __attribute__((cleanup(cleanup_cipher)))
 
 /* Each name has a key of its own, so random nonces are safe for any number of objects. */

@@ -13,10 +13,7 @@
 #include "operations/log/objects.h"
 #include "operations/log/team_private.h"
 
-static void unlock(pthread_mutex_t **mutex)
-{
-    pthread_mutex_unlock(*mutex);
-}
+DEFINE_CLEANUP(unlock, pthread_mutex_t, pthread_mutex_unlock)
 
 /* Until the end of the scope. */
 #define HOLD(team)                                                           \

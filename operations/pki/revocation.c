@@ -17,16 +17,10 @@
 #include "core/base/true_clock.h"
 #include "operations/pki/secrets.h"
 
-static void free_list(X509_CRL **list)
-{
-    X509_CRL_free(*list);
-}
+DEFINE_CLEANUP(free_list, X509_CRL, X509_CRL_free)
 #define AUTO_LIST __attribute__((cleanup(free_list)))
 
-static void free_time(ASN1_TIME **time)
-{
-    ASN1_TIME_free(*time);
-}
+DEFINE_CLEANUP(free_time, ASN1_TIME, ASN1_TIME_free)
 #define AUTO_TIME __attribute__((cleanup(free_time)))
 
 /* ---- Reading ---- */

@@ -6,6 +6,7 @@
 #include <openssl/err.h>
 #include <pthread.h>
 
+#include "common/base/cleanup.h"
 #include "operations/pki/pki.h"
 
 struct secrets {
@@ -25,10 +26,7 @@ static inline void drop_own_errors(const int *marked)
 }
 
 #define AUTO_STREAM __attribute__((cleanup(free_stream)))
-static inline void free_stream(BIO **stream)
-{
-    BIO_free(*stream);
-}
+DEFINE_CLEANUP(free_stream, BIO, BIO_free)
 
 /* Writes what a stream in memory holds to a private file, and wipes it. path: NULL without memory. */
 int secrets_write_stream(const char *path, BIO *memory, bool sync, memories_error **error);

@@ -7,6 +7,7 @@
 #ifndef OPERATIONS_SESSION_SESSION_H
 #define OPERATIONS_SESSION_SESSION_H
 
+#include "common/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/engine/engine.h"
 #include "core/loader/admission.h"
@@ -97,10 +98,7 @@ int session_require_open(struct session *session, bool needs_topology, memories_
 struct session *session_for_config(memories_context *context, json_object *record, json_object *config,
                                    memories_error **error);
 void session_free(struct session *session);
-static inline void session_cleanup(struct session **session)
-{
-    session_free(*session);
-}
+DEFINE_CLEANUP(session_cleanup, struct session, session_free)
 #define AUTO_SESSION __attribute__((cleanup(session_cleanup)))
 /* Sets the session's record, with its spec in today's form. Takes it over. */
 int session_use_record(struct session *session, json_object *record, memories_error **error);

@@ -88,8 +88,7 @@ void state_unlock(int *lock)
     if (*lock < 0)
         return;
     flock(*lock, LOCK_UN); /* a child that another thread has forked would keep it */
-    close(*lock);
-    *lock = -1;
+    cleanup_fd(&*lock);
 }
 
 /* ---- Opening ---- */

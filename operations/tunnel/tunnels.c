@@ -98,8 +98,7 @@ static void await(struct http_router *router, const char *address, const atomic_
     const struct tunnel *tunnel = find_tunnel(tunnels, address);
     while (((tunnel->is_wanted && tunnel_is_likely_up(tunnel)) || tunnel_is_logging_in(tunnel)) &&
            !(cancel && atomic_load(cancel))) {
-        struct timespec until = condition_deadline(CANCEL_LOOK_MS);
-        pthread_cond_timedwait(&tunnels->settled, &tunnels->lock, &until);
+        condition_wait(&tunnels->settled, &tunnels->lock, CANCEL_LOOK_MS);
     }
 }
 

@@ -57,12 +57,7 @@ static const char *strings_of(const struct reader *reader, const elf_section *se
 
 static int append(const char ***names, size_t *count, const char *name)
 {
-    const char **longer = reallocarray(*names, *count + 1, sizeof *longer);
-    if (!longer)
-        return MEMORIES_NO_MEMORY;
-    longer[(*count)++] = name;
-    *names = longer;
-    return 0;
+    return ARRAY_APPEND(*names, *count, name) ? 0 : MEMORIES_NO_MEMORY;
 }
 
 static int take_dynamic(struct elf *elf, const elf_dynamic *entry, const char *name)

@@ -75,8 +75,7 @@ static bool await_admission(struct search_queue *queue, struct queued_search *se
         if (ahead.own < SEARCHES_WAITING_MAX - ahead.all) {
             pthread_cond_wait(&search->admitted, &queue->lock);
         } else if (left_ms > 0) {
-            struct timespec deadline = condition_deadline(left_ms);
-            pthread_cond_timedwait(&search->admitted, &queue->lock, &deadline);
+            condition_wait(&search->admitted, &queue->lock, left_ms);
         } else {
             TAILQ_REMOVE(&queue->waiting, search, link);
             queue->figures.waiting--;

@@ -68,8 +68,7 @@ static struct space *await_space(struct index_thread *worker, const struct space
         int64_t wait_ms = first->due_ms[worker->duty] - clock_monotonic_ms();
         if (wait_ms <= 0)
             return first;
-        struct timespec deadline = condition_deadline(wait_ms);
-        pthread_cond_timedwait(&worker->called, &index->lock, &deadline);
+        condition_wait(&worker->called, &index->lock, wait_ms);
     }
     return NULL;
 }

@@ -18,8 +18,7 @@ static bool wait_for_change(struct follower *follower, int64_t until_ms)
     int64_t left_ms = until_ms - clock_monotonic_ms();
     if (left_ms <= 0 || follower->is_stopping)
         return false;
-    struct timespec deadline = condition_deadline(left_ms);
-    pthread_cond_timedwait(&follower->changed, &follower->mutex, &deadline);
+    condition_wait(&follower->changed, &follower->mutex, left_ms);
     return true;
 }
 

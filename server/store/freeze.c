@@ -86,7 +86,5 @@ int freeze_begin(int directory)
     }
     if (flock(file, LOCK_EX) || futimens(file, NULL))
         return -1;
-    int locked = file;
-    file = -1;
-    return locked;
+    return steal_fd(&file);
 }

@@ -185,8 +185,7 @@ static void *serve(void *context)
         } else if (store->first_job) {
             serve_group(store);
         } else if (writer->wipe_at_ms) {
-            struct timespec deadline = condition_deadline(wipe_in_ms);
-            pthread_cond_timedwait(&store->job_added, &store->lock, &deadline);
+            condition_wait(&store->job_added, &store->lock, wipe_in_ms);
         } else {
             pthread_cond_wait(&store->job_added, &store->lock);
         }

@@ -75,12 +75,7 @@ static int append(struct tokens *tokens, const struct token *token, struct probl
 {
     if (tokens->count == TOKENS_MAX)
         return problem_invalid(problem, NULL, "there are more than %d tokens", TOKENS_MAX);
-    struct token *items = reallocarray(tokens->items, tokens->count + 1, sizeof *items);
-    if (!items)
-        return problem_no_memory(problem);
-    items[tokens->count++] = *token;
-    tokens->items = items;
-    return 0;
+    return ARRAY_APPEND(tokens->items, tokens->count, *token) ? 0 : problem_no_memory(problem);
 }
 
 /* No message here repeats a wrong word: it may be a token, written where its hash belongs. */

@@ -198,8 +198,7 @@ static void send_last_lines(struct log_reader *reader, struct log *log, size_t l
                             reader->until_ms ? find_span(reader, &log->times, log->fd).to : INT64_MAX);
     if (reader->follows)
         return;
-    close(log->fd);
-    log->fd = -1;
+    cleanup_fd(&log->fd);
     line_times_close(&log->times);
 }
 

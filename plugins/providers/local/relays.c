@@ -135,9 +135,7 @@ static int listen_on(uint32_t address, uint16_t port)
     AUTO_FD int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0 || port_bind(fd, address, port) || listen(fd, SOMAXCONN))
         return -1;
-    int listening = fd;
-    fd = -1;
-    return listening;
+    return steal_fd(&fd);
 }
 
 static int32_t cannot_listen(const struct relayed_node *node, uint16_t port, int number, struct problem *problem)

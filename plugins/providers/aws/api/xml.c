@@ -15,10 +15,7 @@ void xml_init(void)
     xmlInitParser();
 }
 
-static void free_document(xmlDoc **document)
-{
-    xmlFreeDoc(*document);
-}
+DEFINE_CLEANUP(free_document, xmlDoc, xmlFreeDoc)
 
 static json_object *convert(xmlNode *element);
 

@@ -10,6 +10,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#include "common/base/array.h"
 #include "common/base/fnv.h"
 #include "common/base/io.h"
 #include "plugins/providers/local/line_times.h"
@@ -131,12 +132,7 @@ static void add_mark(struct expiry *expiry, const struct piece *piece)
                          .log = piece->log };
     if (new_bytes <= 0 || is_early || expiry->count == MARKS_MAX || !hash_sample(piece, &mark, &mark.sample_hash))
         return;
-    struct mark *grown = reallocarray(expiry->marks, expiry->count + 1, sizeof *grown);
-    if (!grown)
-        return;
-    expiry->marks = grown;
-    expiry->marks[expiry->count++] = mark;
-    expiry->has_new_marks = true;
+    expiry->has_new_marks |= ARRAY_APPEND(expiry->marks, expiry->count, mark);
 }
 
 /* ---- Pieces ---- */

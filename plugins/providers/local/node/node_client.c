@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
 #include "plugins/providers/local/node/base.h"
@@ -182,9 +183,7 @@ static int connect_in(int directory, uint32_t timeout_ms)
     struct sockaddr_un address = node_socket_address(directory, NODE_SOCKET_FILE);
     if (connect(fd, (struct sockaddr *)&address, sizeof address))
         return -1;
-    int connected = fd;
-    fd = -1;
-    return connected;
+    return steal_fd(&fd);
 }
 
 /* service: NULL where the command is about the whole node. */
@@ -337,9 +336,7 @@ static int lock_for_stop(int directory, struct node_job *job)
 {
     AUTO_FD int lock = openat(directory, NODE_LOCK_FILE, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
     if (lock >= 0 && !node_lock_take(lock, NODE_LOCK_CHANGE, true)) {
-        int taken = lock;
-        lock = -1;
-        return taken;
+        return steal_fd(&lock);
     }
     if (lock >= 0 || errno != ENOENT)
         job->result = problem_set_errno(&job->error, errno, "can't lock %s/" NODE_LOCK_FILE, job->directory);

@@ -119,8 +119,7 @@ static void finish_start(struct starting *starting)
     int status = 0;
     wait_launcher(starting->pid, &status);
     read_report(starting, status);
-    close(starting->output);
-    starting->output = -1;
+    cleanup_fd(&starting->output);
 }
 
 static void abandon_start(struct starting *starting)
@@ -128,8 +127,7 @@ static void abandon_start(struct starting *starting)
     struct node_job *job = starting->job;
     kill(starting->pid, SIGKILL);
     wait_launcher(starting->pid, &(int){ 0 });
-    close(starting->output);
-    starting->output = -1;
+    cleanup_fd(&starting->output);
     job->result = problem_set(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s was not up after %d s",
                               job->directory, START_TIMEOUT_MS / 1000);
     problem_hint(&job->error,

@@ -9,6 +9,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/process.h"
 #include "plugins/providers/local/node/record.h"
@@ -40,9 +41,7 @@ int holder_connect(const char *directory)
     struct sockaddr_un address = node_socket_address(opened, HOLDER_SOCKET_FILE);
     if (fd < 0 || connect(fd, (struct sockaddr *)&address, sizeof address))
         return -1;
-    int connected = fd;
-    fd = -1;
-    return connected;
+    return steal_fd(&fd);
 }
 
 int32_t holder_enter(const char *directory, struct problem *error)
