@@ -78,11 +78,8 @@ static int code_of_errno(int number)
 int error_set_errno(memories_error **error, int number, const char *format, ...)
 {
     int code = code_of_errno(number);
-    va_list arguments;
-    va_start(arguments, format);
-    if (set_message(error, code, format, arguments))
+    if (VARIADIC_RESULT(format, set_message, error, code))
         error_cause(error, "%s", strerror(number));
-    va_end(arguments);
     return code;
 }
 
@@ -91,6 +88,11 @@ int error_no_memory(memories_error **error)
     if (error && !*error)
         *error = &out_of_memory;
     return MEMORIES_NO_MEMORY;
+}
+
+bool error_is_open(memories_error **error)
+{
+    return error && *error && *error != &out_of_memory;
 }
 
 void *error_null(memories_error **error)
@@ -102,7 +104,7 @@ void *error_null(memories_error **error)
 PRINTF_LIKE(3, 0)
 static void add_part(memories_error **error, size_t offset, const char *format, va_list arguments)
 {
-    if (!error || !*error || *error == &out_of_memory)
+    if (!error_is_open(error))
         return;
     char **part = (char **)((char *)*error + offset);
     if (!*part)
@@ -121,76 +123,38 @@ DEFINE_PART(output)
 
 void error_deployment_hint(memories_error **error, const char *format, ...)
 {
-    if (!error || !*error || *error == &out_of_memory || (*error)->hint)
+    if (!error_is_open(error) || (*error)->hint)
         return;
-    va_list arguments;
-    va_start(arguments, format);
-    (*error)->hint = format_part(format, arguments);
-    va_end(arguments);
+    VARIADIC_CALL(format, add_part, error, offsetof(struct memories_error, hint));
     (*error)->hint_needs_deployment = true;
 }
 
 void error_deployment(memories_error **error, const char *id)
 {
-    if (error && *error && *error != &out_of_memory && !(*error)->deployment_id)
+    if (error_is_open(error) && !(*error)->deployment_id)
         (*error)->deployment_id = strdup(id);
 }
 
 void error_from_converge(memories_error **error, bool is_unhealthy)
 {
-    if (error && *error && *error != &out_of_memory) {
+    if (error_is_open(error)) {
         (*error)->is_from_converge = true;
         (*error)->is_unhealthy = is_unhealthy;
     }
 }
 
-void error_needs_heal(memories_error **error)
-{
-    if (error && *error && *error != &out_of_memory)
-        (*error)->needs_heal = true;
-}
-
-void error_from_wait(memories_error **error)
-{
-    if (error && *error && *error != &out_of_memory)
-        (*error)->is_from_wait = true;
-}
-
-void error_from_gate(memories_error **error)
-{
-    if (error && *error && *error != &out_of_memory)
-        (*error)->is_from_gate = true;
-}
-
-void error_from_creation(memories_error **error)
-{
-    if (error && *error && *error != &out_of_memory)
-        (*error)->is_from_creation = true;
-}
-
-void error_locks_out(memories_error **error)
-{
-    if (error && *error && *error != &out_of_memory)
-        (*error)->locks_out = true;
-}
-
 void error_holder(memories_error **error, json_object *holder)
 {
-    if (error && *error && *error != &out_of_memory && !(*error)->holder)
+    if (error_is_open(error) && !(*error)->holder)
         (*error)->holder = holder;
     else
         json_object_put(holder);
 }
 
-static bool same_text(const char *one, const char *other)
-{
-    return one == other || (one && other && !strcmp(one, other));
-}
-
 static bool says_the_same(const memories_error *one, const memories_error *other)
 {
-    return same_text(one->message, other->message) && same_text(one->where, other->where) &&
-           same_text(one->cause, other->cause);
+    return text_is_same(one->message, other->message) && text_is_same(one->where, other->where) &&
+           text_is_same(one->cause, other->cause);
 }
 
 void error_chain(memories_error **error, memories_error *more)
@@ -198,10 +162,7 @@ void error_chain(memories_error **error, memories_error *more)
     if (!more)
         return;
     if (!error || *error == &out_of_memory || more == &out_of_memory) {
-        if (error && !*error)
-            *error = more;
-        else
-            memories_error_free(more);
+        error_move(error, more);
         return;
     }
     memories_error **last = error;
@@ -395,25 +356,14 @@ char *memories_error_text(const memories_error *error)
 
 json_object *error_to_json(const memories_error *error)
 {
-    AUTO_JSON json_object *json = json_object_new_object();
-    if (!json || json_set_string(json, "code", memories_code_name(error->code)) ||
-        json_set_string(json, "message", memories_error_message(error)))
-        return NULL;
-    const struct {
-        const char *name, *value;
-    } parts[] = { { "where", error->where },
-                  { "cause", error->cause },
-                  { "request_id", error->request_id },
-                  { "hint", error->hint },
-                  { "deployment_id", error->deployment_id } };
-    for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
-        if (parts[i].value && json_set_string(json, parts[i].name, parts[i].value))
-            return NULL;
-    if (error->holder && json_set(json, "holder", json_copy(error->holder)))
-        return NULL;
-    if (error->http_status && json_set_int(json, "http_status", error->http_status))
-        return NULL;
-    if (json_set_bool(json, "retryable", memories_error_retryable(error)))
+    AUTO_JSON json_object *json =
+        json_build(JSON_TEXT("code", memories_code_name(error->code)),
+                   JSON_TEXT("message", memories_error_message(error)), JSON_OPTIONAL_TEXT("where", error->where),
+                   JSON_OPTIONAL_TEXT("cause", error->cause), JSON_OPTIONAL_TEXT("request_id", error->request_id),
+                   JSON_OPTIONAL_TEXT("hint", error->hint), JSON_OPTIONAL_TEXT("deployment_id", error->deployment_id));
+    if ((error->holder && json_set(json, "holder", json_copy(error->holder))) ||
+        (error->http_status && json_set_int(json, "http_status", error->http_status)) ||
+        json_set_bool(json, "retryable", memories_error_retryable(error)))
         return NULL;
     return STEAL(json);
 }

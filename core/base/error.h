@@ -60,16 +60,10 @@ void error_hint(memories_error **error, const char *format, ...) PRINTF_LIKE(2, 
 void error_deployment_hint(memories_error **error, const char *format, ...) PRINTF_LIKE(2, 3);
 void error_output(memories_error **error, const char *format, ...) PRINTF_LIKE(2, 3);
 void error_deployment(memories_error **error, const char *id);
-/* Marks an error of work that was refused because only heal may replace a lost or broken node. */
-void error_needs_heal(memories_error **error);
-/* Marks the timeout of a wait for the nodes. */
-void error_from_wait(memories_error **error);
-/* Marks the refusal to restart a node that the others need. */
-void error_from_gate(memories_error **error);
-/* Marks an error of a creation. */
-void error_from_creation(memories_error **error);
-/* Marks an error after which the provider must not be asked to change anything. */
-void error_locks_out(memories_error **error);
+/* Whether there is an error that can take parts and flags: the shared one for a lack of memory can't. */
+bool error_is_open(memories_error **error);
+/* Sets one of the flags of struct memories_error, such as needs_heal. */
+#define ERROR_MARK(error, flag) (error_is_open(error) ? (void)((*(error))->flag = true) : (void)0)
 /* Marks an error of the wait for a deployment to work. is_unhealthy: false if only the caller's time was over. */
 void error_from_converge(memories_error **error, bool is_unhealthy);
 /* Adds who has the lease. Takes `holder` over. */

@@ -213,7 +213,7 @@ static void fail_task(struct executor *executor, struct task *task, memories_err
     executor->finished++;
     error_where(&error, "%s", task->key);
     if (task->operation && task->operation->kind == OPERATION_CREATE)
-        error_from_creation(&error);
+        ERROR_MARK(&error, is_from_creation);
     report_problem(executor, MEMORIES_EVENT_FAILED, task, error);
     if (!executor->goes_on || !error) {
         executor_fail(executor, error);

@@ -117,7 +117,7 @@ static void fail_read(struct refresh *refresh, struct task *task, struct operati
     task->state = TASK_FAILED;
     error_where(&answer->error, "%s", task->key);
     if (locks_out)
-        error_locks_out(&answer->error);
+        ERROR_MARK(&answer->error, locks_out);
     if (!executor->engine->winds_down || locks_out || code == MEMORIES_CANCELLED || code == MEMORIES_NO_MEMORY ||
         engine_is_late(executor->engine, clock_monotonic_ms()))
         executor_fail(executor, STEAL(answer->error));

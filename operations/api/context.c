@@ -117,8 +117,7 @@ memories_context *memories_context_new(const struct memories_context_options *op
     }
     if (!context || !context->state_dir || (known.plugin_path && !context->plugin_path)) {
         memories_context_free(context);
-        error_no_memory(error);
-        return NULL;
+        return error_null(error);
     }
     return context;
 }

@@ -15,14 +15,11 @@
 static int put_summary(json_object *target, const char *id_name, const char *other_name, json_object *record,
                        const char *status)
 {
-    const char *created_at = CLOCK_TEXT(record_created_at_ms(record), false);
-    const char *name = record_name(record);
-    if (json_fill(target, JSON_TEXT(id_name, record_id(record)), JSON_TEXT(other_name, record_id(record)),
-                  JSON_OPTIONAL_TEXT("name", name), JSON_TEXT("type", record_topology(record)),
-                  JSON_TEXT("topology", record_topology(record)), JSON_TEXT("provider", record_provider(record)),
-                  JSON_TEXT("status", status), JSON_TEXT("created_at", created_at)))
-        return MEMORIES_NO_MEMORY;
-    return 0;
+    return json_fill(target, JSON_TEXT(id_name, record_id(record)), JSON_TEXT(other_name, record_id(record)),
+                     JSON_OPTIONAL_TEXT("name", record_name(record)), JSON_TEXT("type", record_topology(record)),
+                     JSON_TEXT("topology", record_topology(record)), JSON_TEXT("provider", record_provider(record)),
+                     JSON_TEXT("status", status),
+                     JSON_TEXT("created_at", CLOCK_TEXT(record_created_at_ms(record), false)));
 }
 
 /* {"worker_count": 8}: how many nodes of each kind are wanted. */
@@ -47,14 +44,12 @@ static int put_result(json_object *target, json_object *record)
         if (!json_object_object_get_ex(target, key, NULL) && json_set(target, key, json_ref(value)))
             return MEMORIES_NO_MEMORY;
     }
-    json_object *notes = record_notes(record), *client = record_client(record);
-    json_object *forgotten = pending_get(record, PENDING_FORGOTTEN);
-    if (json_take_members(target, record_choices(record), (const char *const[]){ "access", NULL }) ||
-        (client && json_set(target, "client", json_ref(client))) ||
-        (record_action_result(record) && json_set(target, "action_result", json_ref(record_action_result(record)))) ||
-        (forgotten && json_set(target, "forgotten", json_ref(forgotten))))
-        return MEMORIES_NO_MEMORY;
-    return json_set(target, "notes", notes ? json_ref(notes) : json_object_new_array());
+    json_object *notes = record_notes(record);
+    return json_take_members(target, record_choices(record), (const char *const[]){ "access", NULL }) ||
+           json_fill(target, JSON_OPTIONAL_REF("client", record_client(record)),
+                     JSON_OPTIONAL_REF("action_result", record_action_result(record)),
+                     JSON_OPTIONAL_REF("forgotten", pending_get(record, PENDING_FORGOTTEN)),
+                     JSON_NEW("notes", notes ? json_ref(notes) : json_object_new_array()));
 }
 
 memories_deployment *outcome_of(json_object *record, memories_error **error)
@@ -67,10 +62,8 @@ memories_deployment *outcome_of(json_object *record, memories_error **error)
 
 int outcome_put_work(json_object *target, json_object *record)
 {
-    json_object *holder = record_holder(record);
-    if (pending_action_name(record) && json_set_string(target, "pending_action", pending_action_name(record)))
-        return MEMORIES_NO_MEMORY;
-    return json_set_optional_ref(target, "holder", holder);
+    return json_fill(target, JSON_OPTIONAL_TEXT("pending_action", pending_action_name(record)),
+                     JSON_OPTIONAL_REF("holder", record_holder(record)));
 }
 
 json_object *outcome_summary(json_object *record, const char *status)
@@ -80,14 +73,11 @@ json_object *outcome_summary(json_object *record, const char *status)
                                                                                                       : STEAL(json);
 }
 
-static json_object *public_resource(json_object *resource)
+static int put_resource(json_object *target, json_object *resource)
 {
     static const char *const members[] = { "key", "type", "node", "state", "outputs", NULL };
-    AUTO_JSON json_object *json = json_object_new_object();
-    if (json_take_members(json, resource, members) ||
-        (json_get_bool(resource, "unseen", false) && json_set_string(json, "state", "unknown")))
-        return NULL;
-    return STEAL(json);
+    return json_take_members(target, resource, members) ||
+           (json_get_bool(resource, "unseen", false) && json_set_string(target, "state", "unknown"));
 }
 
 memories_deployment *outcome_details(json_object *record, const char *status, json_object *resources,
@@ -95,14 +85,10 @@ memories_deployment *outcome_details(json_object *record, const char *status, js
 {
     AUTO_JSON json_object *json = json_object_new_object();
     AUTO_JSON json_object *list = json_object_new_array();
-    int failed = !list || put_summary(json, "id", "deployment_id", record, status) || outcome_put_work(json, record);
-    json_object *failure = pending_get(record, PENDING_ROLLED_BACK);
-    if (!failed && failure)
-        failed = json_set(json, "rolled_back", json_ref(failure));
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = public_resource(json_object_array_get_idx(resources, i));
-        failed = !resource || json_add(list, resource);
-    }
+    int failed = !list || put_summary(json, "id", "deployment_id", record, status) || outcome_put_work(json, record) ||
+                 json_set_optional_ref(json, "rolled_back", pending_get(record, PENDING_ROLLED_BACK));
+    json_each_while(resources, resource, !failed)
+        failed = put_resource(json_add_new_object(list), resource);
     if (failed || json_set(json, "resources", STEAL(list)) ||
         json_set(json, "service_names", names_of_services(record_spec(record))) || put_result(json, record))
         return error_null(error);

@@ -138,11 +138,10 @@ DEPLOYMENT_NODES(follower)
 DEPLOYMENT_NODES(manager)
 DEPLOYMENT_NODES(worker)
 
-#define DEPLOYMENT_NUMBER(name)                                                       \
-    uint64_t memories_deployment_##name(const memories_deployment *deployment)        \
-    {                                                                                 \
-        json_object *number = json_get(json_of(deployment), #name);             \
-        return number ? json_object_get_uint64(number) : 0;                           \
+#define DEPLOYMENT_NUMBER(name)                                                \
+    uint64_t memories_deployment_##name(const memories_deployment *deployment) \
+    {                                                                          \
+        return json_object_get_uint64(json_get(json_of(deployment), #name));   \
     }
 DEPLOYMENT_NUMBER(worker_count)
 DEPLOYMENT_NUMBER(manager_count)
@@ -275,11 +274,10 @@ int memories_cluster_status_holder(const memories_cluster_status *status, struct
     return holder_read(json_get_object(json_of(status), "holder"), holder);
 }
 
-#define STATUS_NUMBER(name)                                                            \
-    uint64_t memories_cluster_status_##name(const memories_cluster_status *status)     \
-    {                                                                                  \
-        json_object *number = json_get(json_of(status), #name);                  \
-        return number ? json_object_get_uint64(number) : 0;                            \
+#define STATUS_NUMBER(name)                                                        \
+    uint64_t memories_cluster_status_##name(const memories_cluster_status *status) \
+    {                                                                              \
+        return json_object_get_uint64(json_get(json_of(status), #name));           \
     }
 STATUS_NUMBER(term)
 STATUS_NUMBER(committed_index)
@@ -340,11 +338,10 @@ SERVICE_STRING(name)
 SERVICE_STRING(status)
 SERVICE_STRING(message)
 
-#define SERVICE_NUMBER(name)                                                               \
-    uint64_t memories_services_##name(const memories_services *services, size_t index)     \
-    {                                                                                      \
-        json_object *number = json_get(service_at(services, index), #name);                \
-        return number ? json_object_get_uint64(number) : 0;                                \
+#define SERVICE_NUMBER(name)                                                           \
+    uint64_t memories_services_##name(const memories_services *services, size_t index) \
+    {                                                                                  \
+        return json_object_get_uint64(json_get(service_at(services, index), #name));   \
     }
 SERVICE_NUMBER(replicas)
 SERVICE_NUMBER(running)
@@ -370,8 +367,7 @@ memories_metrics *metrics_new(json_object *json, memories_error **error)
     metrics->names = calloc(count ? count : 1, sizeof *metrics->names);
     if (!metrics->names) {
         memories_metrics_free(metrics);
-        error_no_memory(error);
-        return NULL;
+        return error_null(error);
     }
     json_each_member(json, name, unused)
         metrics->names[metrics->count++] = name;
@@ -403,14 +399,12 @@ const char *memories_metrics_name(const memories_metrics *metrics, size_t metric
 
 size_t memories_metrics_point_count(const memories_metrics *metrics, size_t metric)
 {
-    const char *name = memories_metrics_name(metrics, metric);
-    return name ? json_count(json_get_array(json_of(metrics), name)) : 0;
+    return json_count(json_get(json_of(metrics), memories_metrics_name(metrics, metric)));
 }
 
 static json_object *metric_point(const memories_metrics *metrics, size_t metric, size_t point)
 {
-    const char *name = memories_metrics_name(metrics, metric);
-    return name ? element_object(json_of(metrics), name, point) : NULL;
+    return element_object(json_of(metrics), memories_metrics_name(metrics, metric), point);
 }
 
 const char *memories_metrics_timestamp(const memories_metrics *metrics, size_t metric, size_t point)
@@ -420,8 +414,7 @@ const char *memories_metrics_timestamp(const memories_metrics *metrics, size_t m
 
 double memories_metrics_value(const memories_metrics *metrics, size_t metric, size_t point)
 {
-    json_object *value = json_get(metric_point(metrics, metric, point), "value");
-    return value ? json_object_get_double(value) : 0;
+    return json_get_double(metric_point(metrics, metric, point), "value");
 }
 
 const char *memories_metrics_unit(const memories_metrics *metrics, size_t metric, size_t point)

@@ -326,8 +326,7 @@ memories_config *config_copy(const memories_config *config, memories_error **err
         (!config->secrets || (copy->secrets = json_copy(config->secrets))))
         return copy;
     memories_config_free(copy);
-    error_no_memory(error);
-    return NULL;
+    return error_null(error);
 }
 
 memories_config *memories_config_recorded(memories_error **error)
@@ -337,8 +336,7 @@ memories_config *memories_config_recorded(memories_error **error)
         (config->assignments = json_object_new_array()))
         return config;
     memories_config_free(config);
-    error_no_memory(error);
-    return NULL;
+    return error_null(error);
 }
 
 const char *config_provider_for_all(void)

@@ -158,7 +158,7 @@ static int refuse(const struct passage *passage, json_object *missed, memories_e
                               "first bring it back with: memories restart %s --node %s; if that does not help, "
                               "replace it with: memories heal %s --node %s",
                               id, name, id, name);
-    error_from_gate(error);
+    ERROR_MARK(error, is_from_gate);
     return MEMORIES_CONFLICT;
 }
 

@@ -72,7 +72,7 @@ static int timed_out(struct session *session, const struct session_steps *steps,
     AUTO_FREE char *logs = consoles_log_commands(session);
     error_deployment_hint(error, "look with: memories status %s; %s; go on with: memories resume %s", session->id,
                           logs ? logs : "memories logs", session->id);
-    error_from_wait(error);
+    ERROR_MARK(error, is_from_wait);
     if (!limit->is_cut_short && steps->judges_version)
         error_from_converge(error, true);
     return MEMORIES_TIMEOUT;

@@ -190,7 +190,7 @@ static int refuse_gone(struct session *session, json_object *loss, memories_erro
     const char *node = json_get_string(loss, "node");
     const char *path = json_string_at(json_get_array(loss, "paths"), 0);
     error_set(error, MEMORIES_CONFLICT, "%s of %s %s", node, session->id, json_get_string(loss, "reason"));
-    error_needs_heal(error);
+    ERROR_MARK(error, needs_heal);
     if (session->topology->ops.topology.release) {
         error_deployment_hint(error, "replace it with: memories heal %s", session->id);
         return MEMORIES_CONFLICT;

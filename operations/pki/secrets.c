@@ -46,8 +46,7 @@ struct secrets *secrets_open(const char *directory, const char *deployment, memo
             return secrets;
     }
     secrets_free(secrets);
-    error_no_memory(error);
-    return NULL;
+    return error_null(error);
 }
 
 void secrets_forget(struct secrets *secrets)

@@ -32,7 +32,6 @@ struct diagnosis {
     const char *search_path;
     struct plugin_file_name wanted; /* kind 0: the file does not have the name of a plugin */
     char *file;                     /* the file that is used, or that was asked about */
-    bool given;                     /* the user has given the path of the file */
     bool loads;
     json_object *directories; /* [{"path", "state", "file"}] */
     json_object *problems;    /* [{"failure", "message", "hint"}] */
@@ -48,18 +47,14 @@ static void diagnosis_clear(struct diagnosis *diagnosis)
 
 static void add_problem(struct diagnosis *diagnosis, const char *failure, const char *message, const char *hint)
 {
-    AUTO_JSON json_object *problem = json_object_new_object();
-    if (!problem || json_set_string(problem, "failure", failure) || json_set_string(problem, "message", message) ||
-        json_set_string(problem, "hint", hint) || json_add(diagnosis->problems, STEAL(problem)))
-        diagnosis->no_memory = true;
+    diagnosis->no_memory |= json_add_object(diagnosis->problems, JSON_TEXT("failure", failure),
+                                            JSON_TEXT("message", message), JSON_TEXT("hint", hint)) != 0;
 }
 
 /* Adds the result of one of the loader's checks, unless it passed. Frees the error. */
 static bool add_refusal(struct diagnosis *diagnosis, enum load_failure failure, memories_error *error)
 {
-    const char *cause = memories_error_cause(error);
-    AUTO_FREE char *message =
-        text_format("%s%s%s", memories_error_message(error), cause ? ": " : "", cause ? cause : "");
+    AUTO_FREE char *message = error_reason(error);
     if (failure)
         add_problem(diagnosis, load_failure_name(failure), message, memories_error_hint(error));
     memories_error_free(error);
@@ -249,10 +244,8 @@ static void examine_file(struct diagnosis *diagnosis)
 
 static void add_directory(struct diagnosis *diagnosis, const char *directory, const char *state, const char *file)
 {
-    AUTO_JSON json_object *entry = json_object_new_object();
-    if (!entry || json_set_string(entry, "path", directory) || json_set_string(entry, "state", state) ||
-        json_set_string(entry, "file", file) || json_add(diagnosis->directories, STEAL(entry)))
-        diagnosis->no_memory = true;
+    diagnosis->no_memory |= json_add_object(diagnosis->directories, JSON_TEXT("path", directory),
+                                            JSON_TEXT("state", state), JSON_TEXT("file", file)) != 0;
 }
 
 static void search_directory(struct diagnosis *diagnosis, const char *directory)
@@ -393,7 +386,6 @@ static void diagnose_name(struct diagnosis *diagnosis)
 static void diagnose_file(struct diagnosis *diagnosis)
 {
     char *file = STEAL(diagnosis->file);
-    diagnosis->given = true;
     if (plugin_file_name_parse(file, &diagnosis->wanted))
         search_all(diagnosis);
     else
