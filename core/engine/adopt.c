@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "core/base/backoff.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -47,15 +48,14 @@ static bool type_is(const struct engine *engine, const char *type, const char *t
 static int adopt(struct adoption *adoption, const struct plan_operation *operation, const char *state,
                  json_object *inputs, json_object *outputs)
 {
-    json_object *resource = json_object_new_object();
     bool pending = !strcmp(state, "pending");
-    int failed = json_add(adoption->adopted, resource) ||
-                 json_fill(resource, JSON_TEXT("key", operation->key), JSON_TEXT("type", operation->type),
-                           JSON_TEXT("node", operation->node), JSON_TEXT("state", state),
-                           JSON_INT("generation", adoption->engine->generation_floor), JSON_REF("inputs", inputs),
-                           JSON_REF("outputs", outputs), JSON_REF("depends_on", operation->depends_on_keys),
-                           JSON_TEXT("doubt", pending ? operation_name(OPERATION_CREATE) : NULL)) ||
-                 (outputs && json_set(adoption->outputs, operation->key, json_ref(outputs)));
+    int failed =
+        json_add_object(adoption->adopted, JSON_TEXT("key", operation->key), JSON_TEXT("type", operation->type),
+                        JSON_TEXT("node", operation->node), JSON_TEXT("state", state),
+                        JSON_INT("generation", adoption->engine->generation_floor), JSON_REF("inputs", inputs),
+                        JSON_REF("outputs", outputs), JSON_REF("depends_on", operation->depends_on_keys),
+                        JSON_TEXT("doubt", pending ? operation_name(OPERATION_CREATE) : NULL)) ||
+        (outputs && json_set(adoption->outputs, operation->key, json_ref(outputs)));
     return failed ? error_no_memory(adoption->error) : 0;
 }
 
@@ -189,11 +189,10 @@ static int take_answers(struct adoption *adoption, const struct look *look)
 static bool same_call(const struct adoption *adoption, const struct look *look, size_t position)
 {
     const struct engine *engine = adoption->engine;
-    json_object *types = json_get_object(engine->provider->description, "resource_types");
     if (!look->count)
         return true;
     const char *type = look->operations[0].type;
-    int64_t limit = json_get_int(json_get_object(types, type), "batch_max", 0);
+    int64_t limit = json_get_int(engine_type_of(engine->provider, type), "batch_max", 0);
     if (limit && look->count >= (size_t)limit)
         return false;
     return json_get_bool(engine->provider->description, "read_together", false) ||
@@ -255,9 +254,7 @@ static int adopt_others(struct adoption *adoption)
                                         .type = json_get_string(known, "type"),
                                         .node = json_get_string(known, "node"),
                                         .depends_on_keys = keys };
-        bool wanted = false;
-        for (size_t i = 0; !wanted && i < adoption->plan->count; i++)
-            wanted = !strcmp(adoption->plan->operations[i].key, key);
+        bool wanted = ARRAY_FIND(adoption->plan->operations, adoption->plan->count, key, key);
         const char *name = strrchr(key, '/') ? strrchr(key, '/') + 1 : NULL;
         if (type_is(adoption->engine, other.type, "is_node") && !other.node)
             other.node = name;

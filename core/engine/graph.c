@@ -47,34 +47,28 @@ struct graph_walk {
     memories_error **error;
 };
 
-static int visit(const char *key, void *user_data);
-
-static int visit_resource(struct graph_walk *walk, size_t at, const char *key)
+static int visit(const char *key, void *user_data)
 {
+    struct graph_walk *walk = user_data;
+    json_object *position = json_get(walk->index, key);
+    if (!position) {
+        error_set(walk->error, MEMORIES_INVALID, "a resource depends on %s, which is not there", key);
+        error_where(walk->error, "%s", walk->path.data ? walk->path.data : key);
+        return MEMORIES_INVALID;
+    }
+    size_t at = (size_t)json_object_get_int64(position), length = walk->path.length;
     if (walk->state[at] == 2)
         return 0;
-    size_t length = walk->path.length;
     buffer_printf(&walk->path, "%s%s", length ? " -> " : "", key);
     if (walk->state[at] == 1)
         return error_set(walk->error, MEMORIES_INVALID, "resources depend on each other in a circle: %s",
                          walk->path.failed ? key : walk->path.data);
     walk->state[at] = 1;
-    int failed = graph_each_dependency(json_object_array_get_idx(walk->resources, at), visit, walk);
+    int failed = graph_each_dependency(json_at(walk->resources, at), visit, walk);
     walk->state[at] = 2;
     if (!failed)
         buffer_truncate(&walk->path, length);
     return failed;
-}
-
-static int visit(const char *key, void *user_data)
-{
-    struct graph_walk *walk = user_data;
-    json_object *position = json_get(walk->index, key);
-    if (position)
-        return visit_resource(walk, (size_t)json_object_get_int64(position), key);
-    error_set(walk->error, MEMORIES_INVALID, "a resource depends on %s, which is not there", key);
-    error_where(walk->error, "%s", walk->path.data ? walk->path.data : key);
-    return MEMORIES_INVALID;
 }
 
 int graph_check(json_object *resources, json_object *resource_types, memories_error **error)
@@ -91,7 +85,7 @@ int graph_check(json_object *resources, json_object *resource_types, memories_er
         json_object *resource = json_object_array_get_idx(resources, i);
         const char *key = json_get_string(resource, "key"), *type = json_get_string(resource, "type");
         if (json_get(resource_types, type))
-            failed = visit_resource(&walk, i, key);
+            failed = visit(key, &walk);
         else
             failed = error_set(error, MEMORIES_INVALID, "resource %s has the type %s, which its provider does not have",
                                key, type);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -36,6 +37,7 @@ struct item {
     json_object *wanted;
     json_object *recorded;
     json_object *depends_on; /* keys of the resources that the desired one depends on */
+    bool is_judged;
     enum fate fate;
     bool repeats;       /* its creation is repeated with the recorded token */
     bool needs_restart; /* its update changes an input that can't change while it runs */
@@ -76,17 +78,6 @@ static json_object *dependency_keys(struct planner *planner, json_object *resour
     AUTO_JSON json_object *set = json_object_new_object();
     json_object *keys = set && !graph_each_dependency(resource, add_once, set) ? json_keys(set) : NULL;
     return !keys || json_add(planner->plan->kept, keys) ? NULL : keys;
-}
-
-static const char *keep_text(struct planner *planner, char *text)
-{
-    if (!text || json_add_string(planner->plan->kept, text)) {
-        free(text);
-        return NULL;
-    }
-    free(text);
-    return json_object_get_string(
-        json_object_array_get_idx(planner->plan->kept, json_count(planner->plan->kept) - 1));
 }
 
 static bool is_created(const struct item *item)
@@ -149,24 +140,27 @@ static void note_change(struct planner *planner, struct item *item, const char *
     if (item->fate == FATE_REPLACE || (item->fate == FATE_UPDATE && !replaces))
         return; /* people see only the first reason, of the strongest kind */
     item->fate = replaces ? FATE_REPLACE : FATE_UPDATE;
-    const char *more = shrinks ? PLAN_SHRINKS : "";
-    item->cause = (struct cause){ REASON_CHANGED, keep_text(planner, text_format("%s changed%s", name, more)) };
+    json_object *kept = planner->plan->kept;
+    int failed = json_add_format(kept, "%s changed%s", name, shrinks ? PLAN_SHRINKS : "");
+    item->cause = (struct cause){ REASON_CHANGED, failed ? NULL : json_string_at(kept, json_count(kept) - 1) };
 }
 
 static void compare_inputs(struct planner *planner, struct item *item)
 {
     json_object *wanted = json_get_object(item->wanted, "inputs");
     json_object *recorded = json_get_object(item->recorded, "inputs");
-    if (wanted) {
-        json_each_member(wanted, name, value)
-            if (input_changed(planner, item, name))
-                note_change(planner, item, name);
-    }
-    if (recorded) {
-        json_each_member(recorded, name, value)
-            if (value && !json_object_object_get_ex(wanted, name, NULL))
-                note_change(planner, item, name);
-    }
+    json_each_member(wanted, name, value)
+        if (input_changed(planner, item, name))
+            note_change(planner, item, name);
+    json_each_member(recorded, former_name, former)
+        if (former && !json_object_object_get_ex(wanted, former_name, NULL))
+            note_change(planner, item, former_name);
+}
+
+static void decide(struct item *item, enum fate fate, enum plan_reason why, const char *text)
+{
+    item->fate = fate;
+    item->cause = (struct cause){ why, text };
 }
 
 static bool same_type(const struct item *item)
@@ -180,8 +174,7 @@ static void judge_unmade(struct planner *planner, struct item *item, const char 
 {
     compare_inputs(planner, item);
     item->repeats = item->fate == FATE_KEEP && same_type(item) && (!doubt || !strcmp(doubt, "create"));
-    item->fate = item->repeats || !doubt ? FATE_CREATE : FATE_REPLACE;
-    item->cause = (struct cause){ REASON_UNFINISHED, "was not finished" };
+    decide(item, item->repeats || !doubt ? FATE_CREATE : FATE_REPLACE, REASON_UNFINISHED, "was not finished");
 }
 
 const char *plan_static_address(json_object *type, const char *member)
@@ -217,68 +210,48 @@ static bool lacks_data_disk(struct planner *planner, const struct item *item)
            graph_each_key(item->depends_on, find_data_disk, planner);
 }
 
+static void judge_existing(struct planner *planner, struct item *item, const char *state, const char *doubt)
+{
+    compare_inputs(planner, item);
+    if (item->fate == FATE_KEEP && doubt && !strcmp(doubt, "update"))
+        decide(item, planner->request->can_update ? FATE_UPDATE : FATE_REPLACE, REASON_UPDATE_UNFINISHED,
+               "its update was not finished");
+    else if (item->fate == FATE_KEEP && planner->request->can_update && lacks_static_address(planner, item, state))
+        decide(item, FATE_UPDATE, REASON_ADDRESS_LOST, "has lost its static address");
+    else if (item->fate == FATE_KEEP && planner->request->can_update && lacks_data_disk(planner, item))
+        decide(item, FATE_UPDATE, REASON_CHANGED, "lacks its data disk");
+}
+
 static void judge(struct planner *planner, struct item *item)
 {
     const char *state = json_get_string(item->recorded, "state");
     const char *doubt = json_get_string(item->recorded, "doubt");
     if (!item->wanted)
         return;
-    if (!item->recorded) {
-        item->fate = FATE_CREATE;
-        item->cause = (struct cause){ REASON_ABSENT, "is not there" };
-    } else if (!strcmp(state, "planned")) {
+    if (!item->recorded)
+        decide(item, FATE_CREATE, REASON_ABSENT, "is not there");
+    else if (!strcmp(state, "planned"))
         judge_unmade(planner, item, doubt);
-    } else if (!strcmp(state, "lost")) {
-        item->fate = FATE_CREATE;
-        item->cause = (struct cause){ REASON_LOST, "has disappeared" };
-    } else if (!strcmp(state, "broken")) {
-        item->fate = FATE_REPLACE;
-        item->cause = (struct cause){ REASON_BROKEN, "is broken" };
-    } else if (json_get_int(planner->request->outworn, item->key, -1) ==
-               json_get_int(item->recorded, "generation", 1)) {
-        item->fate = FATE_REPLACE;
-        item->cause = (struct cause){ REASON_OUTWORN, "is to be replaced" };
-    } else if (!same_type(item)) {
-        item->fate = FATE_REPLACE;
-        item->cause = (struct cause){ REASON_CHANGED, "type changed" };
-    } else {
-        compare_inputs(planner, item);
-        if (item->fate == FATE_KEEP && doubt && !strcmp(doubt, "update")) {
-            item->fate = planner->request->can_update ? FATE_UPDATE : FATE_REPLACE;
-            item->cause = (struct cause){ REASON_UPDATE_UNFINISHED, "its update was not finished" };
-        } else if (item->fate == FATE_KEEP && planner->request->can_update && lacks_static_address(planner, item, state)) {
-            item->fate = FATE_UPDATE;
-            item->cause = (struct cause){ REASON_ADDRESS_LOST, "has lost its static address" };
-        } else if (item->fate == FATE_KEEP && planner->request->can_update && lacks_data_disk(planner, item)) {
-            item->fate = FATE_UPDATE;
-            item->cause = (struct cause){ REASON_CHANGED, "lacks its data disk" };
-        }
+    else if (!strcmp(state, "lost"))
+        decide(item, FATE_CREATE, REASON_LOST, "has disappeared");
+    else if (!strcmp(state, "broken"))
+        decide(item, FATE_REPLACE, REASON_BROKEN, "is broken");
+    else if (json_get_int(planner->request->outworn, item->key, -1) == json_get_int(item->recorded, "generation", 1))
+        decide(item, FATE_REPLACE, REASON_OUTWORN, "is to be replaced");
+    else if (!same_type(item))
+        decide(item, FATE_REPLACE, REASON_CHANGED, "type changed");
+    else
+        judge_existing(planner, item, state, doubt);
+}
+
+static int judge_with_dependencies(const char *key, void *planner)
+{
+    struct item *item = find_item(planner, key);
+    if (item && !item->is_judged) {
+        item->is_judged = true;
+        graph_each_key(item->depends_on, judge_with_dependencies, planner);
+        judge(planner, item);
     }
-}
-
-struct judgement {
-    struct planner *planner;
-    unsigned char *judged;
-};
-
-static int judge_key(const char *key, void *user_data);
-
-static void judge_with_dependencies(struct judgement *judgement, size_t at)
-{
-    if (judgement->judged[at])
-        return;
-    judgement->judged[at] = 1;
-    struct item *item = &judgement->planner->items[at];
-    graph_each_key(item->depends_on, judge_key, judgement);
-    judge(judgement->planner, item);
-}
-
-static int judge_key(const char *key, void *user_data)
-{
-    struct judgement *judgement = user_data;
-    json_object *position = json_get(judgement->planner->index, key);
-    if (position)
-        judge_with_dependencies(judgement, (size_t)json_object_get_int64(position));
     return 0;
 }
 
@@ -389,14 +362,8 @@ static int add_edge(struct planner *planner, size_t first, size_t then)
     if (first == NO_OPERATION || then == NO_OPERATION)
         return 0;
     struct plan_operation *before = &planner->plan->operations[first];
-    /* capacity is the next power of two of the count */
-    if ((before->successor_count & (before->successor_count - 1)) == 0) {
-        size_t capacity = before->successor_count ? before->successor_count * 2 : 1;
-        size_t *grown = realloc(before->successors, capacity * sizeof *grown);
-        if (!grown)
-            return error_no_memory(planner->error);
-        before->successors = grown;
-    }
+    if (!ARRAY_RESERVE(before->successors, before->successor_capacity, before->successor_count + 1))
+        return error_no_memory(planner->error);
     before->successors[before->successor_count++] = then;
     planner->plan->operations[then].wait_count++;
     return 0;
@@ -455,13 +422,11 @@ static int order(struct planner *planner, const struct item *item)
  * wait for each other in a circle. */
 static size_t *execution_order(const struct plan *plan, size_t *ordered)
 {
-    size_t *order_of = calloc(plan->count + 1, sizeof *order_of);
+    AUTO_FREE size_t *order_of = calloc(plan->count + 1, sizeof *order_of);
     AUTO_FREE size_t *waiting = calloc(plan->count + 1, sizeof *waiting);
     size_t head = 0, tail = 0;
-    if (!order_of || !waiting) {
-        free(order_of);
+    if (!order_of || !waiting)
         return NULL;
-    }
     for (size_t i = 0; i < plan->count; i++) {
         waiting[i] = plan->operations[i].wait_count;
         if (!waiting[i])
@@ -474,7 +439,7 @@ static size_t *execution_order(const struct plan *plan, size_t *ordered)
                 order_of[tail++] = done->successors[k];
     }
     *ordered = tail;
-    return order_of;
+    return STEAL(order_of);
 }
 
 /* The desired graph has no circle, but the operations that lead to it may: a resource must be deleted before another is
@@ -547,14 +512,8 @@ static int collect_items(struct planner *planner)
 static int make(struct planner *planner)
 {
     int failed = collect_items(planner);
-    if (failed)
-        return failed;
-    AUTO_FREE unsigned char *judged = calloc(planner->count + 1, 1);
-    if (!judged)
-        return error_no_memory(planner->error);
-    struct judgement judgement = { planner, judged };
-    for (size_t i = 0; i < planner->count; i++)
-        judge_with_dependencies(&judgement, i);
+    for (size_t i = 0; !failed && i < planner->count; i++)
+        judge_with_dependencies(planner->items[i].key, planner);
     for (size_t i = 0; !failed && i < planner->count; i++)
         failed = add_operations(planner, &planner->items[i]);
     for (size_t i = 0; !failed && i < planner->count; i++)
@@ -590,16 +549,6 @@ void plan_free(struct plan *plan)
     free(plan);
 }
 
-static json_object *operation_json(const struct plan_operation *operation)
-{
-    AUTO_JSON json_object *json = json_build(
-        JSON_TEXT("operation", operation_name(operation->kind)), JSON_TEXT("key", operation->key),
-        JSON_TEXT("type", operation->type), JSON_TEXT("node", operation->node), JSON_TEXT("reason", operation->reason));
-    if (!json || json_set(json, "depends_on", json_object_new_array()))
-        return NULL;
-    return STEAL(json);
-}
-
 json_object *plan_json(const struct plan *plan)
 {
     size_t ordered;
@@ -609,9 +558,11 @@ json_object *plan_json(const struct plan *plan)
     if (!order_of || !by_position || !list)
         return NULL;
     for (size_t i = 0; i < plan->count; i++) {
-        size_t at = order_of[i];
-        by_position[at] = operation_json(&plan->operations[at]);
-        if (!by_position[at] || json_add(list, by_position[at]))
+        const struct plan_operation *operation = &plan->operations[order_of[i]];
+        json_object *entry = by_position[order_of[i]] = json_add_new_object(list);
+        if (json_fill(entry, JSON_TEXT("operation", operation_name(operation->kind)), JSON_TEXT("key", operation->key),
+                      JSON_TEXT("type", operation->type), JSON_TEXT("node", operation->node),
+                      JSON_TEXT("reason", operation->reason), JSON_NEW("depends_on", json_object_new_array())))
             return NULL;
     }
     for (size_t i = 0; i < plan->count; i++) {

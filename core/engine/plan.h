@@ -74,7 +74,7 @@ struct plan_operation {
     bool is_aside; /* stop, start: the resource's creation or update is unfinished, and stays so */
     uint32_t unit; /* the turn of a running node that is changed: 1, 2, …; 0: it need not wait for a turn */
     size_t *successors; /* positions of the operations that wait for this one */
-    size_t successor_count;
+    size_t successor_count, successor_capacity;
     size_t wait_count; /* how many operations this one waits for */
 };
 

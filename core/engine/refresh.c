@@ -4,6 +4,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
+#include "common/base/variadic.h"
 #include "common/product/state.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -127,16 +128,11 @@ static void fail_read(struct refresh *refresh, struct task *task, struct operati
         refresh->unread = STEAL(answer->error);
 }
 
-static void report_unread(const struct refresh *refresh)
+PRINTF_LIKE(3, 4) static void report(const struct engine *engine, uint32_t kind, const char *format, ...)
 {
-    const struct engine *engine = refresh->executor.engine;
-    AUTO_FREE char *reason = error_reason(refresh->unread);
-    AUTO_FREE char *text =
-        text_format("going on with what is on record of %s%s: %s", memories_error_where(refresh->unread),
-                    refresh->unread_count > 1 ? " and others" : "", reason ? reason : "");
-    const struct engine_event event = { .kind = MEMORIES_EVENT_WARNING, .operation = "read", .text = text };
+    AUTO_FREE char *text = VARIADIC_TEXT(format);
     if (engine->on_event && text)
-        engine->on_event(&event, engine->user_data);
+        engine->on_event(&(struct engine_event){ .kind = kind, .operation = "read", .text = text }, engine->user_data);
 }
 
 /* Neither the probe nor its output, which has lines of logs, may get on record. */
@@ -187,15 +183,6 @@ static bool settle_read(struct refresh *refresh, struct task *task, struct opera
     return true;
 }
 
-/* Of many resources that are awaited, only the first is named. */
-static void report_awaited(const struct engine *engine, const struct task *task)
-{
-    AUTO_FREE char *text = text_format("waiting for %s, which is not ready yet", task->key);
-    const struct engine_event event = { .kind = MEMORIES_EVENT_PROGRESS, .operation = "read", .text = text };
-    if (engine->on_event && text)
-        engine->on_event(&event, engine->user_data);
-}
-
 /* Tells that a service asks to slow down, which may take minutes. */
 static void report_slowed(const struct engine *engine, const struct job *job)
 {
@@ -203,10 +190,8 @@ static void report_slowed(const struct engine *engine, const struct job *job)
     for (size_t i = 0; !error && i < job->count; i++)
         if (job->tasks[i]->state != TASK_FAILED && memories_error_code(job->answers[i].error) == MEMORIES_THROTTLED)
             error = job->answers[i].error;
-    AUTO_FREE char *text = error ? text_format("%s (trying again)", memories_error_message(error)) : NULL;
-    const struct engine_event event = { .kind = MEMORIES_EVENT_PROGRESS, .operation = "read", .text = text };
-    if (engine->on_event && text)
-        engine->on_event(&event, engine->user_data);
+    if (error)
+        report(engine, MEMORIES_EVENT_PROGRESS, "%s (trying again)", memories_error_message(error));
 }
 
 static int read_all(struct refresh *refresh)
@@ -228,11 +213,15 @@ static int read_all(struct refresh *refresh)
                 awaited = job->tasks[i];
         report_slowed(executor->engine, job);
         job_free(job);
-        if (awaited)
-            report_awaited(executor->engine, awaited);
+        if (awaited) /* of many, only the first is named */
+            report(executor->engine, MEMORIES_EVENT_PROGRESS, "waiting for %s, which is not ready yet", awaited->key);
     }
-    if (refresh->unread)
-        report_unread(refresh);
+    if (refresh->unread) {
+        AUTO_FREE char *reason = error_reason(refresh->unread);
+        report(executor->engine, MEMORIES_EVENT_WARNING, "going on with what is on record of %s%s: %s",
+               memories_error_where(refresh->unread), refresh->unread_count > 1 ? " and others" : "",
+               reason ? reason : "");
+    }
     if (executor->error)
         return error_move(refresh->error, STEAL(executor->error));
     if (engine_is_cancelled(executor->engine))

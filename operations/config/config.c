@@ -241,12 +241,11 @@ static memories_config *parse(const char *text, size_t bytes, const char *name, 
     AUTO_JSON json_object *root = config_parse_text(text, bytes, *name ? name : "the configuration", error);
     if (!root)
         return NULL;
-    memories_config *config = calloc(1, sizeof *config);
+    AUTO_CONFIG memories_config *config = calloc(1, sizeof *config);
     if (!config || !(config->file = strdup(name)) || !(config->text = encoding_read(text, &bytes)))
         error_no_memory(error);
     else if (take_root(config, root, error) == 0)
-        return config;
-    memories_config_free(config);
+        return STEAL(config);
     return NULL;
 }
 
@@ -310,7 +309,7 @@ memories_config *config_copy(const memories_config *config, memories_error **err
 {
     if (argument_given(config, "config", error))
         return NULL;
-    memories_config *copy = calloc(1, sizeof *copy);
+    AUTO_CONFIG memories_config *copy = calloc(1, sizeof *copy);
     if (copy) {
         copy->backup_file = backup_source_ref(config->backup_file);
         copy->is_bare = config->is_bare;
@@ -324,18 +323,16 @@ memories_config *config_copy(const memories_config *config, memories_error **err
         (!config->environments || (copy->environments = config_copy_tree(config->environments))) &&
         (!config->typed || (copy->typed = json_copy(config->typed))) &&
         (!config->secrets || (copy->secrets = json_copy(config->secrets))))
-        return copy;
-    memories_config_free(copy);
+        return STEAL(copy);
     return error_null(error);
 }
 
 memories_config *memories_config_recorded(memories_error **error)
 {
-    memories_config *config = calloc(1, sizeof *config);
+    AUTO_CONFIG memories_config *config = calloc(1, sizeof *config);
     if (config && (config->file = strdup("")) && (config->config = json_object_new_object()) &&
         (config->assignments = json_object_new_array()))
-        return config;
-    memories_config_free(config);
+        return STEAL(config);
     return error_null(error);
 }
 
@@ -350,12 +347,11 @@ memories_config *config_copy_to_deploy(const memories_config *config, memories_e
         error_set(error, MEMORIES_INVALID, "changes of a configuration that is on record say nothing of a new deployment");
         return NULL;
     }
-    memories_config *copy = config_copy(config, error);
+    AUTO_CONFIG memories_config *copy = config_copy(config, error);
     const char *provider = config_provider_for_all();
     if (!copy || !provider || !memories_config_set_provider(copy, provider, error))
-        return copy;
+        return STEAL(copy);
     error_where(error, "MEMORIES_PROVIDER");
-    memories_config_free(copy);
     return NULL;
 }
 
