@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/json_walk.h"
@@ -94,31 +95,18 @@ static const char *directory_of(char specifier)
 
 static json_object *expand_string(const char *text, const char *node_directory, struct problem *problem)
 {
-    AUTO_FREE char *expanded = NULL;
-    size_t length = 0;
-    FILE *out = open_memstream(&expanded, &length);
-    if (!out) {
-        problem_no_memory(problem);
-        return NULL;
-    }
-    for (const char *at = text; *at && !problem->code; at++) {
-        if (*at != '%')
-            fputc(*at, out);
-        else if (*++at == '%')
-            fputc('%', out);
+    AUTO_BUFFER struct buffer expanded = { 0 };
+    for (const char *at = text; !problem->code && *at; at++) {
+        if (*at != '%' || *++at == '%')
+            buffer_add_bytes(&expanded, at, 1);
         else if (directory_of(*at))
-            fprintf(out, "%s/%s", node_directory, directory_of(*at));
+            buffer_printf(&expanded, "%s/%s", node_directory, directory_of(*at));
         else
             problem_set(problem, MEMORIES_INVALID, "\"%s\" has an unknown specifier", text);
-        if (!*at)
-            break;
     }
-    if (fclose(out) && !problem->code)
-        problem_no_memory(problem);
-    if (problem->code)
-        return NULL;
-    json_object *string = json_object_new_string_len(expanded, (int)length);
-    if (!string)
+    json_object *string =
+        problem->code || !buffer_text(&expanded) ? NULL : json_object_new_string(buffer_text(&expanded));
+    if (!string && !problem->code)
         problem_no_memory(problem);
     return string;
 }
@@ -219,11 +207,10 @@ static json_object *assemble(const struct local *local, const struct memories_op
     AUTO_JSON json_object *definition =
         json_build(JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("deployment", local->deployment),
                    JSON_TEXT("key", operation->key), JSON_TEXT("name", node), JSON_TEXT("hostname", node),
-                   JSON_TEXT("token", operation->token), JSON_INT("generation", operation->generation));
-    int failed = !definition;
+                   JSON_TEXT("token", operation->token), JSON_INT("generation", operation->generation),
+                   JSON_TEXT("isolation", isolation));
     bool has_namespaces = local_has_namespaces(isolation);
-    failed |= json_set_string(definition, "isolation", isolation);
-    failed |= set_isolation(local, definition, &names, node, has_namespaces);
+    int failed = set_isolation(local, definition, &names, node, has_namespaces);
     failed |= copy_member(definition, inputs, "address");
     failed |= json_set_int(definition, "vcpus", processors(inputs));
     if (local_is_machine(isolation))
@@ -231,10 +218,9 @@ static json_object *assemble(const struct local *local, const struct memories_op
     else
         failed |= settle_rootless(bootstrap, has_namespaces && rootless()) | settle_users(bootstrap) |
                   json_set(definition, "bootstrap", json_ref(bootstrap));
-    failed |= json_set_int(definition, "metrics_interval_ms", METRICS_INTERVAL_MS);
-    if (json_get(inputs, "monitoring"))
-        failed |= copy_member(definition, inputs, "monitoring");
-    failed |= json_fill(definition, JSON_INT("log_bytes_max", LOG_BYTES_MAX), JSON_INT("log_files", LOG_FILES),
+    failed |= json_fill(definition, JSON_INT("metrics_interval_ms", METRICS_INTERVAL_MS),
+                        JSON_OPTIONAL_REF("monitoring", json_get(inputs, "monitoring")),
+                        JSON_INT("log_bytes_max", LOG_BYTES_MAX), JSON_INT("log_files", LOG_FILES),
                         JSON_NEW("inputs", provider_inputs(inputs)));
     return failed ? NULL : STEAL(definition);
 }

@@ -141,17 +141,6 @@ int32_t local_directory_remove(const char *path, struct problem *problem)
     return problem_hint(problem, "unmount it and try again");
 }
 
-static int add_name(struct local_names *names, size_t *capacity, const char *name)
-{
-    if (!ARRAY_RESERVE(names->names, *capacity, names->count + 1))
-        return -1;
-    char *copy = strdup(name);
-    if (!copy)
-        return -1;
-    names->names[names->count++] = copy;
-    return 0;
-}
-
 int32_t local_directory_list(const char *path, struct local_names *names, struct problem *problem)
 {
     *names = (struct local_names){ 0 };
@@ -159,13 +148,14 @@ int32_t local_directory_list(const char *path, struct local_names *names, struct
     if (!entries)
         return errno == ENOENT ? 0 : problem_set_errno(problem, errno, "can't list %s", path);
     size_t capacity = 0;
-    int failed = 0;
-    for (struct dirent *entry; !failed && (entry = readdir(entries));)
-        if (entry->d_name[0] != '.')
-            failed = add_name(names, &capacity, entry->d_name);
-    if (failed) {
-        local_names_clear(names);
-        return problem_no_memory(problem);
+    for (struct dirent *entry; (entry = readdir(entries));) {
+        if (entry->d_name[0] == '.')
+            continue;
+        if (!ARRAY_RESERVE(names->names, capacity, names->count + 1) ||
+            !(names->names[names->count++] = strdup(entry->d_name))) {
+            local_names_clear(names);
+            return problem_no_memory(problem);
+        }
     }
     array_sort(names->names, names->count, sizeof *names->names, text_compare_elements);
     return 0;

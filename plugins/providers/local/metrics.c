@@ -162,10 +162,7 @@ static int32_t read_request(struct memories_call *call, json_object *document, s
         return plugin_fail(call, MEMORIES_INVALID, "period_s", NULL,
                            "metrics need a period above 0 and an end after the start");
     json_each_string(json_get_array(document, "metrics"), name) {
-        bool is_known = false;
-        for (size_t k = 0; k < METRIC_COUNT; k++)
-            is_known |= !strcmp(name, metric_names[k]);
-        if (!is_known)
+        if (!text_is_among(name, metric_names, METRIC_COUNT))
             return plugin_fail(call, MEMORIES_INVALID, "metrics",
                                "there are cpu_utilization, memory_usage, disk_io and network_traffic",
                                "local nodes have no metric %s", name);

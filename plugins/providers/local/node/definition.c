@@ -35,11 +35,13 @@ static void wrong(struct reader *reader, const char *where, const char *key, con
                                  reader->path, where, *where ? "." : "", key, expected);
 }
 
-static void no_memory(struct reader *reader)
+/* Returns `memory`, which was just allocated; NULL is a failure. */
+static void *keep(struct reader *reader, void *memory)
 {
-    if (!reader->failed)
+    if (!memory && !reader->failed)
         reader->failed = problem_set(reader->error, MEMORIES_NO_MEMORY,
                                      "out of memory reading %s/" NODE_DEFINITION_FILE, reader->path);
+    return memory;
 }
 
 /* A text member, borrowed; NULL when it is absent or null. */
@@ -81,20 +83,24 @@ static json_object *read_part(struct reader *reader, json_object *from, const ch
     return NULL;
 }
 
+static json_object *read_optional(struct reader *reader, json_object *from, const char *where, const char *key,
+                                  json_type type)
+{
+    return json_get(from, key) ? read_part(reader, from, where, key, type) : NULL;
+}
+
 static char **read_command(struct reader *reader, json_object *from, const char *where, const char *key)
 {
-    size_t count = json_object_is_type(from, json_type_array) ? json_object_array_length(from) : 0;
-    char **command = calloc(count + 1, sizeof *command);
-    if (!command) {
-        no_memory(reader);
+    size_t count = json_count(from);
+    char **command = keep(reader, calloc(count + 1, sizeof *command));
+    if (!command)
         return NULL;
-    }
     for (size_t i = 0; i < count && !reader->failed; i++) {
         json_object *word = json_object_array_get_idx(from, i);
         if (!json_object_is_type(word, json_type_string))
             wrong(reader, where, key, "a list of texts");
-        else if (!(command[i] = strdup(json_object_get_string(word))))
-            no_memory(reader);
+        else
+            command[i] = keep(reader, strdup(json_object_get_string(word)));
     }
     if (!count || (command[0] && !*command[0]))
         wrong(reader, where, key, "a program and its arguments");
@@ -116,30 +122,15 @@ static char **read_directories(struct reader *reader, json_object *from, const c
 
 static char **read_environment(struct reader *reader, json_object *from, const char *where)
 {
-    json_object *variables = json_object_object_get(from, "environment");
-    if (variables && !json_object_is_type(variables, json_type_object)) {
-        wrong(reader, where, "environment", "an object");
-        return NULL;
-    }
-    char **environment = calloc(variables ? (size_t)json_object_object_length(variables) + 1 : 1, sizeof *environment);
-    if (!environment) {
-        no_memory(reader);
-        return NULL;
-    }
-    if (!variables)
-        return environment;
-    size_t count = 0;
+    json_object *variables = read_optional(reader, from, where, "environment", json_type_object);
+    size_t count = variables ? (size_t)json_object_object_length(variables) : 0;
+    char **environment = keep(reader, calloc(count + 1, sizeof *environment)), **next = environment;
     json_each_member(variables, name, value) {
         if (!*name || strchr(name, '=') || !json_object_is_type(value, json_type_string))
             wrong(reader, where, "environment", "an object of variables and their texts");
-        else if ((environment[count] = text_format("%s=%s", name, json_object_get_string(value))))
-            count++;
-        else
-            no_memory(reader);
-        if (reader->failed)
-            break;
+        if (!reader->failed)
+            *next++ = keep(reader, text_format("%s=%s", name, json_object_get_string(value)));
     }
-    environment[count] = NULL;
     return environment;
 }
 
@@ -229,17 +220,10 @@ static void read_service(struct reader *reader, json_object *from, size_t index,
 
 static void read_services(struct reader *reader, json_object *bootstrap, struct node_definition *definition)
 {
-    json_object *list = json_object_object_get(bootstrap, "services");
-    if (!list)
-        return;
-    list = read_part(reader, bootstrap, "bootstrap", "services", json_type_array);
-    size_t count = list ? json_object_array_length(list) : 0;
-    definition->services = calloc(count + 1, sizeof *definition->services);
-    if (!definition->services) {
-        no_memory(reader);
-        return;
-    }
-    definition->service_count = count;
+    json_object *list = read_optional(reader, bootstrap, "bootstrap", "services", json_type_array);
+    size_t count = json_count(list);
+    definition->services = keep(reader, calloc(count + 1, sizeof *definition->services));
+    definition->service_count = definition->services ? count : 0;
     for (size_t i = 0; i < count && !reader->failed; i++)
         read_service(reader, json_object_array_get_idx(list, i), i, definition);
     for (size_t i = 0; i < count && !reader->failed; i++)
@@ -248,17 +232,10 @@ static void read_services(struct reader *reader, json_object *bootstrap, struct 
 
 static void read_commands(struct reader *reader, json_object *bootstrap, struct node_definition *definition)
 {
-    json_object *list = json_object_object_get(bootstrap, "commands");
-    if (!list)
-        return;
-    list = read_part(reader, bootstrap, "bootstrap", "commands", json_type_array);
-    size_t count = list ? json_object_array_length(list) : 0;
-    definition->commands = calloc(count + 1, sizeof *definition->commands);
-    if (!definition->commands) {
-        no_memory(reader);
-        return;
-    }
-    definition->command_count = count;
+    json_object *list = read_optional(reader, bootstrap, "bootstrap", "commands", json_type_array);
+    size_t count = json_count(list);
+    definition->commands = keep(reader, calloc(count + 1, sizeof *definition->commands));
+    definition->command_count = definition->commands ? count : 0;
     definition->command_list = list;
     for (size_t i = 0; i < count && !reader->failed; i++) {
         char key[32];
@@ -269,21 +246,15 @@ static void read_commands(struct reader *reader, json_object *bootstrap, struct 
 
 static void read_hosts(struct reader *reader, json_object *from, struct node_definition *definition)
 {
-    json_object *hosts = json_object_object_get(from, "hosts");
-    if (!hosts)
-        return;
-    hosts = read_part(reader, from, "", "hosts", json_type_object);
-    definition->hosts = calloc(hosts ? (size_t)json_object_object_length(hosts) + 1 : 1, sizeof *definition->hosts);
-    if (!hosts || !definition->hosts) {
-        no_memory(reader);
-        return;
-    }
+    json_object *hosts = read_optional(reader, from, "", "hosts", json_type_object);
+    if (hosts)
+        definition->hosts =
+            keep(reader, calloc((size_t)json_object_object_length(hosts) + 1, sizeof *definition->hosts));
     json_each_member(hosts, name, address) {
-        if (!json_object_is_type(address, json_type_string)) {
+        if (!json_object_is_type(address, json_type_string))
             wrong(reader, "hosts", name, "an address");
-            return;
-        }
-        definition->hosts[definition->host_count++] = (struct host_name){ name, json_object_get_string(address) };
+        if (!reader->failed)
+            definition->hosts[definition->host_count++] = (struct host_name){ name, json_object_get_string(address) };
     }
 }
 

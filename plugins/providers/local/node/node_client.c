@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/json.h"
@@ -197,32 +198,20 @@ static int send_command(int fd, const char *command, const char *service)
 
 static char *receive_line(int fd, int64_t deadline_ms)
 {
-    size_t length = 0, capacity = 4096;
-    AUTO_FREE char *line = malloc(capacity);
-    while (line) {
-        ssize_t got = recv(fd, line + length, capacity - length, 0);
-        if (got < 0 && errno == EINTR)
-            continue;
+    AUTO_BUFFER struct buffer line = { 0 };
+    char piece[4096];
+    do {
+        ssize_t got = TEMP_FAILURE_RETRY(recv(fd, piece, sizeof piece, 0));
         if (got <= 0) {
             errno = got < 0 ? errno : ECONNRESET;
             return NULL;
         }
-        length += (size_t)got;
-        if (line[length - 1] == '\n') {
-            line[length - 1] = '\0';
-            return STEAL(line);
-        }
-        if (clock_monotonic_ms() > deadline_ms) {
-            errno = EAGAIN;
-            return NULL;
-        }
-        if (length < capacity)
-            continue;
-        char *larger = realloc(line, capacity *= 2);
-        if (!larger)
-            return NULL;
-        line = larger;
-    }
+        bool is_last = piece[got - 1] == '\n';
+        buffer_add_bytes(&line, piece, (size_t)got - is_last);
+        if (is_last)
+            return buffer_take(&line);
+    } while (clock_monotonic_ms() <= deadline_ms);
+    errno = EAGAIN;
     return NULL;
 }
 
@@ -236,11 +225,9 @@ static char *ask(const char *directory, const char *command, const char *service
     }
     int64_t deadline_ms = clock_monotonic_ms() + timeout_ms;
     AUTO_FD int fd = connect_in(opened, timeout_ms);
-    if (fd >= 0 && !send_command(fd, command, service)) {
-        char *line = receive_line(fd, deadline_ms);
-        if (line)
-            return line;
-    }
+    char *line = fd < 0 || send_command(fd, command, service) ? NULL : receive_line(fd, deadline_ms);
+    if (line)
+        return line;
     if (errno == EAGAIN)
         problem_set(error, MEMORIES_TIMEOUT, "the supervisor of %s has not answered within %u ms", directory,
                     timeout_ms);
@@ -261,11 +248,7 @@ static int64_t count_restarts(const char *directory, const char *service)
 {
     AUTO_FREE char *text = node_status(directory, ANSWER_TIMEOUT_MS, NULL);
     AUTO_JSON json_object *status = text ? json_tokener_parse(text) : NULL;
-    json_object *services = json_get_array(status, "services");
-    for (size_t i = 0; i < json_count(services); i++)
-        if (json_says(json_at(services, i), "name", service))
-            return json_get_int(json_at(services, i), "restarts", -1);
-    return -1;
+    return json_get_int(json_find(json_get(status, "services"), "name", service), "restarts", -1);
 }
 
 int32_t node_restart_service(const char *directory, const char *service, struct problem *error)
@@ -303,12 +286,6 @@ static bool hold_peer(int fd, struct process *process)
     return !getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) && process_hold(process, peer.pid, 0);
 }
 
-static bool hold_recorded(int lock, struct process *process)
-{
-    struct node_record record;
-    return node_record_read(lock, &record) && node_record_hold(&record, process);
-}
-
 static bool tell_by_socket(int directory, struct process *supervisor)
 {
     AUTO_FD int fd = connect_in(directory, 1000);
@@ -322,7 +299,8 @@ static bool tell_by_socket(int directory, struct process *supervisor)
 
 static bool tell_by_signal(int lock, struct process *supervisor)
 {
-    if (!hold_recorded(lock, supervisor))
+    struct node_record record;
+    if (!node_record_read(lock, &record) || !node_record_hold(&record, supervisor))
         return false;
     if (!process_kill(supervisor, SIGTERM))
         return true;
@@ -335,9 +313,8 @@ static bool tell_by_signal(int lock, struct process *supervisor)
 static int lock_for_stop(int directory, struct node_job *job)
 {
     AUTO_FD int lock = openat(directory, NODE_LOCK_FILE, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-    if (lock >= 0 && !node_lock_take(lock, NODE_LOCK_CHANGE, true)) {
+    if (lock >= 0 && !node_lock_take(lock, NODE_LOCK_CHANGE, true))
         return steal_fd(&lock);
-    }
     if (lock >= 0 || errno != ENOENT)
         job->result = problem_set_errno(&job->error, errno, "can't lock %s/" NODE_LOCK_FILE, job->directory);
     return -1;

@@ -75,11 +75,6 @@ static bool begin_start(struct starting *starting, struct node_job *job, const c
     return false;
 }
 
-static const char *text_of(json_object *report, const char *key)
-{
-    return json_get_string_or(report, key, "");
-}
-
 /* The launcher's last line is its report. If it is not, the output may be from the dynamic linker or a sanitizer. */
 static void read_report(struct starting *starting, int status)
 {
@@ -103,31 +98,26 @@ static void read_report(struct starting *starting, int status)
     if (json_object_get_boolean(json_object_object_get(report, "ready")))
         return;
     int32_t code = (int32_t)json_get_int(report, "code", 0);
-    starting->job->result = problem_set(error, code < 0 ? code : MEMORIES_FAILED, "%s", text_of(report, "message"));
-    problem_cause(error, "%s", text_of(report, "cause"));
-    problem_hint(error, "%s", text_of(report, "hint"));
+    starting->job->result =
+        problem_set(error, code < 0 ? code : MEMORIES_FAILED, "%s", json_get_string_or(report, "message", ""));
+    problem_cause(error, "%s", json_get_string_or(report, "cause", ""));
+    problem_hint(error, "%s", json_get_string_or(report, "hint", ""));
 }
 
-static void wait_launcher(pid_t pid, int *status)
-{
-    while (waitpid(pid, status, 0) < 0 && errno == EINTR)
-        ;
-}
-
-static void finish_start(struct starting *starting)
+/* Returns its status. */
+static int reap_launcher(struct starting *starting)
 {
     int status = 0;
-    wait_launcher(starting->pid, &status);
-    read_report(starting, status);
+    TEMP_FAILURE_RETRY(waitpid(starting->pid, &status, 0));
     cleanup_fd(&starting->output);
+    return status;
 }
 
 static void abandon_start(struct starting *starting)
 {
     struct node_job *job = starting->job;
     kill(starting->pid, SIGKILL);
-    wait_launcher(starting->pid, &(int){ 0 });
-    cleanup_fd(&starting->output);
+    reap_launcher(starting);
     job->result = problem_set(&job->error, MEMORIES_TIMEOUT, "the supervisor of %s was not up after %d s",
                               job->directory, START_TIMEOUT_MS / 1000);
     problem_hint(&job->error,
@@ -144,7 +134,7 @@ static void read_output(struct starting *starting)
     if (got > 0 && room)
         starting->length += (size_t)got;
     if (got == 0 || (got < 0 && errno != EINTR))
-        finish_start(starting);
+        read_report(starting, reap_launcher(starting));
 }
 
 /* Waits for output of any launcher, and removes the finished ones from the list. */
