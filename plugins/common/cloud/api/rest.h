@@ -34,7 +34,7 @@ struct rest_reply {
     struct memories_error_detail error; /* code 0: none. `effect` is set when it may have changed something */
 };
 
-#define REST_HEADERS_MAX 4
+#define REST_HEADERS_MAX 7
 
 /* One request on its way: what http gets, and the texts it points to. */
 struct rest_message {

@@ -53,7 +53,7 @@ int32_t balancers_choose_address(struct preparation *preparation, json_object *t
     json_object *subnets = json_get_array(preparation->choices, "subnets"),
                 *subnet = find_subnet_with(subnets, address);
     if (!subnet) {
-        subnet = subnets_find(subnets, json_get_string(balancers_member(preparation, 0), "subnet"));
+        subnet = json_find(subnets, "key", json_get_string(balancers_member(preparation, 0), "subnet"));
         address = address_take_free(preparation, json_get_string(subnet, "cidr"), taken, true);
     }
     if (!address)

@@ -56,9 +56,6 @@ int32_t ranges_check_room(struct preparation *preparation);
  * Failures are reported. */
 int32_t subnets_choose(struct preparation *preparation);
 
-/* The one with this key among the subnets of the choices, borrowed; NULL: there is none. */
-json_object *subnets_find(json_object *subnets, const char *key);
-
 /* The subnet and, where it must be known, the address of a node; an existing subnet, which has an "id", is for all.
  * taken: of addresses_taken (ranges.h). choice: the node's, which gets "subnet", "address", "addresses", the type and
  * "architecture". */

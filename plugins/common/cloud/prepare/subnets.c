@@ -18,11 +18,6 @@ static const char *subnet_key(struct preparation *preparation, const char *name,
     return plugin_format(preparation->call, "subnet/%s%s", name, pool ? "/pool" : "");
 }
 
-json_object *subnets_find(json_object *subnets, const char *key)
-{
-    return json_find(subnets, "key", key);
-}
-
 /* The number of nodes that belong into this subnet and are not placed yet. */
 static size_t count_nodes(const struct preparation *preparation, const struct range *range, bool pool)
 {

@@ -238,11 +238,9 @@ int32_t aws_collect(struct aws_client *client, struct memories_call *call, const
         aws_replies_clear(replies, open_count);
         open_count = left;
     }
-    for (size_t i = 0; i < count; i++) {
-        if ((!code && !lists[i].error.code) || lists[i].keeps_pages)
-            continue;
-        json_object_put(STEAL(lists[i].items));
-    }
+    for (size_t i = 0; i < count; i++)
+        if ((code || lists[i].error.code) && !lists[i].keeps_pages)
+            json_object_put(STEAL(lists[i].items));
     return code;
 }
 

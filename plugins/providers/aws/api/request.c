@@ -14,26 +14,10 @@
 #include "sdk/kit/plugin.h"
 
 #define TIMEOUT_MS 60000
-#define HEADERS_MAX 8
 
 /* ---- Asking ---- */
 
-/* One request on its way: what http gets, and the texts it points to. */
-struct message {
-    struct memories_http_request http;
-    const char *headers[HEADERS_MAX];
-    size_t header_count;
-    bool failed; /* for want of memory */
-};
-
-static void add_header(struct message *message, const char *line)
-{
-    message->failed |= !line;
-    if (line)
-        message->headers[message->header_count++] = line;
-}
-
-static void set_body(struct message *message, struct memories_call *call, const struct aws_request *request)
+static void set_body(struct rest_message *message, struct memories_call *call, const struct aws_request *request)
 {
     size_t bytes = 0;
     const char *body;
@@ -49,27 +33,27 @@ static void set_body(struct message *message, struct memories_call *call, const 
 }
 
 /* Content-Type first: what follows is the same for all services. */
-static void set_headers(struct message *message, struct memories_call *call, const struct aws_request *request,
+static void set_headers(struct rest_message *message, struct memories_call *call, const struct aws_request *request,
                         const struct aws_endpoint *endpoint)
 {
-    add_header(message, plugin_format(call, "Content-Type: %s", request->service->content_type));
-    add_header(message, plugin_format(call, "Host: %s", endpoint->authority));
+    rest_add_header(message, plugin_format(call, "Content-Type: %s", request->service->content_type));
+    rest_add_header(message, plugin_format(call, "Host: %s", endpoint->authority));
     if (request->service->protocol == AWS_PROTOCOL_JSON)
-        add_header(message, plugin_format(call, "X-Amz-Target: %s.%s", request->service->target, request->action));
+        rest_add_header(message, plugin_format(call, "X-Amz-Target: %s.%s", request->service->target, request->action));
     /* CloudWatch then names the errors as its query protocol does, which is how they are documented. */
     if (request->service == &aws_cloudwatch)
-        add_header(message, "X-Amzn-Query-Mode: true");
+        rest_add_header(message, "X-Amzn-Query-Mode: true");
 }
 
-static void set_signature(struct message *message, struct memories_call *call, const struct aws_setting *setting,
+static void set_signature(struct rest_message *message, struct memories_call *call, const struct aws_setting *setting,
                           const struct aws_request *request, const struct aws_endpoint *endpoint)
 {
     char timestamp[SIGN_TIMESTAMP_BYTES];
     const struct aws_identity *identity = setting->identity;
     sign_timestamp(plugin_host->now_ms(call) + setting->clock_offset_ms, timestamp);
-    add_header(message, plugin_format(call, "X-Amz-Date: %s", timestamp));
+    rest_add_header(message, plugin_format(call, "X-Amz-Date: %s", timestamp));
     if (identity->session_token)
-        add_header(message, plugin_format(call, "X-Amz-Security-Token: %s", identity->session_token));
+        rest_add_header(message, plugin_format(call, "X-Amz-Security-Token: %s", identity->session_token));
     if (message->failed)
         return;
     const struct sign_scope scope = { timestamp, endpoint->signing_region, request->service->signing_name };
@@ -81,10 +65,10 @@ static void set_signature(struct message *message, struct memories_call *call, c
                                        .body_bytes = message->http.body_bytes };
     const char *authorization =
         sign_authorization(call, &scope, identity->access_key_id, identity->secret_access_key, &sign);
-    add_header(message, authorization ? plugin_format(call, "Authorization: %s", authorization) : NULL);
+    rest_add_header(message, authorization ? plugin_format(call, "Authorization: %s", authorization) : NULL);
 }
 
-static int32_t compose(struct message *message, struct memories_call *call, const struct aws_setting *setting,
+static int32_t compose(struct rest_message *message, struct memories_call *call, const struct aws_setting *setting,
                        const struct aws_request *request)
 {
     struct aws_endpoint endpoint;
@@ -129,11 +113,9 @@ static void read_xml_complaint(struct complaint *complaint, json_object *documen
 {
     json_object *errors = json_get_object(document, "Errors"); /* EC2's has them one level deeper */
     json_object *error = json_get_object(errors ? errors : document, "Error");
-    const char *request_id = json_get_string(document, "RequestId");
+    const char *request_id = json_get_string_or(document, "RequestId", json_get_string(document, "RequestID"));
     complaint->code = keep_all(complaint, json_get_string(error, "Code"));
     complaint->message = keep_all(complaint, json_get_string(error, "Message"));
-    if (!request_id)
-        request_id = json_get_string(document, "RequestID");
     if (request_id)
         complaint->request_id = keep_all(complaint, request_id);
 }
@@ -210,13 +192,6 @@ static void read_error(struct memories_call *call, const struct aws_request *req
                                                          : plugin_format(call, "%d", response->status));
 }
 
-static json_object *result_of(json_object *document, const char *action)
-{
-    char name[64];
-    snprintf(name, sizeof name, "%sResult", action);
-    return json_get(document, name);
-}
-
 static void read_reply(struct memories_call *call, const struct aws_request *request,
                        const struct memories_http_response *response, struct aws_reply *reply)
 {
@@ -238,9 +213,9 @@ static void read_reply(struct memories_call *call, const struct aws_request *req
         reply->error.cause = plugin_format(call, "%u bytes that are no %s", response->body_bytes,
                                            request->service->protocol == AWS_PROTOCOL_JSON ? "JSON object" : "XML");
     } else {
-        json_object *result = NULL;
-        if (request->service->protocol == AWS_PROTOCOL_QUERY) /* <XResponse><XResult>…</XResult> */
-            result = result_of(document, request->action);
+        char name[64]; /* <XResponse><XResult>…</XResult> */
+        snprintf(name, sizeof name, "%sResult", request->action);
+        json_object *result = request->service->protocol == AWS_PROTOCOL_QUERY ? json_get(document, name) : NULL;
         reply->document = result ? json_ref(result) : STEAL(document);
     }
 }
@@ -261,7 +236,7 @@ int32_t aws_exchange(struct memories_call *call, const struct aws_setting *setti
                      size_t count, struct aws_reply *replies)
 {
     memset(replies, 0, count * sizeof *replies);
-    struct message *messages = plugin_host->allocate(call, (count + 1) * sizeof *messages);
+    struct rest_message *messages = plugin_host->allocate(call, (count + 1) * sizeof *messages);
     const struct memories_http_request **list = plugin_host->allocate(call, (count + 1) * sizeof *list);
     const struct memories_http_response **responses = plugin_host->allocate(call, (count + 1) * sizeof *responses);
     if (!messages || !list || !responses)

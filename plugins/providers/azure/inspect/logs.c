@@ -98,12 +98,10 @@ static json_object *body_of(const struct reading *reading, int64_t since_ms, int
                                             "SyslogMessage",
                                             since, until, one)
                             : NULL;
-    json_object *body = json_object_new_object();
-    if (query && !json_set_string(body, "query", query))
-        return body;
-    json_object_put(body);
-    plugin_no_memory(call);
-    return NULL;
+    json_object *body = query ? json_build(JSON_TEXT("query", query)) : NULL;
+    if (!body)
+        plugin_no_memory(call);
+    return body;
 }
 
 /* Lines have no ids, and their times are whole seconds. So a line is identified by its whole content, and by its number

@@ -20,7 +20,7 @@ static void set_ports(struct lowering *lowering, json_object *inputs)
 static void set_private_frontend(struct lowering *lowering, json_object *inputs)
 {
     json_object *choice = json_get_object(lowering->choices, "load_balancer");
-    set_subnet(lowering, inputs, subnets_find(lowering->subnets, json_get_string(choice, "subnet")));
+    set_subnet(lowering, inputs, json_find(lowering->subnets, "key", json_get_string(choice, "subnet")));
     resources_set_text(&lowering->resources, inputs, "private_address", json_get_string(choice, "address"));
     lowering->resources.failed |= json_set_optional_ref(inputs, "zones", json_get(choice, "zones"));
 }

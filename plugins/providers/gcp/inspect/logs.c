@@ -60,7 +60,6 @@ static json_object *request_of(const struct reading *reading, int64_t since_ms, 
 {
     struct memories_call *call = reading->call;
     const char *since = rfc3339_format(call, since_ms), *one = "", *until = "";
-    const char *view = plugin_format(call, "%s/views/_AllLogs", reading->bucket);
     if (reading->instance && reading->name)
         one = plugin_format(call, " AND (resource.labels.instance_id = \"%s\" OR labels.\"" LABEL_NAME "\" = \"%s\")",
                             reading->instance, reading->name);
@@ -70,15 +69,12 @@ static json_object *request_of(const struct reading *reading, int64_t since_ms, 
         until = plugin_format(call, " AND timestamp < \"%s\"", rfc3339_format(call, until_ms + 999));
     const char *filter =
         since && one && until ? plugin_format(call, "timestamp >= \"%s\"%s%s", since, until, one) : NULL;
-    json_object *body = json_object_new_object();
-    int failed = json_add_string(json_set_new_array(body, "resourceNames"), view) |
-                 (filter ? json_set_string(body, "filter", filter) : MEMORIES_NO_MEMORY) |
-                 json_set_string(body, "orderBy", "timestamp asc") | json_set_int(body, "pageSize", PAGE_SIZE);
-    if (!failed)
-        return body;
-    json_object_put(body);
-    plugin_no_memory(call);
-    return NULL;
+    AUTO_JSON json_object *body = json_object_new_object();
+    int failed = !filter ||
+                 json_add_format(json_set_new_array(body, "resourceNames"), "%s/views/_AllLogs", reading->bucket) ||
+                 json_fill(body, JSON_TEXT("filter", filter), JSON_TEXT("orderBy", "timestamp asc"),
+                           JSON_INT("pageSize", PAGE_SIZE));
+    return failed ? NULL : STEAL(body);
 }
 
 static json_object *events_between(void *context, int64_t since_ms, int64_t until_ms)
@@ -89,7 +85,7 @@ static json_object *events_between(void *context, int64_t since_ms, int64_t unti
         .request = { .service = GCP_LOGGING, .method = "POST", .path = "entries:list", .body = body },
         .member = "entries",
     };
-    int32_t code = body ? collect_patiently(reading, &list) : MEMORIES_NO_MEMORY;
+    int32_t code = body ? collect_patiently(reading, &list) : plugin_no_memory(reading->call);
     if (!code && list.error.code)
         code = plugin_host->fail(reading->call, &list.error);
     json_object *events = code ? NULL : STEAL(list.items);
@@ -114,10 +110,8 @@ static bool read_event(void *context, json_object *event, struct follow_line *li
     json_object *labels = json_get_object(json_get_object(event, "resource"), "labels");
     const char *id = json_get_string(labels, "instance_id"), *node = id ? json_get_string(reading->nodes, id) : NULL;
     const char *name = json_get_string(json_get_object(event, "labels"), LABEL_NAME);
-    if (!node && name)
-        node = json_get_string(reading->nodes, name);
     if (!node)
-        node = name;
+        node = json_get_string_or(reading->nodes, name, name);
     const char *service = json_get_string(json_get_object(event, "labels"), AGENT_LABEL_SERVICE);
     *line = (struct follow_line){
         .id = json_get_string(event, "insertId"),

@@ -25,7 +25,7 @@ static void choose_groups(struct preparation *preparation, json_object *groups)
     json_object *earlier = json_get_array(balancers_earlier(preparation), "groups"), *member;
     json_each_string(earlier, place) {
         const char *slash = place ? strchr(place, '/') : NULL;
-        if (slash && subnets_find(json_get_array(preparation->choices, "subnets"), slash + 1))
+        if (slash && json_find(json_get_array(preparation->choices, "subnets"), "key", slash + 1))
             preparation->failed |= json_add_string(groups, place);
     }
     for (size_t i = 0; (member = balancers_member(preparation, i)); i++) {
