@@ -5,6 +5,7 @@
 
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
+#include "common/base/json.h"
 #include "common/product/wrap.h"
 
 enum { HELP_COLUMN = 30 };
@@ -58,27 +59,19 @@ static json_object *options_json(struct option_set options)
     json_object *array = json_object_new_array();
     for (int id = 0; id < OPTION_COUNT; id++) {
         const struct option_description *option = &option_descriptions[id];
-        if (!options.has[id])
-            continue;
-        json_object *json = json_object_new_object();
         char letter[] = { option->letter, '\0' };
-        json_object_object_add(json, "name", json_object_new_string(option->name));
-        json_object_object_add(json, "letter", option->letter ? json_object_new_string(letter) : NULL);
-        json_object_object_add(json, "argument", option->argument ? json_object_new_string(option->argument) : NULL);
-        json_object_object_add(json, "help", json_object_new_string(option->help));
-        json_object_array_add(array, json);
+        if (options.has[id])
+            json_add_object(array, JSON_TEXT("name", option->name), JSON_TEXT("letter", option->letter ? letter : NULL),
+                            JSON_TEXT("argument", option->argument), JSON_TEXT("help", option->help));
     }
     return array;
 }
 
 static json_object *command_json(const struct command *command)
 {
-    json_object *json = json_object_new_object();
-    json_object_object_add(json, "name", json_object_new_string(command->name));
-    json_object_object_add(json, "arguments", json_object_new_string(command->arguments));
-    json_object_object_add(json, "summary", json_object_new_string(command->summary));
-    json_object_object_add(json, "options", options_json(command_options(command)));
-    return json;
+    return json_build(JSON_TEXT("name", command->name), JSON_TEXT("arguments", command->arguments),
+                      JSON_TEXT("summary", command->summary),
+                      JSON_NEW("options", options_json(command_options(command))));
 }
 
 static int print_help_json(const struct program *program, const struct command *command)

@@ -48,14 +48,13 @@ void print_lines(FILE *stream, const char *lines)
 {
     while (lines && *lines) {
         size_t length = strcspn(lines, "\n");
-        char *line = strndup(lines, length);
+        AUTO_FREE char *line = strndup(lines, length);
         if (!line)
             return;
         text_strip_colours(line);
         fputs("  ", stream);
         text_put(stream, line);
         fputc('\n', stream);
-        free(line);
         lines += length + (lines[length] == '\n');
     }
 }
@@ -64,11 +63,10 @@ void print_lines(FILE *stream, const char *lines)
 static void print_hints(const char *hint)
 {
     for (const char *end; !strncmp(hint, "- ", 2) && (end = strstr(hint, "\n- ")); hint = end + 1) {
-        char *item = strndup(hint, (size_t)(end - hint));
+        AUTO_FREE char *item = strndup(hint, (size_t)(end - hint));
         if (!item)
             break;
         text_put_line(stderr, "  ", item);
-        free(item);
     }
     text_put_line(stderr, "  ", hint);
 }
@@ -158,12 +156,8 @@ static PRINTF_LIKE(4, 0) int report_formatted(const struct program *program, int
     AUTO_FREE char *message = text_vformat(format, arguments);
     const char *text = message ? message : "out of memory";
     if (program_has(program, OPTION_JSON) || program->settings.json_seen) {
-        json_object *json = json_object_new_object();
-        json_object_object_add(json, "code", json_object_new_string(exit_code == EXIT_USAGE ? "usage" : "failed"));
-        json_object_object_add(json, "message", json_object_new_string(text));
-        if (hint)
-            json_object_object_add(json, "hint", json_object_new_string(hint));
-        print_error_json(json);
+        print_error_json(json_build(JSON_TEXT("code", exit_code == EXIT_USAGE ? "usage" : "failed"),
+                                    JSON_TEXT("message", text), JSON_OPTIONAL_TEXT("hint", hint)));
     } else {
         struct wrap wrap;
         FILE *out = wrap_begin(&wrap, stderr, WRAP_MESSAGE);

@@ -8,6 +8,7 @@
 #include "cli/terminal/plot.h"
 #include "cli/terminal/screen.h"
 #include "cli/terminal/when.h"
+#include "common/base/cleanup.h"
 #include "common/product/wrap.h"
 
 /* The defaults of memories_metrics_get. Charts need to know them. */
@@ -96,7 +97,7 @@ static int plot_metric(const struct program *program, const struct span *span, c
         print_points(metrics, metric);
         return EXIT_OK;
     }
-    struct plot_point *points = calloc(count, sizeof *points);
+    AUTO_FREE struct plot_point *points = calloc(count, sizeof *points);
     if (!points)
         return report_no_memory(program);
     for (size_t i = 0; i < count; i++)
@@ -119,7 +120,6 @@ static int plot_metric(const struct program *program, const struct span *span, c
            screen_colour(stdout, COLOUR_NONE), unit);
     int failed = plot_draw(stdout, &plot);
     print_summary(points, count, unit);
-    free(points);
     return failed ? report_no_memory(program) : EXIT_OK;
 }
 

@@ -20,10 +20,9 @@ static void print_notes(json_object *document)
     json_each(json_get_array(document, "notes"), note) {
         const char *where = json_get_string(note, "where"), *text = json_get_string(note, "text");
         const char *location = json_get_string(note, "location");
-        bool is_warning = json_object_get_boolean(json_object_object_get(note, "warning"));
         char lead[64];
         snprintf(lead, sizeof lead, "memories: %s%s:%s ", screen_colour(stderr, COLOUR_YELLOW),
-                 is_warning ? "warning" : "note", screen_colour(stderr, COLOUR_NONE));
+                 json_get_bool(note, "warning", false) ? "warning" : "note", screen_colour(stderr, COLOUR_NONE));
         text_format_line(stderr, lead, "%s%s%s%s%s", location ? location : "", location ? ": " : "", where ? where : "",
                          where ? ": " : "", text ? text : "");
     }
@@ -60,16 +59,11 @@ static void append_child(struct tree *tree, size_t parent, size_t child)
 /* The last one of the operations that this one waits for. places: {key: index}. */
 static size_t parent_of(json_object *operation, json_object *places)
 {
-    json_object *depends = json_get_array(operation, "depends_on"), *place;
-    size_t parent = NONE;
-    json_each_string(depends, key) {
-        if (!key || !json_object_object_get_ex(places, key, &place))
-            continue;
-        size_t index = (size_t)json_object_get_int64(place);
-        if (parent == NONE || index > parent)
-            parent = index;
-    }
-    return parent;
+    int64_t parent = -1;
+    json_each_string(json_get_array(operation, "depends_on"), key)
+        if (json_get_int(places, key, -1) > parent)
+            parent = json_get_int(places, key, -1);
+    return parent < 0 ? NONE : (size_t)parent;
 }
 
 static bool tree_build(struct tree *tree, json_object *operations)

@@ -62,11 +62,8 @@ int run_version(struct program *program)
     }
     char abi[32];
     snprintf(abi, sizeof abi, "%u.%u", MEMORIES_ABI_MAJOR, MEMORIES_ABI_MINOR);
-    AUTO_JSON json_object *json = json_object_new_object();
-    json_object_object_add(json, "version", json_object_new_string(MEMORIES_VERSION));
-    json_object_object_add(json, "library_version", json_object_new_string(memories_version()));
-    json_object_object_add(json, "abi", json_object_new_string(abi));
-    if (source_commit)
-        json_object_object_add(json, "commit", json_object_new_string(source_commit));
+    AUTO_JSON json_object *json =
+        json_build(JSON_TEXT("version", MEMORIES_VERSION), JSON_TEXT("library_version", memories_version()),
+                   JSON_TEXT("abi", abi), JSON_OPTIONAL_TEXT("commit", source_commit));
     return print_json_object(program, json);
 }

@@ -25,11 +25,6 @@ static char *nodes_text(json_object *resources)
     return text.length ? buffer_take(&text) : NULL;
 }
 
-static bool is_recorded(json_object *entry)
-{
-    return json_get_bool(entry, "recorded", false);
-}
-
 static int print_found(struct program *program, json_object *list)
 {
     static const char *const headings[] = { "DEPLOYMENT", "TYPE", "RESOURCES", "ON RECORD", "NODES", NULL };
@@ -40,15 +35,16 @@ static int print_found(struct program *program, json_object *list)
         return EXIT_OK;
     }
     struct table *table = table_new(headings);
-    for (size_t i = 0; i < count; i++) {
-        json_object *entry = json_object_array_get_idx(list, i), *resources = json_get_array(entry, "resources");
+    json_each(list, entry) {
+        json_object *resources = json_get_array(entry, "resources");
+        bool is_recorded = json_get_bool(entry, "recorded", false);
         char number[32], *nodes = nodes_text(resources);
-        snprintf(number, sizeof number, "%zu", resources ? json_object_array_length(resources) : 0);
-        unknown += !is_recorded(entry);
+        snprintf(number, sizeof number, "%zu", json_count(resources));
+        unknown += !is_recorded;
         table_add(table, json_get_string(entry, "deployment_id"));
         table_add(table, json_get_string(entry, "type"));
         table_add(table, number);
-        table_add(table, is_recorded(entry) ? "yes" : "no");
+        table_add(table, is_recorded ? "yes" : "no");
         table_add(table, nodes);
         free(nodes);
     }

@@ -15,11 +15,6 @@
 #define KEYS_MAX 3
 #define CHANGE_BYTES_MAX 72
 
-static int64_t number_of(json_object *release, const char *member)
-{
-    return json_object_get_int64(json_object_object_get(release, member));
-}
-
 /* "rollback to 2: workload.command[1]". A new string; NULL without memory. */
 static char *describe(json_object *release)
 {
@@ -27,15 +22,16 @@ static char *describe(json_object *release)
     size_t count = json_count(changes);
     struct buffer what = { 0 };
     buffer_add(&what, json_get_string_or(release, "reason", "-"));
-    if (number_of(release, "restores"))
-        buffer_printf(&what, " to %lld", (long long)number_of(release, "restores"));
+    if (json_get_int(release, "restores", 0))
+        buffer_printf(&what, " to %lld", (long long)json_get_int(release, "restores", 0));
     for (size_t i = 0; i < count && i < KEYS_MAX; i++) {
         const char *text = json_get_string(json_at(changes, i), "text");
         bool fits = count == 1 && strlen(text) <= CHANGE_BYTES_MAX;
         buffer_printf(&what, "%s%s", i ? ", " : ": ", fits ? text : json_get_string(json_at(changes, i), "input"));
     }
     if (count > KEYS_MAX)
-        buffer_printf(&what, " and %lld more", (long long)(count - KEYS_MAX) + number_of(release, "more_changes"));
+        buffer_printf(&what, " and %lld more",
+                      (long long)(count - KEYS_MAX) + json_get_int(release, "more_changes", 0));
     if (json_get(release, "scaled"))
         buffer_add(&what, "; then scaled");
     return buffer_take(&what);
@@ -57,7 +53,7 @@ static int print_releases(struct program *program, json_object *answer)
     struct table *table = table_new(headings);
     json_each(releases, release) {
         char label[40];
-        snprintf(label, sizeof label, "%lld%s", (long long)number_of(release, "number"),
+        snprintf(label, sizeof label, "%lld%s", (long long)json_get_int(release, "number", 0),
                  json_object_object_get(release, "current") ? " (current)" : "");
         add_row(table, release, label);
     }

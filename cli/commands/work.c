@@ -337,7 +337,6 @@ int run_restart(struct program *program)
 
 static memories_deployment *await(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
-    (void)flags;
     const char *status = text_after(program_value(wanted, OPTION_FOR), "status=");
     return memories_wait(context, id, status ? status : "running", error);
 }
