@@ -144,6 +144,29 @@ START_TEST(a_loop_evaluates_its_array_once_and_sees_it_grow)
 }
 END_TEST
 
+START_TEST(an_object_is_built_in_the_order_of_its_members)
+{
+    AUTO_JSON json_object *shared = json_tokener_parse("[1]");
+    assert_json(json_build(JSON_TEXT("z", "a"), JSON_TEXT("null", NULL), JSON_OPTIONAL_TEXT("no", NULL),
+                           JSON_OPTIONAL_REF("no", NULL), JSON_REF("list", shared),
+                           JSON_OBJECT("in", JSON_INT("n", INT64_MIN), JSON_BOOL("b", 256))),
+                "{\"z\":\"a\",\"null\":null,\"list\":[1],\"in\":{\"n\":-9223372036854775808,\"b\":true}}");
+    ck_assert_int_eq(json_add_object(shared, JSON_OPTIONAL_TEXT("a", "")), 0);
+    ck_assert_int_eq(json_set_format(json_at(shared, 1), "b", "%d%%", 5), 0);
+    ck_assert_int_eq(json_add_format(shared, "%s", "c"), 0);
+    assert_json(json_ref(shared), "[1,{\"a\":\"\",\"b\":\"5%\"},\"c\"]");
+}
+END_TEST
+
+START_TEST(a_failed_build_releases_what_it_took_over)
+{
+    json_object *value = json_object_new_array();
+    ck_assert_ptr_null(json_build(JSON_NEW("a", json_ref(value)), JSON_NEW("b", NULL), JSON_NEW("c", json_ref(value))));
+    ck_assert_int_eq(json_fill(NULL, JSON_NEW("a", json_ref(value)), JSON_REF("b", value)), MEMORIES_NO_MEMORY);
+    ck_assert_int_eq(json_object_put(value), 1);
+}
+END_TEST
+
 int main(void)
 {
     TCase *tests = tcase_create("json_list");
@@ -157,5 +180,7 @@ int main(void)
     tcase_add_test(tests, a_map_keeps_the_shape_or_fails_as_a_whole);
     tcase_add_test(tests, a_loop_takes_nulls_and_obeys_continue_and_break);
     tcase_add_test(tests, a_loop_evaluates_its_array_once_and_sees_it_grow);
+    tcase_add_test(tests, an_object_is_built_in_the_order_of_its_members);
+    tcase_add_test(tests, a_failed_build_releases_what_it_took_over);
     return run_tests(tests);
 }
