@@ -16,6 +16,7 @@ sdk_memories_plugin_SOURCES = \
 	sdk/check/cases/health.c \
 	sdk/check/cases/leaks.c \
 	sdk/check/cases/lowering.c \
+	sdk/check/cases/nodes.c \
 	sdk/check/cases/objects.c \
 	sdk/check/cases/place.c \
 	sdk/check/cases/telemetry.c \
@@ -52,6 +53,9 @@ sdk_memories_plugin_SOURCES = \
 	sdk/tool/new.c \
 	sdk/tool/output.c \
 	sdk/tool/tool.h
+nodist_sdk_memories_plugin_SOURCES = sdk/check/cases/node_probe.json.c
+EXTRA_DIST += sdk/check/cases/node_probe.json
+CLEANFILES += sdk/check/cases/node_probe.json.c
 sdk_memories_plugin_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 sdk_memories_plugin_LDADD = common/product/libcommit.la $(library_libs)
 EXTRA_sdk_memories_plugin_DEPENDENCIES = $(builtin_plugins)

@@ -77,6 +77,8 @@ static char *describe(const struct admission *admission, const char *before)
 void admission_explain(struct admission *admission, const struct memories_http_request *const *requests,
                        struct memories_http_response *responses, size_t count)
 {
+    if (admission && count)
+        admission->has_asked = true;
     if (!admission || !admission->blocks)
         return;
     for (size_t i = 0; i < count; i++)

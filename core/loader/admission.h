@@ -13,6 +13,7 @@ struct admission {
     char *blocks;            /* "198.51.100.7/32, 10.0.0.0/8"; NULL: all addresses, or unknown */
     char *advice;            /* how to let this machine in, or NULL */
     bool is_new;             /* a first deployment: its nodes may not answer yet because they are starting */
+    atomic_bool has_asked;   /* a plugin has sent a request since this was cleared */
     atomic_bool is_let_in;   /* a node has answered this process */
     atomic_bool is_left_out; /* there was a request to a node that got no connection */
 };

@@ -128,6 +128,17 @@ static int refuse_standstill(struct session *session, const struct session_steps
                                  error);
 }
 
+/* For a topology that does not tell its needs. One that also sends requests may get on without its commands. */
+static int refuse_without_login(struct session *session, memories_error **error)
+{
+    if (!session->has_wanted_login || session->provider->ops.provider.enter || session->admission.has_asked ||
+        json_get(session->topology->description, "needs"))
+        return 0;
+    return error_with_hint(error, MEMORIES_UNSUPPORTED, "use a provider that has the slot `enter`",
+                           "topology %s waits for commands on its nodes, which provider %s can't run",
+                           session->topology->name, session->provider->name);
+}
+
 /* Hands the answer's "progress" to the next call. Work that gets on has the usual time for each of its parts. */
 static int take_progress(struct session *session, const struct session_steps *steps, json_object *answer,
                          struct limit *limit)
@@ -154,6 +165,7 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
         if (json_fill(steps->request, JSON_INT("elapsed_ms", now - began), JSON_TEXT("waiting_for", waiting.message),
                       JSON_INT("waiting_ms", waiting.message ? now - waiting.since_ms : 0)))
             return error_no_memory(error);
+        session->has_wanted_login = session->admission.has_asked = false;
         int failed = take_step(session, steps, &answer, &waiting, error);
         if (failed)
             return failed;
@@ -161,7 +173,7 @@ int session_repeat(struct session *session, const struct session_steps *steps, j
             *final = STEAL(answer);
             return 0;
         }
-        if (refuse_standstill(session, steps, &waiting, error) ||
+        if (refuse_without_login(session, error) || refuse_standstill(session, steps, &waiting, error) ||
             peer_watch_look(&peers, session, steps->request, json_get_object(answer, "peers"), error))
             return MEMORIES_FAILED;
         if (take_progress(session, steps, answer, &limit))

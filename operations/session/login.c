@@ -134,6 +134,7 @@ int login_for_topology(struct session *session, json_object *node, json_object *
                        const struct memories_command *command, struct login *login, memories_error **error)
 {
     json_object *services = json_get_array(json_get_object(planned, "bootstrap"), "services");
+    session->has_wanted_login = true;
     if (session->unopened)
         return error_set(error, MEMORIES_UNSUPPORTED, "%s", memories_error_message(session->unopened));
     if (!json_says(node, "state", "ready"))

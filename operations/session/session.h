@@ -72,6 +72,7 @@ struct session {
     int64_t timeout_ms;            /* the time limit of the whole call, counted from began_ms; 0: none */
     bool winds_down;               /* as in struct engine */
     struct lease_renewer *renewer; /* renews the lease; NULL without a lease */
+    atomic_bool has_wanted_login;  /* the topology, since this was cleared */
     atomic_int lease_lost;
     atomic_int was_cancelled; /* by the caller, before the lease was lost */
 };

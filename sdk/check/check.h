@@ -29,6 +29,7 @@ struct check_subject {
     json_object *spec;     /* what a provider has to deploy */
     const char *state_dir; /* used by this check only */
     const char *address;   /* of a place, in its normal form; or NULL */
+    bool may_log_in;       /* to machines that are not on this one */
 };
 
 struct check {
@@ -164,6 +165,11 @@ void case_update(struct check *check);
 void case_power(struct check *check);
 void case_destroy(struct check *check);
 void case_apart(struct check *check);
+/* nodes.c */
+void case_bootstrap(struct check *check);
+void case_scrubbing(struct check *check);
+void case_addresses(struct check *check);
+void case_logins(struct check *check);
 /* discovery.c */
 void case_instances(struct check *check);
 void case_discover(struct check *check);
@@ -204,7 +210,8 @@ struct check_options {
     const char *plugin_path; /* for the topology that a configuration names */
     const char *only;        /* names of cases, separated by commas; NULL: all */
     const char *address;     /* of a place that is checked instead of machines; or NULL */
-    uint32_t timeout_ms;     /* of one case */
+    bool may_log_in;
+    uint32_t timeout_ms; /* of one case */
 };
 
 /* Runs the suite. Returns the document that --json prints: {"file", "plugin", "slots", "cases": [{"name", "title",

@@ -23,6 +23,7 @@ static batch_slot *slot_function(const struct check *check, const char *slot)
                   { "read", ops->read },
                   { "update", ops->update },
                   { "destroy", ops->destroy },
+                  { "forget_secrets", ops->forget_secrets },
                   { "power", ops->power } };
     for (size_t i = 0; i < ARRAY_COUNT(slots); i++)
         if (!strcmp(slots[i].name, slot))
@@ -75,7 +76,8 @@ static char *inputs_text(const struct rehearsal *rehearsal, const struct object 
 static bool fill_operation(struct rehearsal *rehearsal, const struct batch_request *request, struct object *object,
                            struct memories_operation *operation, struct texts *texts)
 {
-    bool creates = !strcmp(request->slot, "create"), makes = creates || !strcmp(request->slot, "update");
+    bool creates = !strcmp(request->slot, "create"),
+         makes = creates || !strcmp(request->slot, "update") || !strcmp(request->slot, "forget_secrets");
     bool with_outputs = request->known && object->outputs;
     if (makes && !resolve_inputs(rehearsal, object))
         return false;

@@ -23,6 +23,10 @@
 #define RULE_REFUSALS "Refusals"
 #define RULE_NAMES "Names"
 #define RULE_CHOICES "Choices"
+#define RULE_BOOTSTRAPS "Bootstraps"
+#define RULE_SCRUBBING "Scrubbing secrets"
+#define RULE_ADDRESSES "Addresses"
+#define RULE_LOGINS "Logins"
 #define RULE_PLACES "Places"
 
 #define RULE_HEALTH "True health"

@@ -142,6 +142,7 @@ json_object *check_run(const char *file, const struct check_options *options, ch
 {
     AUTO_FREE char *absolute = realpath(file, NULL);
     struct run run = { .subject = { .file = absolute ? absolute : file }, .options = options, .error = error };
+    run.subject.may_log_in = options->may_log_in;
     AUTO_FREE char *address = NULL;
     if (options->address && !(run.subject.address = address = place_normal_address(options->address, error)))
         return NULL;

@@ -211,6 +211,7 @@ int tool_check(const struct tool_request *request)
     struct check_options options = { .config_file = request->values[TOOL_OPTION_CONFIG],
                                      .plugin_path = request->values[TOOL_OPTION_PLUGIN_PATH],
                                      .address = request->values[TOOL_OPTION_ADDRESS],
+                                     .may_log_in = tool_has(request, TOOL_OPTION_LOG_IN),
                                      .only = request->values[TOOL_OPTION_ONLY] };
     if (tool_has(request, TOOL_OPTION_JSON) && tool_has(request, TOOL_OPTION_TAP))
         return tool_report_usage(request, "--json and --tap exclude each other");

@@ -74,8 +74,8 @@ broken pure 'asked the host for the time' $p '/^static int32_t lower/,/^}/s/^   
 
 # Batches
 broken read-unknown 'read: .*not there' $p '/^static int32_t read_one/,/^}/s/^    return/    if (!find(work)) return fail_operation(work, MEMORIES_NOT_FOUND, NULL, "not there");\n&/'
-broken read-unknown 'slot read returned 1, expected 0 or a negative code' $p '/^static int32_t read_batch(/,/^}/s/return each(.*/each(opened, call, operations, count, read_one); return 1;/'
-broken create 'gave no answer for operation 1' $p '/^static int32_t create(/,/^}/s/count, create_one/1, create_one/'
+broken read-unknown 'slot read returned 1, expected 0 or a negative code' $p '/^static int32_t each(/,/^}/s/return MEMORIES_OK/return one == read_one/'
+broken create 'gave no answer for operation 1' $p '/^static int32_t each(/,/^}/s/i < count/i < (one == create_one ? 1 : count)/'
 broken create 'answered for operation 3 of 3' $p '/^static int32_t answer(/,/^}/s/result(work->call, work->index, state/result(work->call, work->index + (state == MEMORIES_STATE_PENDING), state/'
 broken create 'has the private address' $p \
     's/return create_object(work, address,/struct work w = *work; w.index = 2 - w.index; return create_object(\&w, address,/'

@@ -33,7 +33,7 @@ MEMORIES_PLUGIN_DESCRIPTION(
     " \"schema\": {\"properties\": {"
     "   \"machine_limit\": {\"type\": \"integer\", \"minimum\": 1, \"default\": 100,"
     "     \"title\": \"machine limit\", \"description\": \"At most so many machines may exist at one time\"}}},"
-    " \"cheap_read\": true,"
+    " \"cheap_read\": true, \"restarts_services\": true,"
     " \"resource_types\": {"
     "   \"" NETWORK_TYPE "\": {\"title\": \"network\", \"replace_on\": [\"cidr\"]},"
     "   \"" MACHINE_TYPE "\": {\"title\": \"machine\", \"is_node\": true, \"power\": true,"
@@ -391,34 +391,29 @@ static int32_t each(void *opened, struct memories_call *call, const struct memor
     return MEMORIES_OK;
 }
 
-static int32_t create(void *opened, struct memories_call *call, const struct memories_operation *const *operations,
-                      size_t count)
-{
-    return each(opened, call, operations, count, create_one);
-}
+#define BATCH_SLOT(name, one) \
+    static int32_t name(void *opened, struct memories_call *call, const struct memories_operation *const *operations, size_t count) \
+    { return each(opened, call, operations, count, one); }
+BATCH_SLOT(create, create_one)
+BATCH_SLOT(read_batch, read_one)
+BATCH_SLOT(update, update_one)
+BATCH_SLOT(destroy, destroy_one)
+BATCH_SLOT(power, power_one)
 
-static int32_t read_batch(void *opened, struct memories_call *call, const struct memories_operation *const *operations,
-                          size_t count)
-{
-    return each(opened, call, operations, count, read_one);
-}
+/* ---- Enter: the way into a node, for `memories exec`, backups, and the commands of topologies ---- */
 
-static int32_t update(void *opened, struct memories_call *call, const struct memories_operation *const *operations,
-                      size_t count)
+static int32_t enter(void *opened, struct memories_call *call, const char *request)
 {
-    return each(opened, call, operations, count, update_one);
-}
-
-static int32_t destroy(void *opened, struct memories_call *call, const struct memories_operation *const *operations,
-                       size_t count)
-{
-    return each(opened, call, operations, count, destroy_one);
-}
-
-static int32_t power(void *opened, struct memories_call *call, const struct memories_operation *const *operations,
-                     size_t count)
-{
-    return each(opened, call, operations, count, power_one);
+    /* Machines in memory have no sshd, so this connects nowhere. For real ones, name the user and the key instead,
+     * and add "service_units": "memories-" to the description. */
+    static const char *const options[] = { "-o", "ProxyCommand=false", NULL };
+    (void)opened;
+    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of enter");
+    json_object *outputs = memories_kit_json_get(memories_kit_json_get(document, "resource"), "outputs");
+    struct memories_kit_ssh_login login = { .destination = memories_kit_json_get_string(outputs, "address"),
+                                            .options = options,
+                                            .host_key_alias = memories_kit_json_get_string(outputs, "id") };
+    return document ? memories_kit_ssh_enter(call, document, &login) : MEMORIES_INTERNAL;
 }
 
 /* ---- Discovery, metrics and logs ---- */
@@ -579,6 +574,7 @@ static const struct memories_provider_ops ops = {
     .discover = discover,
     .metrics = metrics,
     .logs = logs,
+    .enter = enter,
 };
 
 MEMORIES_PLUGIN(provider, @NAME@, "0.1.0", "Apache-2.0", NULL, MEMORIES_THREADS_SERIALISED, 0, &ops, sizeof ops)

@@ -2,6 +2,7 @@
 # cases.sh - deployments on provider-literal.c, as compiled for a released ABI; sourced after tests/env.sh
 #
 # try ABI:CASE… runs the functions case_CASE. The script that sources this starts again in a network of its own.
+. "$srcdir/tests/end_to_end/lib/acme.sh"
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/swarm.sh"
 
@@ -23,17 +24,19 @@ fi
 cd "$test_dir" || exit 1
 mkdir -m 700 plugins
 MEMORIES_PLUGIN_PATH=$test_dir/plugins:$MEMORIES_PLUGIN_PATH
+machine_program=$srcdir/tests/abi/literal/machine.py
 id=one
 node1=198.51.100.11
 
 # need PROGRAM…
 need() { for program; do command -v "$program" >/dev/null || skip "$program is not installed"; done; }
 
-# compile [SED_SCRIPT] - the provider for $abi
+# compile [SED_SCRIPT] - the provider for $abi, which is that of a release, or `today`
 compile() {
+    if [ "$abi" = today ]; then headers=$srcdir/include; else headers=$srcdir/tests/abi/$abi; fi
     sed "${1:-}" "$srcdir/tests/abi/literal/provider-literal.c" |
-        ${CC:-cc} -std=gnu17 -Wall -Wextra -Werror -shared -fPIC -Wl,-z,defs -I"$srcdir/tests/abi/$abi" \
-            -DMACHINE_PROGRAM="\"$srcdir/tests/abi/literal/machine.py\"" -x c - -ljson-c -o plugins/provider-literal.so
+        ${CC:-cc} -std=gnu17 -Wall -Wextra -Werror -shared -fPIC -Wl,-z,defs -I"$headers" \
+            -DMACHINE_PROGRAM="\"$machine_program\"" -x c - -ljson-c -o plugins/provider-literal.so
 }
 
 show_logs() {
@@ -147,6 +150,46 @@ END
     equal "$out" memories-memories-gateway
 }
 
+# A build, and jobs: by the timetable, and on request.
+case_build() {
+    mkdir -p source
+    echo first >source/text
+    configure standalone <<'END'
+workload:
+  directory: source
+  build: {command: 'mkdir site && tr a-z A-Z <text | tee site/index.html', output: [site]}
+  command: cp site/index.html %d && cd %d && exec python3 -m http.server --bind %a $PORT
+  jobs:
+    often: {at: "* * * * *", command: cp site/index.html %d/job}
+    rare: {at: "0 3 29 2 *", command: cat site/index.html}
+  ports: [8080]
+END
+    deploy --verbose
+    contains "$err" FIRST
+    wait_until 20 serves FIRST "http://$node1:8080/"
+    echo second >source/text
+    expect 0 memories update one one.yaml
+    wait_until 20 serves SECOND "http://$node1:8080/"
+    wait_until 90 serves SECOND "http://$node1:8080/job"
+    can_enter || return 0
+    equal "$(memories run one --job rare)" SECOND
+    equal "$(memories run one -- cat text)" second
+}
+
+case_domain() {
+    need haproxy
+    [ -n "${acme_root:-}" ] || start_acme 198.51.100.1
+    set_records a shop.test $node1
+    configure standalone <<END
+network: {domain: shop.test, acme: {directory: "$acme_directory", root: $acme_root, resolver: "$acme_resolver"}}
+workload:
+  command: [sh, -c, 'echo shop >index.html && exec python3 -m http.server --bind %a 8080']
+  ports: [8080]
+END
+    deploy
+    wait_until 120 serves shop --cacert "$acme_trusted" --resolve "shop.test:443:$node1" https://shop.test/
+}
+
 case_server() {
     need haproxy
     echo 'server: {}' | configure standalone
@@ -204,6 +247,22 @@ case_postgres() {
         equal "$(sql 'SELECT note FROM notes')" hail
     fi
     rm one.backup
+}
+
+case_uses() {
+    need etcd patroni pg_ctlcluster psql
+    echo 'postgres: {nodes: 3}' | configure postgres
+    deploy
+    sql "CREATE TABLE notes AS SELECT 'hail' note"
+    configure standalone <<'END'
+uses: [{name: one, database: app}]
+workload:
+  command: psql "$DATABASE_URL" -XAtc 'SELECT note FROM notes' >index.html && exec python3 -m http.server --bind %a $PORT
+  ports: [8080]
+END
+    deploy --name user
+    wait_until 60 serves hail http://198.51.100.21:8080/
+    expect 0 memories delete user
 }
 
 # has_nothing_to_do - neither by the plan, nor on the machine

@@ -78,6 +78,7 @@ static int32_t answer(struct memories_call *call, json_object *request, json_obj
 /* ---- The plugin and its instances ---- */
 
 struct instance {
+    bool is_user;
     char top[TEXT_BYTES], deployment[128];
 };
 
@@ -106,6 +107,7 @@ static int32_t open_instance(struct memories_call *call, const char *text, void 
         return MEMORIES_NO_MEMORY;
     json_object *request = json_tokener_parse(text);
     const char *deployment = get_text(request, "deployment");
+    instance->is_user = get(get(request, "config"), "uses");
     snprintf(instance->top, sizeof instance->top, "%s/literal", get_text(request, "state_dir"));
     snprintf(instance->deployment, sizeof instance->deployment, "%s", deployment ? deployment : "");
     json_object_put(request);
@@ -119,10 +121,10 @@ static void close_instance(void *instance)
 
 /* ---- Planning ---- */
 
-/* The last part of a node's addresses follows from its name. One deployment runs at a time. */
-static int number_of(const char *node)
+/* The last part of a node's addresses follows from its name. One deployment runs at a time, and one that uses it. */
+static int number_of(const struct instance *instance, const char *node)
 {
-    return (*node == 'w' ? 100 : 10) + atoi(node + strcspn(node, "0123456789"));
+    return (*node == 'w' ? 100 : instance->is_user ? 20 : 10) + atoi(node + strcspn(node, "0123456789"));
 }
 
 static int32_t prepare(void *instance, struct memories_call *call, const char *text)
@@ -130,11 +132,10 @@ static int32_t prepare(void *instance, struct memories_call *call, const char *t
     json_object *request = json_tokener_parse(text), *nodes = get(get(request, "spec"), "nodes");
     json_object *result = json_object_new_object(), *choices = set(result, "choices", json_object_new_object());
     json_object *chosen = set(choices, "nodes", json_object_new_object());
-    (void)instance;
     for (size_t i = 0; i < count_of(nodes); i++) {
         const char *name = get_text(json_object_array_get_idx(nodes, i), "name");
-        const char *private = format(call, PRIVATE_NETWORK ".%d", number_of(name));
-        const char *public = format(call, PUBLIC_NETWORK ".%d", number_of(name));
+        const char *private = format(call, PRIVATE_NETWORK ".%d", number_of(instance, name));
+        const char *public = format(call, PUBLIC_NETWORK ".%d", number_of(instance, name));
         json_object *choice = set(chosen, name, json_object_new_object());
         set_text(choice, "address", private);
         set(choice, "addresses", json_tokener_parse(format(call, "[\"%s\", \"%s\"]", private, public)));
@@ -230,12 +231,13 @@ static void tell(struct memories_call *call, size_t index, const char *directory
     json_object_put(machine);
 }
 
-static json_object *new_outputs(struct memories_call *call, const char *node, const char *directory, const char *token)
+static json_object *new_outputs(const struct instance *instance, struct memories_call *call, const char *node,
+                                const char *directory, const char *token)
 {
     json_object *outputs = json_object_new_object();
     set_text(outputs, "instance_id", token);
-    set_text(outputs, "private_address", format(call, PRIVATE_NETWORK ".%d", number_of(node)));
-    set_text(outputs, "address", format(call, PUBLIC_NETWORK ".%d", number_of(node)));
+    set_text(outputs, "private_address", format(call, PRIVATE_NETWORK ".%d", number_of(instance, node)));
+    set_text(outputs, "address", format(call, PUBLIC_NETWORK ".%d", number_of(instance, node)));
     set_text(outputs, "public_ip", get_text(outputs, "address"));
     if (MEMORIES_ABI_MINOR >= 2)
         set_text(outputs, "data_directory", format(call, "%s/data", directory));
@@ -243,13 +245,14 @@ static json_object *new_outputs(struct memories_call *call, const char *node, co
 }
 
 /* Writes machine.json: the inputs, the secrets that they refer to, and the outputs, which stay. */
-static bool store(struct memories_call *call, const struct memories_operation *operation, const char *directory)
+static bool store(const struct instance *instance, struct memories_call *call,
+                  const struct memories_operation *operation, const char *directory)
 {
     json_object *machine = load(call, directory);
     if (!machine) {
         machine = json_object_new_object();
         set(machine, "minor", json_object_new_int(MEMORIES_ABI_MINOR));
-        set(machine, "outputs", new_outputs(call, name_in(operation->key), directory, operation->token));
+        set(machine, "outputs", new_outputs(instance, call, name_in(operation->key), directory, operation->token));
     }
     json_object *inputs = set(machine, "inputs", json_tokener_parse(operation->inputs));
     json_object *secrets = set(machine, "secrets", json_object_new_object());
@@ -277,7 +280,8 @@ static int32_t create(void *opened, struct memories_call *call, const struct mem
         const char *directory = directory_of(instance, call, operations[i]->key);
         mkdir(directory, 0700);
         tell(call, i, directory,
-             store(call, operations[i], directory) && (!operations[i]->power_on || steer(call, "start", directory)));
+             store(instance, call, operations[i], directory) &&
+                 (!operations[i]->power_on || steer(call, "start", directory)));
     }
     return MEMORIES_OK;
 }
@@ -297,7 +301,7 @@ static int32_t update(void *instance, struct memories_call *call, const struct m
         const char *directory = directory_of(instance, call, operations[i]->key);
         bool is_off = state_of(call, directory) == MEMORIES_STATE_STOPPED;
         tell(call, i, directory,
-             store(call, operations[i], directory) &&
+             store(instance, call, operations[i], directory) &&
                  (is_off || (steer(call, "stop", directory) && steer(call, "start", directory))));
     }
     return MEMORIES_OK;

@@ -8,7 +8,7 @@ hosts_start 3
 for number in 1 2 3; do host_install $number nftables; done
 echo 'config: {hosts: [host1, admin@host2, host3]}' >"$test_dir/check.yaml"
 # A check installs on all three hosts at once, and these share their processors with other tests.
-memories-plugin check --tap --timeout 300 --config "$test_dir/check.yaml" "$@" "$builddir/plugins/providers/ssh/.libs/provider-ssh.so"
+memories-plugin check --tap --log-in --timeout 300 --config "$test_dir/check.yaml" "$@" "$builddir/plugins/providers/ssh/.libs/provider-ssh.so"
 for number in 1 2 3; do on_host $number test ! -e /var/lib/memories.guests; done
 
 echo "a place needs no root, and takes one connection"

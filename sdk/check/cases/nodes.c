@@ -1,0 +1,217 @@
+/* nodes.c - cases for what topologies rely on in a provider's nodes (docs/nodes.md) */
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/base/child.h"
+#include "common/base/clock.h"
+#include "core/base/cleanup.h"
+#include "core/base/error.h"
+#include "core/base/json.h"
+#include "sdk/check/rehearsal.h"
+#include "sdk/check/watch/probe.h"
+#include "sdk/check/watch/watch.h"
+
+/* No kind of quotes takes this word to a shell as it is. node_probe.json has it too. */
+#define AWKWARD "it's \"$awkward\" \\ `word`;\n*"
+#define LOOK_AGAIN_US 200000
+
+extern const char schema_enter[], schema_node_probe[];
+
+typedef void node_fn(struct rehearsal *rehearsal, struct object *node);
+
+static void with_each_node(struct check *check, const char *name, node_fn *judge)
+{
+    struct rehearsal rehearsal;
+    if (rehearsal_begin(&rehearsal, check, name) && rehearsal_create(&rehearsal))
+        array_each_while(rehearsal.objects, rehearsal.count, object, !check->failed)
+            if (object->is_node)
+                judge(&rehearsal, object);
+    rehearsal_end(&rehearsal);
+}
+
+/* ---- logins ---- */
+
+/* The words that run a script with AWKWARD as $0. New reference; NULL if there are none, which is reported. */
+static json_object *ask_way(struct rehearsal *rehearsal, const struct object *node, const char *slot,
+                            const char *script, const char *service)
+{
+    struct check *check = rehearsal->check;
+    const struct memories_provider_ops *ops = &check->plugin->ops.provider;
+    AUTO_JSON json_object
+        *answer = NULL,
+        *request = json_tokener_parse(
+            "{\"version\": 1, \"resource\": {\"state\": \"ready\"}, \"command\": [\"sh\", \"-c\"], \"terminal\": false,"
+            " \"unattended\": true, \"new_machine\": true}");
+    json_object *resource = json_get(request, "resource"), *command = json_get(request, "command");
+    AUTO_ERROR memories_error *error = NULL;
+    if (json_set_string(resource, "name", node->node) || json_set_string(resource, "key", node->key) ||
+        json_set(resource, "outputs", json_ref(node->outputs)) || json_add_string(command, script) ||
+        json_add_string(command, AWKWARD) || json_set_optional_string(request, "service", service))
+        check_no_memory(check);
+    else if (call_instance_document(check->plugin, &check->environment, slot,
+                                    strcmp(slot, "enter") ? ops->tunnel : ops->enter, rehearsal->instance, request,
+                                    &answer, &error) == MEMORIES_UNSUPPORTED)
+        check_not_applicable(check, "with this configuration nobody can log in");
+    else if (error)
+        check_judge_error(check, slot, STEAL(error));
+    else if (!json_get_array(answer, "command"))
+        check_fail(check, slot, NULL, "its result has no command");
+    else if (check_schema(check, slot, schema_enter, "its result", answer))
+        return json_ref(json_get(answer, "command"));
+    return NULL;
+}
+
+/* Plain, or in the usual encodings. */
+static bool carries(json_object *document, const char *mark)
+{
+    AUTO_JSON json_object *needles = json_object_new_object();
+    const char *text = json_object_to_json_string_ext(document, JSON_C_TO_STRING_NOSLASHESCAPE);
+    needles_add(needles, mark, mark, strlen(mark));
+    return text && needles_find(needles, text, strlen(text));
+}
+
+static void judge_way(struct rehearsal *rehearsal, const struct object *node, const char *slot)
+{
+    AUTO_JSON json_object *words = ask_way(rehearsal, node, slot, "the_wanted_program", NULL);
+    if (!words || (!json_count(words) && !strcmp(slot, "tunnel")))
+        return;
+    if (!carries(words, "the_wanted_program"))
+        check_fail(rehearsal->check, slot, NULL, "its command lacks the words of the request");
+    bool is_ssh = json_has_string(words, "ssh");
+    json_each_string(words, word)
+        if (word && strstr(word, AWKWARD) && (is_ssh || strcmp(word, AWKWARD)))
+            check_fail(rehearsal->check, slot, "ssh too hands its words to a shell: use memories_kit_quote_shell",
+                       "a word with quotes and $ gets to a shell unquoted");
+}
+
+static void judge_ways(struct rehearsal *rehearsal, struct object *node)
+{
+    if (rehearsal->check->plugin->ops.provider.enter)
+        judge_way(rehearsal, node, "enter");
+    if (rehearsal->check->plugin->ops.provider.tunnel)
+        judge_way(rehearsal, node, "tunnel");
+}
+
+void case_logins(struct check *check)
+{
+    const struct plugin *plugin = check->plugin;
+    if (!plugin->ops.provider.enter && (json_get(plugin->description, "service_units") ||
+                                        json_get_bool(plugin->description, "restarts_services", false)))
+        check_fail(check, "describe", NULL, "service_units and restarts_services need the slot enter");
+    else if (plugin->ops.provider.enter || plugin->ops.provider.tunnel)
+        with_each_node(check, "logins", judge_ways);
+    else
+        check_not_applicable(check, "it has neither enter nor tunnel");
+}
+
+/* ---- bootstrap ---- */
+
+/* The service of node_probe.json writes what it misses into %d/report. */
+static void look_inside(struct rehearsal *rehearsal, const struct object *node)
+{
+    static const char script[] = "read -r _ && cat \"${CHECK_DATA:-.}/report\" && printf %s \"$0\" && exit 7; exit 8";
+    struct check *check = rehearsal->check;
+    AUTO_JSON json_object *words = ask_way(rehearsal, node, "enter", script, "probe");
+    AUTO_FREE const char **arguments = json_count(words) ? child_arguments(words) : NULL;
+    if (!arguments)
+        return;
+    AUTO_BUFFER struct buffer output = { 0 };
+    const struct child child = { .arguments = arguments,
+                                 .given = "\n",
+                                 .given_bytes = 1,
+                                 .output = &output,
+                                 .output_bytes_max = BUFSIZ,
+                                 .deadline_ms = clock_monotonic_ms() + rehearsal_timeout_ms(rehearsal, node->type),
+                                 .is_unattended = true };
+    struct child_result result;
+    while (!child_run(&child, &result) && result.end == CHILD_FAILED && !output.length)
+        usleep(LOOK_AGAIN_US);
+    const char *report = output.length ? output.data : "";
+    if (text_begins_with(report, "wrong: "))
+        check_fail(check, "create", NULL, "on the node, this is %.*s", (int)strcspn(report, "\n"), report);
+    else if (result.end == CHILD_LATE)
+        check_fail(check, "create",
+                   "with `restart: always` it has to run again after exit code 0; enter has to pass on input",
+                   "the node's service has left no report in %%d that enter could read");
+    else if (result.code != 7 || strcmp(report, AWKWARD))
+        check_break(check, RULE_LOGINS, "enter", NULL, "a program's words, output or exit code are changed");
+}
+
+static void judge_bootstrap(struct rehearsal *rehearsal, struct object *node)
+{
+    static const char *const marks[] = { "mark_of_files", "mark_of_commands", "mark_of_services",
+                                         "mark_of_environment" };
+    struct check *check = rehearsal->check;
+    const char *lost = NULL;
+    size_t found = 0;
+    array_each(marks, ARRAY_COUNT(marks), mark) {
+        if (carries(rehearsal->resources, *mark))
+            found++;
+        else
+            lost = text_after(*mark, "mark_of_");
+    }
+    if (found && lost)
+        check_fail(check, "lower", NULL, "the bootstrap's `%s` are in no resource's inputs", lost);
+    else if (!probe_counts().secrets && !found && watch_is_self_contained())
+        check_not_applicable(check, "it drops bootstraps: its machines run nothing");
+    else if (!probe_counts().secrets)
+        check_fail(check, "create", "ask host->secret for it", "the secret of a node's file is never fetched");
+    else if (check->plugin->ops.provider.enter &&
+             (check->subject->may_log_in || json_get_bool(check->plugin->description, "local_data", false)))
+        look_inside(rehearsal, node);
+}
+
+void case_bootstrap(struct check *check)
+{
+    const struct check_subject *given = check->subject;
+    struct check_subject subject = *given;
+    AUTO_JSON json_object *spec = subject.spec = rehearsal_spec_with(given->spec, (const char *[]){ "node1", NULL });
+    check->subject = &subject;
+    if (json_set_new(json_at(json_get(spec, "nodes"), 0), "bootstrap", json_tokener_parse(schema_node_probe)))
+        check_no_memory(check);
+    else
+        with_each_node(check, "bootstrap", judge_bootstrap);
+    check->subject = given;
+}
+
+/* ---- scrubbing, addresses ---- */
+
+static void judge_scrubbing(struct rehearsal *rehearsal, struct object *node)
+{
+    struct check *check = rehearsal->check;
+    json_object *type = json_get(json_get(check->plugin->description, "resource_types"), node->type);
+    uint32_t state = json_says(type, "forgets_secrets", "stopped") ? MEMORIES_STATE_STOPPED : MEMORIES_STATE_READY;
+    if (!json_get_bool(node->outputs, "holds_secrets", false))
+        return;
+    if (!json_get(type, "forgets_secrets") || !rehearsal_can(rehearsal, node, "forget_secrets"))
+        check_fail(check, "describe", "it takes the slot forget_secrets, and forgets_secrets in the type",
+                   "%s holds secrets for ever", node->key);
+    else if (model_change(rehearsal, node, "power", state) && model_change(rehearsal, node, "forget_secrets", state) &&
+             json_get_bool(node->outputs, "holds_secrets", false))
+        check_fail(check, "forget_secrets", NULL, "%s still has the output holds_secrets", node->key);
+}
+
+void case_scrubbing(struct check *check)
+{
+    with_each_node(check, "scrubbing", judge_scrubbing);
+}
+
+static void judge_addresses(struct rehearsal *rehearsal, struct object *node)
+{
+    json_object *choice = json_get(json_get(rehearsal->choices, "nodes"), node->node);
+    const char *own = json_get_string(choice, "address"), *access = json_get_string(choice, "access_address");
+    const char *reached = json_get_string(node->outputs, "address");
+    json_object *certified = json_get_array(choice, "addresses");
+    if (access && !text_equals(access, reached))
+        check_fail(rehearsal->check, "create", "the node tells its clients that one",
+                   "the output address of %s is not its access_address %s", node->key, access);
+    if (certified && ((own && !json_has_string(certified, own)) || (access && !json_has_string(certified, access))))
+        check_fail(rehearsal->check, "prepare", "its certificate is valid only for these",
+                   "the `addresses` of %s lack its address or its access_address", node->key);
+}
+
+void case_addresses(struct check *check)
+{
+    with_each_node(check, "addresses", judge_addresses);
+}

@@ -1,0 +1,45 @@
+#!/bin/sh
+# needs.sh - a provider that lacks what a topology needs is refused before anything is made
+. "$srcdir/tests/env.sh"
+cd "$test_dir"
+mkdir -m 700 plugins
+MEMORIES_PLUGIN_PATH=$test_dir/plugins:$MEMORIES_PLUGIN_PATH
+
+# compile EXAMPLE SED_SCRIPT
+compile() {
+    sed "$2" "$srcdir/examples/plugins/$1.c" |
+        ${CC:-cc} -D_GNU_SOURCE -shared -fPIC -I"$srcdir/include" -x c - -ljson-c -o "plugins/$1.so"
+}
+# needs MEMBER FEATURE - beside this member of the description or the spec
+needs() { printf 's/\\\\"%s\\\\":/\\\\"needs\\\\": [\\\\"power\\\\", \\\\"%s\\\\"], &/;' "$1" "$2"; }
+compile provider-paper ''
+echo '{topology: pair, provider: paper, name: one, config: {}}' >one.yaml
+
+compile topology-pair "$(needs summary enter) $(needs topology joins)"
+for verb in validate plan deploy; do
+    expect 3 memories $verb one.yaml
+    contains "$err" "needs \`enter\`, but provider paper can't run commands on its nodes"
+    contains "$err" "needs \`joins\`"
+    echo "$err" | finds 'use a provider that has it: .*local'
+done
+equal "$(memories list --json)" '[]'
+expect 0 memories validate one.yaml --provider local
+compile topology-pair "$(needs summary entre)"
+expect 3 memories validate one.yaml
+contains "$err" "\`entre\`, which is not a feature"
+
+echo "a topology that does not tell fails at its first wait"
+login='const struct memories_command run = { sizeof run, .node = "primary", .words = (const char *[]){ "true", 0 } }, *runs[] = { \&run };'
+login="$login const struct memories_command_result *result; host->run(call, runs, 1, \&result);"
+waits='static int calls; if (!calls++) return host->result(call, "{\\"done\\": false}");'
+compile topology-pair "s/if (missing)/$login $waits &/"
+expect 1 memories deploy one.yaml
+contains "$err" "waits for commands on its nodes, which provider paper can't run"
+
+echo "one that does without goes on; and what exists is only kept from updates"
+compile topology-pair "$(needs summary power) s/if (missing)/$login $waits &/"
+expect 0 memories deploy one.yaml
+compile topology-pair "$(needs topology enter)"
+expect 3 memories update one --set greeting=hi
+contains "$err" "needs \`enter\`"
+for verb in stop start heal delete; do expect 0 memories $verb one; done
