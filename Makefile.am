@@ -59,7 +59,7 @@ include bench/bench.mk
 include debian/debian.mk
 
 pkginclude_HEADERS = include/memories/actions.h include/memories/care.h include/memories/environments.h include/memories/logs.h include/memories/memories.h include/memories/plugin.h \
-	include/memories/backups.h include/memories/run.h include/memories/state.h
+	include/memories/backups.h include/memories/init.h include/memories/run.h include/memories/state.h
 pkginclude_HEADERS += include/memories/kit.h
 nodist_pkginclude_HEADERS = include/memories/version.h
 

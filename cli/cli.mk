@@ -42,12 +42,6 @@ cli_libcli_la_SOURCES = \
 	cli/commands/work.c \
 	cli/completion/complete.c cli/completion/complete.h \
 	cli/completion/complete_set.c cli/completion/complete_set.h \
-	cli/init/conditions.c \
-	cli/init/django.c \
-	cli/init/procfile.c \
-	cli/init/project.c cli/init/project.h \
-	cli/init/rules.c \
-	cli/init/variables.c \
 	cli/terminal/moment.c \
 	cli/terminal/option_table.c cli/terminal/option_table.h \
 	cli/terminal/plot.c cli/terminal/plot.h \
@@ -56,11 +50,6 @@ cli_libcli_la_SOURCES = \
 	cli/terminal/when.c cli/terminal/when.h
 cli_libcli_la_LIBADD = common/base/libbase.la common/product/libcommit.la common/product/libinstallation.la
 cli_libcli_la_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
-EXTRA_DIST += cli/init/django_settings.py.in cli/init/rules.json cli/init/README.md
-nodist_cli_libcli_la_SOURCES = cli/init/django_settings.py.c cli/init/rules.json.c
-CLEANFILES += cli/init/django_settings.py.c cli/init/rules.json.c
-cli/init/django_settings.py.c: cli/init/django_settings.py.in
-	$(call embed,django_settings)
 
 bin_PROGRAMS += cli/memories
 cli_memories_SOURCES =

@@ -324,7 +324,7 @@ const struct command commands[] = {
         .arguments = "ID|ADDRESS",
         .summary = "List the backups and the moments that can be restored",
         .details = "ADDRESS is the URL or the directory of an archive, or of backups.",
-        .options = { OPTION(ARCHIVE_SECRET), OPTION(PASSPHRASE_FILE) },
+        .options = { OPTION(ARCHIVE_SECRET), OPTION(PASSPHRASE_FILE), OPTION(DOWNLOAD), OPTION(REMOVE), OPTION(YES) },
         .words = { WORDS_DEPLOYMENT_OR_FILE },
         .run = run_backups,
     },

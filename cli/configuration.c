@@ -150,15 +150,10 @@ int configuration_recorded(struct program *program, memories_config **config)
     return finish(program, recorded, NULL, error, config);
 }
 
-int configuration_parse(struct program *program, const char *text, memories_config **config)
+int configuration_empty(struct program *program, memories_config **config)
 {
     memories_error *error = NULL;
     *config = NULL;
-    memories_config *made = memories_config_parse(program->context, text, strlen(text), "the command line", &error);
+    memories_config *made = memories_config_parse(program->context, "{}", strlen("{}"), "the command line", &error);
     return finish(program, made, NULL, error, config);
-}
-
-int configuration_empty(struct program *program, memories_config **config)
-{
-    return configuration_parse(program, "{}", config);
 }

@@ -9,8 +9,7 @@
 int configuration_open(struct program *program, const char *path, memories_config **config);
 /* The same for the configuration that a deployment has on record. */
 int configuration_recorded(struct program *program, memories_config **config);
-/* The same for a text that the program has made, and for an empty configuration. */
-int configuration_parse(struct program *program, const char *text, memories_config **config);
+/* The same for an empty configuration. */
 int configuration_empty(struct program *program, memories_config **config);
 
 /* Reads the file of --secret NAME=FILE. The caller frees *bytes, also after a failure. Returns the exit code. */

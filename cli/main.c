@@ -63,6 +63,50 @@ static int decorate_plugins(const struct program *program)
     return EXIT_OK;
 }
 
+/* Why an option has no effect on this command line, or NULL. Scripts may have such lines, so they are not refused. */
+static const char *why_idle(const struct program *program, enum option_id option)
+{
+    const bool *has = program->settings.given.has;
+    unsigned count = program->settings.argument_count;
+    const struct {
+        const char *command, *why;
+        bool applies;
+        struct option_set options;
+    } rules[] = {
+        { NULL, "without --trace-plugin", !has[OPTION_TRACE_PLUGIN], { OPTION(TRACE_FILE) } },
+        { "action", "without an action", count == 1, { OPTION(TIMEOUT) } },
+        { "backups",
+          "on one backup",
+          has[OPTION_DOWNLOAD] || has[OPTION_REMOVE],
+          { OPTION(ARCHIVE_SECRET), OPTION(PASSPHRASE_FILE) } },
+        { "deploy", "without --from", !has[OPTION_FROM], { OPTION(PASSPHRASE_FILE) } },
+        { "plan", "on an update", count == 2 || has[OPTION_DEPLOYMENT], { OPTION(NAME) } },
+        { "recover", "without ID and FILE", !count, { OPTION(TOPOLOGY), OPTION(NAME), OPTION(SECRET) } },
+        { "rollback", "with --dry-run", has[OPTION_DRY_RUN], { OPTION(TIMEOUT), OPTION(NO_WAIT), OPTION(FROM_CACHE) } },
+        { "show", "with --reveal", has[OPTION_REVEAL], { OPTION(AUDIT), OPTION(LAST) } },
+        { "state",
+          "without a verb",
+          !count,
+          { OPTION(STATE_PASSPHRASE_FILE), OPTION(FROM_CACHE), OPTION(ALLOW_DATA_LOSS) } },
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(rules); i++)
+        if (rules[i].applies && rules[i].options.has[option] &&
+            (!rules[i].command || !strcmp(rules[i].command, program->command->name)))
+            return rules[i].why;
+    return NULL;
+}
+
+static void warn_of_idle_options(const struct program *program)
+{
+    for (size_t i = 0; i < program->settings.sequence_count; i++) {
+        enum option_id option = program->settings.sequence[i].id;
+        const char *why = why_idle(program, option);
+        AUTO_FREE char *text = why ? text_format("--%s has no effect %s", option_descriptions[option].name, why) : NULL;
+        if (text)
+            report_warning(program, "warning", "memories: warning: ", text);
+    }
+}
+
 static int run(struct program *program)
 {
     progress_setup(&program->progress, (struct progress_wishes){
@@ -71,6 +115,7 @@ static int run(struct program *program)
                                            .json = program_has(program, OPTION_JSON),
                                            .events = program_has(program, OPTION_EVENTS),
                                        });
+    warn_of_idle_options(program);
     bool needs_context = !program->command->needs_no_context || program_has(program, OPTION_ISOLATE) ||
                          program_has(program, OPTION_FAULT) || program_has(program, OPTION_TRACE_PLUGIN);
     int code = needs_context && !open_context(program) ? EXIT_FAILED : decorate_plugins(program);

@@ -14,6 +14,8 @@ const struct option_description option_descriptions[OPTION_COUNT] = {
                                  WORDS_SECRET, 0 },
     [OPTION_ARCHIVE_SECRET] = { "secret", "NAME=FILE", "read archive-keys or archive-passphrase from a file",
                                 WORDS_SECRET, 0 },
+    [OPTION_DOWNLOAD] = { "download", "FILE", "copy the backup at this URL into a new file", WORDS_FILE, 0 },
+    [OPTION_REMOVE] = { "remove", NULL, "delete the backup at this URL", WORDS_NONE, 0 },
     [OPTION_REVEAL] = { "reveal", "NAME", "print the value of this secret, and nothing else", WORDS_NONE, 0 },
     [OPTION_REVEAL_VALUES] = { "reveal", NULL, "show arguments, variables and files, but never a secret:NAME",
                                WORDS_NONE, 0 },

@@ -176,12 +176,8 @@ void origin_tell(const struct program *program, const struct origin *origin)
     if (!origin->source)
         return;
     AUTO_JSON json_object *backup = json_tokener_parse(memories_backup_file_json(origin->file));
-    AUTO_JSON json_object *event = json_object_new_object();
     const char *at = json_get_string(backup, "created_at");
     AUTO_FREE char *text = text_format("restoring the data as of %s", moment_in_full(at, clock_now_ms() * 1000).text);
-    if (text && !program_has(program, OPTION_JSON) && !program_has(program, OPTION_EVENTS))
-        text_put_line(stderr, "memories: ", text);
-    else if (!json_set_string(event, "event", "warning") && !json_set_string(event, "operation", "restore") &&
-             !json_set_string(event, "text", text))
-        document_put(stderr, event, JSON_C_TO_STRING_NOSLASHESCAPE, "\n");
+    if (text)
+        report_warning(program, "restore", "memories: ", text);
 }

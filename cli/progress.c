@@ -49,10 +49,10 @@ struct stretch {
 /* When all that can be counted is done and the work goes on, nobody knows for how long: a piece moves to and fro. */
 static struct stretch find_stretch(const struct progress *progress, unsigned width)
 {
-    uint64_t done = progress->bytes_total ? progress->bytes_done : progress->done;
-    uint64_t total = progress->bytes_total ? progress->bytes_total : progress->total;
-    if (done < total)
-        return (struct stretch){ 0, (unsigned)(width * done / total) };
+    if (progress->bytes_done < progress->bytes_total)
+        return (struct stretch){ 0, (unsigned)(width * progress->bytes_done / progress->bytes_total) };
+    if (progress->done < progress->total || progress->is_building)
+        return (struct stretch){ 0, (unsigned)(width * progress->fraction) };
     unsigned length = width / 5, way = width - length, step = progress->spin % (2 * way);
     unsigned from = step < way ? step : 2 * way - step;
     return (struct stretch){ from, from + length };
@@ -94,7 +94,9 @@ static unsigned draw_head(struct progress *progress, FILE *stream, unsigned colu
     if (!tail)
         return 0;
 
-    unsigned bar = !(progress->total || progress->bytes_total) || columns < 50 ? 0 : columns < 70 ? 10 : 20;
+    unsigned bar = !(progress->total || progress->bytes_total || progress->is_building) || columns < 50 ? 0
+                   : columns < 70                                                                       ? 10
+                                                                                                        : 20;
     unsigned bar_columns = bar ? bar + (screen_unicode() ? 2 : 4) : 0;
     unsigned fixed = INDENT + bar_columns + text_columns(tail);
     unsigned used = INDENT;
@@ -412,9 +414,17 @@ static void note(struct progress *progress, const struct memories_event *event)
     }
     progress->bytes_done = event->bytes_done;
     progress->bytes_total = event->bytes_total;
+    progress->fraction = event->progress;
+    if (text_equals(event->operation, "build")) {
+        progress->is_building = true;
+        if (event->kind == MEMORIES_EVENT_LOG)
+            copy_text(progress->doing, event->text);
+        return;
+    }
     if (tells_of_change(event))
         return;
     if (event->kind == MEMORIES_EVENT_PHASE) {
+        progress->is_building = false;
         progress->told_count = 0;
         copy_text(progress->phase, event->text);
         progress->doing[0] = '\0';
@@ -437,6 +447,8 @@ static void note(struct progress *progress, const struct memories_event *event)
 /* Whether the event gets a line of its own. */
 static bool worth_line(const struct progress *progress, const struct memories_event *event)
 {
+    if (event->kind == MEMORIES_EVENT_PROGRESS && text_equals(event->operation, "build"))
+        return false; /* it only moves the bar */
     switch (event->kind) {
     case MEMORIES_EVENT_WARNING:
         return true;

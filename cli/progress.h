@@ -39,7 +39,9 @@ struct progress {
     int64_t began_ms, last_line_ms;
     uint32_t done, total;
     uint64_t bytes_done, bytes_total; /* of a transfer that is going on, which the bar shows instead */
-    const char *title;                /* shown when there is no phase: the command's name */
+    double fraction;                  /* of the whole call */
+    bool is_building;
+    const char *title; /* shown when there is no phase: the command's name */
     char phase[PROGRESS_TEXT_MAX];
     bool gathering; /* the phase ends when the next operation begins: the whole has to work before the next nodes are
                        changed */

@@ -191,6 +191,16 @@ int report_no_memory(const struct program *program)
     return report_problem(program, EXIT_FAILED, NULL, "out of memory");
 }
 
+void report_warning(const struct program *program, const char *operation, const char *prefix, const char *text)
+{
+    AUTO_JSON json_object *event =
+        json_tokener_parse("{\"event\": \"warning\", \"done\": 0, \"total\": 0, \"progress\": 0, \"elapsed_ms\": 0}");
+    if (!program_has(program, OPTION_JSON) && !program_has(program, OPTION_EVENTS))
+        text_put_line(stderr, prefix, text);
+    else if (!json_set_string(event, "operation", operation) && !json_set_string(event, "text", text))
+        document_put(stderr, event, JSON_C_TO_STRING_NOSLASHESCAPE, "\n");
+}
+
 void report_advice(const struct program *program, const char *format, ...)
 {
     if (program_has(program, OPTION_QUIET) || program_has(program, OPTION_JSON))

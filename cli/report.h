@@ -22,6 +22,8 @@ int report_problem(const struct program *program, int exit_code, const char *hin
 /* The same for a wrong command line. The hint is the command's --help. */
 int report_usage(const struct program *program, const char *format, ...) PRINTF_LIKE(2, 3);
 int report_no_memory(const struct program *program);
+/* Prints a warning of the program's own behind `prefix`, or as an event where the library's are lines of JSON. */
+void report_warning(const struct program *program, const char *operation, const char *prefix, const char *text);
 /* Prints one line of advice to standard error, unless there is --quiet or --json. */
 void report_advice(const struct program *program, const char *format, ...) PRINTF_LIKE(2, 3);
 

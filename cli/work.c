@@ -31,8 +31,7 @@ uint32_t work_flags(const struct program *program)
            (program_has(program, OPTION_KEEP_ON_FAILURE) ? MEMORIES_KEEP_ON_FAILURE : 0) |
            (program_has(program, OPTION_ALLOW_DATA_LOSS) ? MEMORIES_ALLOW_DATA_LOSS : 0) |
            (program_has(program, OPTION_FORGET) ? MEMORIES_FORGET : 0) |
-           (program_has(program, OPTION_FROM_CACHE) ? MEMORIES_FROM_CACHE : 0) |
-           (program_has(program, OPTION_ROLLBACK) ? MEMORIES_ROLL_BACK : 0);
+           (program_has(program, OPTION_FROM_CACHE) ? MEMORIES_FROM_CACHE : 0);
 }
 
 bool work_is_over(const memories_deployment *deployment)

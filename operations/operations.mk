@@ -35,6 +35,7 @@ include operations/status/status.mk
 include operations/team/team.mk
 include operations/tools/compose/compose.mk
 include operations/tools/decorators/decorators.mk
+include operations/tools/init/init.mk
 include operations/tools/trial/trial.mk
 include operations/tunnel/tunnel.mk
 include operations/uses/uses.mk

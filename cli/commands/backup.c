@@ -4,6 +4,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <memories/backups.h>
+
 #include "cli/command.h"
 #include "cli/configuration.h"
 #include "cli/confirm.h"
@@ -131,8 +133,24 @@ static int print_archive(const struct program *program, json_object *archive)
     return code == EXIT_OK ? print_entries(program, json_get(archive, "releases"), "RELEASE", "number") : code;
 }
 
+/* file: NULL to remove it. */
+static int download_or_remove(struct program *program, const char *url, const char *file)
+{
+    memories_error *error = NULL;
+    if (file && !lstat(file, &(struct stat){ 0 }))
+        return report_problem(program, EXIT_FAILED, "name another file", "%s is there already", file);
+    if (!file && confirm_can_ask(program) && confirm_was_typed() && !confirm_ask("delete %s?", url))
+        return report_problem(program, EXIT_FAILED, NULL, "nothing was deleted");
+    if (file ? memories_backups_download(program->context, url, file, &error)
+             : memories_backups_remove(program->context, url, &error))
+        return report_error(program, error);
+    return program_has(program, OPTION_JSON) ? print_document(program, "{}", NULL) : EXIT_OK;
+}
+
 int run_backups(struct program *program)
 {
+    if (program_has(program, OPTION_DOWNLOAD) || program_has(program, OPTION_REMOVE))
+        return download_or_remove(program, program->settings.arguments[0], program_value(program, OPTION_DOWNLOAD));
     AUTO_ORIGIN struct origin origin = { 0 };
     int code = origin_list(program, program->settings.arguments[0], &origin);
     if (code != EXIT_OK || program_has(program, OPTION_JSON))

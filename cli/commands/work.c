@@ -185,8 +185,8 @@ int run_update(struct program *program)
     if (code != EXIT_OK)
         return code;
     work_begin(program);
-    uint32_t flags =
-        work_flags(program) | (program_has(program, OPTION_NO_ROLLBACK) ? 0 : MEMORIES_ROLL_BACK_UNHEALTHY);
+    uint32_t flags = work_flags(program) | (program_has(program, OPTION_ROLLBACK) ? MEMORIES_ROLL_BACK : 0) |
+                     (program_has(program, OPTION_NO_ROLLBACK) ? 0 : MEMORIES_ROLL_BACK_UNHEALTHY);
     memories_deployment *deployment = memories_update(program->context, settings->arguments[0], config, flags, &error);
     memories_config_free(config);
     struct stat info;

@@ -173,8 +173,10 @@ static void keep_words(struct run *run, const char *bytes, size_t count)
 }
 
 /* Whether more output is wanted. */
-static bool hand_over(const struct child *child, const char *bytes, size_t count)
+static bool hand_over(const struct child *child, size_t which, const char *bytes, size_t count)
 {
+    if (which == MESSAGES)
+        return !child->on_messages || !child->on_messages(bytes, count, child->user_data);
     if (!child->output)
         return !child->on_output(bytes, count, child->user_data);
     size_t room = child->output_bytes_max - child->output->length;
@@ -192,8 +194,8 @@ static bool take(struct run *run, size_t which)
     for (ssize_t left = held, got; left > 0 && (got = read(run->fds[which], chunk, sizeof chunk)) > 0; left -= got) {
         if (which == MESSAGES)
             keep_words(run, chunk, (size_t)got);
-        else if (!run->is_unwanted)
-            run->is_unwanted = !hand_over(run->child, chunk, (size_t)got);
+        if (!run->is_unwanted)
+            run->is_unwanted = !hand_over(run->child, which, chunk, (size_t)got);
     }
     return held > 0;
 }
@@ -248,6 +250,7 @@ static void reap(struct run *run)
     while (waitpid(run->pid, &status, 0) < 0 && errno == EINTR) {
     }
     result->code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    result->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     if (result->end == CHILD_WELL && result->code)
         result->end = CHILD_FAILED;
     if (WIFSIGNALED(status))

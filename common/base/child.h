@@ -22,6 +22,7 @@ struct child {
     /* Gets what the program writes to standard output, as it comes. If it returns non-zero, the program is ended. NULL:
      * the output is added to `words`. */
     int (*on_output)(const char *bytes, size_t count, void *user_data);
+    int (*on_messages)(const char *bytes, size_t count, void *user_data); /* with it: for standard error; or NULL */
     void (*on_look)(void *user_data); /* called several times a second while it runs; may be NULL */
     void *user_data;
     struct buffer *output;    /* instead of on_output: gets the output; or NULL */
@@ -49,6 +50,7 @@ struct child_result {
     bool has_started;
     int start_error;                   /* an errno value if it could not be started; else 0 */
     int code;                          /* the exit code; -1: it has none */
+    int signal;                        /* the one that has ended it, or 0 */
     char how[32];                      /* "exit 1", "signal 9" */
     char words[CHILD_WORDS_BYTES + 1]; /* the end of what the program has written to standard error */
 };

@@ -15,12 +15,12 @@
 
 /* In these lists each word stands between spaces. */
 static const char flags[] = " allow-data-loss audit ca console cut-off dry-run follow forget from-cache json"
-                            " keep-on-failure new-disk no-rollback no-wait once passwords rollback seal trial tty"
-                            " verify wait yes ";
-static const char options_with_values[] = " at deployment end env for force-new-cluster from group interval isolate job"
-                                          " last lines manager-nodes metric name node passphrase-file period"
-                                          " plugin-path provider region reveal secret service set since stage start"
-                                          " state-dir status timeout topology until worker-nodes ";
+                            " keep-on-failure new-disk no-rollback no-wait once passwords remove rollback seal trial"
+                            " tty verify wait yes ";
+static const char options_with_values[] = " at deployment download end env for force-new-cluster from group interval"
+                                          " isolate job last lines manager-nodes metric name node passphrase-file"
+                                          " period plugin-path provider region reveal secret service set since stage"
+                                          " start state-dir status timeout topology until worker-nodes ";
 static const char words_before_options[] = " add and another give if or out use with without ";
 
 /* ---- Words ---- */

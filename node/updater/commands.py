@@ -11,6 +11,7 @@ from contextlib import suppress
 from typing import IO, Callable, Iterable
 
 from .base import BLOCK, Refusal, Tell, last_lines
+from .build_report import BuildReport
 from .node import Node
 from .processes import COMMAND, UNBUFFERED, Process, identity, open_process
 from .runner import Credentials
@@ -47,7 +48,7 @@ class Mask:
 
 
 def follow(pipe: IO[bytes], end: IO[str], timeout_s: float, tell: Tell | None,
-           must_end: Callable[[], bool] | None, mask: Mask) -> tuple[bytes, bool]:
+           must_end: Callable[[], bool] | None, mask: Mask, report: BuildReport | None) -> tuple[bytes, bool]:
     """Copies a command's output to the log. Returns the last of it, and whether the pidfd `end` has told its end."""
     deadline, watched, output = time.monotonic() + timeout_s, [pipe, end], b""
     while (left := deadline - time.monotonic()) > 0 and not (must_end and must_end()):
@@ -57,6 +58,8 @@ def follow(pipe: IO[bytes], end: IO[str], timeout_s: float, tell: Tell | None,
             watched = watched if block else [end]
             block = mask.apply(block)
             output = (output + block)[-4096:]
+            if report:
+                report.add(block)
             if tell and (notes := re.findall(rb"(?m)^memories note: ([ -~]{1,200})", output)):
                 tell(notes[-1].decode())
             with suppress(OSError):
@@ -69,8 +72,8 @@ def follow(pipe: IO[bytes], end: IO[str], timeout_s: float, tell: Tell | None,
 def run(node: Node, what: str, command: list[str], timeout_s: float, directory: str = "",
         environment: dict[str, str] | None = None, service: str = "", tell: Tell | None = None,
         must_end: Callable[[], bool] | None = None, ends_group: bool = False, stdin: IO[bytes] | None = None,
-        hidden: Iterable[str] = ()) -> None:
-    """The output goes to the receiver's log, without the texts in `hidden`.
+        hidden: Iterable[str] = (), report: BuildReport | None = None) -> None:
+    """The output goes to the receiver's log and to `report`, without the texts in `hidden`.
 
     tell: gets the notes in it, such as those of install_haproxy.sh. ends_group: also root's children end with it.
     """
@@ -84,7 +87,9 @@ def run(node: Node, what: str, command: list[str], timeout_s: float, directory: 
     assert child.stdout
     with child, open_process(child.pid) as end:
         node.processes.note(COMMAND, Process(child.pid, identity(child.pid)))
-        output, has_ended = follow(child.stdout, end, timeout_s, tell, must_end, Mask(hidden))
+        output, has_ended = follow(child.stdout, end, timeout_s, tell, must_end, Mask(hidden), report)
+        if report:
+            report.add(b"\n")
         if service or ends_group or not has_ended:  # Until the wait, no other group can have this number.
             os.killpg(child.pid, signal.SIGKILL)
     if code := child.returncode:

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from typing import IO, Callable
 
 from .base import Answer, Document, Refusal, digest_of, parse, remove, require, spawn
+from .build_report import BuildReport
 from .database import keep_postgresql
 from .files import put_files
 from .gateway import drain, end_drain, hold, limit_log, prepare_certificates, prepare_control
@@ -36,6 +37,7 @@ from .trees import forget_removed_trees, give_up_oldest, has_tree, is_of_former_
 from .update import Update, link_app
 
 ANSWER_KEPT_S = 10
+BUILD_NEWS_S = 0.5
 
 
 @dataclass
@@ -173,11 +175,13 @@ class Handler:
             if not self.node.update_lock.acquire(timeout=2):
                 return 200, {"done": False, "message": self.describe_obstacle()}
             self.task = task = Task(key, update)
+            self.node.build_report = BuildReport()
             spawn(self.work, task, action)
-        if not task.has_ended.wait(2):
-            return 200, {"done": False, "message": "running " + task.update.step}
+        if not task.has_ended.wait(BUILD_NEWS_S if self.node.build_report.began else 2):
+            return 200, {"done": False, "message": "running " + task.update.step, **self.node.build_report.take()}
         task.key = ""
-        return task.answer
+        status, answer = task.answer
+        return status, {**answer, **self.node.build_report.take()} if isinstance(answer, dict) else answer
 
     def put_settings(self, body: IO[bytes]) -> Answer:
         text = body.read(1 << 23)

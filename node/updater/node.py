@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from typing import Callable, Iterator
 
 from .accounts import Accounts
+from .build_report import BuildReport
 from .layout import Layout
 from .processes import ProcessTable, Program
 from .state import State, load_state, save_state
@@ -25,6 +26,7 @@ class Node:
         self.processes = ProcessTable(self.variables_for_root)
         self.update_lock = threading.Lock()  # held while settings are put into force
         self.warnings: list[str] = []  # for the sender of these settings
+        self.build_report = BuildReport()  # likewise
         self.make_way: Callable[[int], bool] = lambda missing_bytes: False  # see Handler.make_way
 
     @contextmanager

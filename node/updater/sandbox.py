@@ -124,7 +124,7 @@ def run_confined(node: Node, command: list[str], directory: str, environment: di
         exports.writelines(f"export {name}={shlex.quote(value)}\n".encode() for name, value in secrets.items())
         exports.seek(0)
         run(node, what, in_own_unit(node.layout, confined), timeout_s, builds,
-            must_end=lambda: spare_bytes(reserve) < 0, stdin=exports, hidden=secrets.values())
+            must_end=lambda: spare_bytes(reserve) < 0, stdin=exports, hidden=secrets.values(), report=node.build_report)
     if way.is_builder:
         run_tool(node, "chown", "-hR", "0:0", directory)
     run_tool(node, "chmod", "-R", "a+rX,u+w,go-w,a-s", directory)

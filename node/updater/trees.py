@@ -84,8 +84,10 @@ def make_trees(node: Node, settings: Settings, system: str, occasion: Occasion) 
             if not is_application:
                 continue
             set_aside_shipped(path, settings)
-            keys, tools = run_build(node, settings, path, may_share, system, occasion.tools) if settings.build else (
-                [], [])
+            keys, tools = list[str](), list[str]()
+            if settings.build:
+                with node.build_report.timing():
+                    keys, tools = run_build(node, settings, path, may_share, system, occasion.tools)
             if settings.static:
                 prepare_site(path, settings, node.state.settings)
             link_kept(node, path, settings)

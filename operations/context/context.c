@@ -6,6 +6,7 @@
 
 #include <memories/state.h>
 
+#include "common/base/clock.h"
 #include "common/base/text.h"
 #include "common/base/utf8.h"
 #include "core/base/argument.h"
@@ -43,7 +44,7 @@ void context_begin(memories_context *context)
         return;
     context->calls++;
     context->from_cache = false;
-    context->progress = (struct progress){ 0 };
+    context->progress = (struct progress){ .began_ms = clock_monotonic_ms() };
     atomic_store(&context->cancel, 0);
     context->will_write = context->is_routine = false;
 }
@@ -55,25 +56,28 @@ void context_begin_writing(memories_context *context)
         context->will_write = true;
 }
 
-/* The flags of all calls that change a deployment. Each call accepts also those that mean nothing to it, as it always
- * did. */
-#define CHANGE_FLAGS                                                                               \
-    (MEMORIES_KEEP_ON_FAILURE | MEMORIES_NO_WAIT | MEMORIES_ALLOW_DATA_LOSS | MEMORIES_ROLL_BACK | \
-     MEMORIES_ROLL_BACK_UNHEALTHY)
-
-int context_begin_change(memories_context *context, uint32_t flags, memories_error **error)
+int context_begin_change(memories_context *context, uint32_t flags, uint32_t used, memories_error **error)
 {
+    /* Released programs may give these to any change, so they can't be refused. */
+    static const struct {
+        uint32_t flag;
+        const char *warning;
+    } tolerated[] = {
+        { MEMORIES_KEEP_ON_FAILURE, "MEMORIES_KEEP_ON_FAILURE has no effect on this call" },
+        { MEMORIES_ALLOW_DATA_LOSS, "MEMORIES_ALLOW_DATA_LOSS has no effect on this call" },
+        { MEMORIES_ROLL_BACK, "MEMORIES_ROLL_BACK has no effect on this call" },
+        { MEMORIES_ROLL_BACK_UNHEALTHY, "MEMORIES_ROLL_BACK_UNHEALTHY has no effect on this call" },
+    };
     context_begin_writing(context);
-    int failed = context_check(context, error);
-    return failed ? failed : argument_flags(flags, CHANGE_FLAGS, error);
-}
-
-int context_begin_urgent_change(memories_context *context, uint32_t flags, memories_error **error)
-{
-    int failed = context_begin_change(context, flags & ~MEMORIES_FROM_CACHE, error);
-    if (!failed)
-        context->from_cache = flags & MEMORIES_FROM_CACHE;
-    return failed;
+    if (context_check(context, error))
+        return MEMORIES_INVALID;
+    context->from_cache = flags & used & MEMORIES_FROM_CACHE;
+    for (size_t i = 0; i < ARRAY_COUNT(tolerated); i++) {
+        if (flags & ~used & tolerated[i].flag)
+            context_say(context, MEMORIES_EVENT_WARNING, NULL, "warning", tolerated[i].warning);
+        flags &= ~tolerated[i].flag;
+    }
+    return argument_flags(flags, used | MEMORIES_NO_WAIT, error);
 }
 
 /* Plugins get the path in JSON documents, which have to be UTF-8. */
@@ -189,10 +193,8 @@ static char *event_json(const struct memories_event *event, const memories_error
                   { "text", event->text } };
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
         json_set_optional_string(json, parts[i].name, parts[i].value);
-    if (event->total) {
-        json_fill(json, JSON_INT("done", event->done), JSON_INT("total", event->total));
-        json_set(json, "progress", json_new_double(event->progress));
-    }
+    json_fill(json, JSON_INT("done", event->done), JSON_INT("total", event->total),
+              JSON_NEW("progress", json_new_double(event->progress)));
     if (event->bytes_total)
         json_fill(json, JSON_INT("bytes_done", (int64_t)event->bytes_done),
                   JSON_INT("bytes_total", (int64_t)event->bytes_total));
@@ -208,6 +210,7 @@ void context_emit(memories_context *context, const struct memories_event *event,
         return;
     struct memories_event complete = *event;
     complete.size = sizeof complete;
+    complete.text = event->text ? event->text : "";
     pthread_mutex_lock(&context->event_lock);
     progress_count(&context->progress, run, &complete);
     AUTO_FREE char *text = event_json(&complete, error);
@@ -215,6 +218,12 @@ void context_emit(memories_context *context, const struct memories_event *event,
     if (text) /* without memory an event may be lost, and the work goes on */
         context->on_event(&complete, context->user_data);
     pthread_mutex_unlock(&context->event_lock);
+}
+
+void context_expect(memories_context *context, int64_t ahead_ms)
+{
+    LOCK_SCOPE(&context->event_lock);
+    context->progress.ahead_ms = ahead_ms;
 }
 
 void context_say(memories_context *context, uint32_t kind, const char *deployment, const char *operation,

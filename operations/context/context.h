@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include <memories/memories.h>
+#include <memories/state.h>
 
 #include "core/engine/engine.h"
 #include "core/http/http.h"
@@ -60,10 +60,11 @@ struct memories_context {
 void context_begin(memories_context *context);
 /* The same for one that is likely to take a lease: shared state then prepares that with its first read. */
 void context_begin_writing(memories_context *context);
-/* Begins a public call that changes a deployment. Fails if the context or the flags can't be used. */
-int context_begin_change(memories_context *context, uint32_t flags, memories_error **error);
-/* The same for a call that also takes MEMORIES_FROM_CACHE. */
-int context_begin_urgent_change(memories_context *context, uint32_t flags, memories_error **error);
+/* Begins a public call that changes a deployment. Fails if the context or the flags can't be used.
+ * used: those that the call honours, beside MEMORIES_NO_WAIT. */
+int context_begin_change(memories_context *context, uint32_t flags, uint32_t used, memories_error **error);
+/* Work of about this length lies ahead that no plan counts, so the call's progress goes by the time. */
+void context_expect(memories_context *context, int64_t ahead_ms);
 
 /* 0, or MEMORIES_INVALID for NULL and for a context that came into this process by fork(). Everything that opens
  * something through a context calls this first, so every public call is checked. */

@@ -10,6 +10,7 @@
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
+#include "common/base/utf8.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -19,6 +20,7 @@
 #define ANSWER_MS 120000
 #define LATE_ANSWER_MS 10000 /* at the end of the caller's time limit */
 #define TELL_EVERY_MS 100
+#define BUILD_LINE_BYTES 1000
 #define DIGEST_FOLLOWS "\nDIGEST = \""
 
 /* the text of node/updater.py */
@@ -39,6 +41,23 @@ static int refuse(const struct receiver *receiver, int status, json_object *answ
         error_hint(error,
                    "free some disk space on the node, give it a larger disk, or leave files out with .memoriesignore");
     return MEMORIES_FAILED;
+}
+
+/* Strangers' code has written them, and callers print them. Secrets go first: a part of one would not be found. */
+static void tell_build_lines(struct session *session, json_object *lines)
+{
+    json_each_string(lines, given) {
+        AUTO_FREE char *line = given ? filter_text(session, utf8_repair(given)) : NULL;
+        if (!line)
+            continue;
+        line[utf8_uncut_bytes(line, strnlen(line, BUILD_LINE_BYTES))] = '\0';
+        for (unsigned char *at = (unsigned char *)line; *at; at++) {
+            bool is_c1 = *at == 0xc2 && at[1] < 0xa0;
+            if (is_c1 || *at < ' ' || *at == 0x7f)
+                memset(at, ' ', is_c1 ? 2 : 1);
+        }
+        session_say(session, MEMORIES_EVENT_LOG, "build", line);
+    }
 }
 
 static uint32_t answer_limit_ms(const struct session *session)
@@ -88,6 +107,7 @@ static int ask(const struct receiver *receiver, const char *path, struct memorie
     bool is_answer = response->status == 200 || (flags & MAY_LACK_BUNDLES && response->status == 409);
     AUTO_JSON json_object *body =
         filter_document(session, json_parse(response->body ? response->body : "", "the receiver's answer", NULL));
+    tell_build_lines(session, json_get_array(body, "build_lines"));
     if (!json_object_is_type(body, json_type_object) || !is_answer)
         return refuse(receiver, response->status, body, error);
     *answer = STEAL(body);

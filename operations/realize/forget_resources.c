@@ -19,7 +19,7 @@
 
 int forget_begin_change(memories_context *context, uint32_t flags, memories_error **error)
 {
-    int failed = context_begin_change(context, flags & ~MEMORIES_FORGET, error);
+    int failed = context_begin_change(context, flags, MEMORIES_ALLOW_DATA_LOSS | MEMORIES_FORGET, error);
     if (failed || !(flags & MEMORIES_FORGET) || !context->purpose.remark)
         return failed;
     return error_with_hint(error, MEMORIES_INVALID,

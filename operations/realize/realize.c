@@ -185,6 +185,7 @@ struct step {
 
 static const struct step to_running[] = {
     { action_drop_if_moot, ALWAYS },
+    { ship_foresee, IF_WAITING },
     { own_programs_note_pinned, ALWAYS },
     { fetch_bundles, ALWAYS },
     { session_prepare_secrets, ALWAYS },

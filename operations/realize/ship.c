@@ -38,6 +38,9 @@
 #define SIDE_BY_SIDE_MAX 16
 /* For an optional shipment. Its receiver starts together with the stand-in, which has just answered. */
 #define REACH_WITHIN_MS 5000
+/* What is taken to be left of a build whose length nobody knows; and for the start of the programs after it. */
+#define BUILD_LEFT_MS 30000
+#define AFTER_BUILD_MS 2000
 
 struct shipping {
     bool is_optional;     /* a node that can't get its shipment is a warning, and the next one has its turn */
@@ -92,6 +95,17 @@ static bool has_got_on(struct delivery *delivery, json_object *answer)
     return json_get(answer, "bundles") ? delivery->transfers++ < TRANSFERS_MAX : json_get(answer, "done") != NULL;
 }
 
+/* There is an event for each answer, so that the progress goes on while a build is silent. */
+static void follow_build(struct session *session, json_object *answer)
+{
+    json_object *build = json_get_object(answer, "build");
+    if (!build)
+        return;
+    int64_t left_ms = json_get_int(build, "left_ms", -1);
+    context_expect(session->context, left_ms < 0 || left_ms > INT32_MAX ? BUILD_LEFT_MS : left_ms + AFTER_BUILD_MS);
+    session_say(session, MEMORIES_EVENT_PROGRESS, "build", json_get_string(answer, "message"));
+}
+
 static int offer(json_object **answer, void *user_data, memories_error **error)
 {
     struct delivery *delivery = user_data;
@@ -111,6 +125,7 @@ static int offer(json_object **answer, void *user_data, memories_error **error)
         return error_set(error, MEMORIES_FAILED, "gave up %s", memories_error_message(problem));
     if (failed && (refuse_broken_receiver(delivery, error) || refuse_blocked_port(delivery, error)))
         return MEMORIES_FAILED;
+    follow_build(delivery->receiver.session, *answer);
     bool is_progress = has_got_on(delivery, *answer);
     bool is_slow = failed && clock_monotonic_ms() - delivery->began_ms > POLL_SLOWLY_AFTER_MS;
     if (json_get(*answer, "bundles")) /* they are sent by now */
@@ -534,6 +549,15 @@ int ship_late(struct session *session, memories_error **error)
     return failed || !json_object_object_length(session->shipped) ? failed : session_converge(session, error);
 }
 
+int ship_foresee(struct session *session, memories_error **error)
+{
+    bool is_new =
+        reasons[session->reason].has_new_config || session->reason == FOR_HEAL || !record_has_worked(session->record);
+    if (is_new && json_get(first_shipment(session->record), "build"))
+        context_expect(session->context, BUILD_LEFT_MS);
+    return 0;
+}
+
 int ship_all(struct session *session, memories_error **error)
 {
     if (shipment_stand_in(first_shipment(session->record)))
@@ -555,6 +579,8 @@ int ship_all(struct session *session, memories_error **error)
                                                      reasons[session->reason].has_new_config &&
                                                      record_has_worked(session->record) };
     int failed = is_done ? 0 : ship_nodes(session, &shipping, error);
+    if (json_get(first_shipment(session->record), "build"))
+        context_expect(session->context, AFTER_BUILD_MS);
     if (!failed)
         session->shipped = STEAL(names);
     return failed;

@@ -10,6 +10,9 @@
 
 #include "operations/session/session.h"
 
+/* At the beginning: if the nodes may have to build, the progress leaves room for that. */
+int ship_foresee(struct session *session, memories_error **error);
+
 /* Before the topology converges. Each node is asked what it lacks, so the step can be repeated. That they have all is
  * noted as PENDING_SHIPPED: a start then works from a machine that the receivers' firewall does not let in. With a
  * stand-in it only replaces programs that have arrived, which may keep the topology from converging. */

@@ -62,19 +62,14 @@ static void on_engine_event(const struct engine_event *from, void *user_data)
                                     .type = from->type,
                                     .text = text,
                                     .done = from->done,
-                                    .total = from->total,
-                                    .elapsed_ms = clock_monotonic_ms() - session->began_ms };
+                                    .total = from->total };
     context_emit(session->context, &event, from->run, from->error);
 }
 
 void session_say(struct session *session, uint32_t kind, const char *operation, const char *text)
 {
     AUTO_FREE char *filtered = filter_text(session, text ? strdup(text) : NULL);
-    struct memories_event event = { .kind = kind,
-                                    .deployment = session->id,
-                                    .operation = operation,
-                                    .text = filtered,
-                                    .elapsed_ms = clock_monotonic_ms() - session->began_ms };
+    struct memories_event event = { .kind = kind, .deployment = session->id, .operation = operation, .text = filtered };
     if (filtered)
         context_emit(session->context, &event, 0, NULL);
 }
@@ -94,7 +89,6 @@ void session_tell_bytes(struct session *session, const char *operation, const ch
                                     .deployment = session->id,
                                     .operation = operation,
                                     .text = text,
-                                    .elapsed_ms = clock_monotonic_ms() - session->began_ms,
                                     .bytes_done = (uint64_t)done,
                                     .bytes_total = (uint64_t)total };
     if (text)

@@ -18,7 +18,7 @@ witness() {
     header=$1/memories
     {
         echo '#include <memories/memories.h>'
-        [ ! -e "$header/backups.h" ] || echo '#include <memories/backups.h>'
+        for own in backups init run; do [ ! -e "$header/$own.h" ] || echo "#include <memories/$own.h>"; done
         cat "$header"/*.h | sed -e 's,/\*.*\*/,,' -e '/\/\*/,/\*\//d' | tr '\n' ' ' | sed 's/MEMORIES_API/\n&/g' |
             sed -n 's/^MEMORIES_API \([^;{]*)\);.*/\1 { __builtin_trap(); }/p'
         sed -n 's/^struct \(memories_[a-z_]*\) {.*/void witness_\1(const struct \1 *it); void witness_\1(const struct \1 *it) { (void)it; }/p' \

@@ -95,6 +95,7 @@ void fake_emit(memories_context *context, struct memories_event event)
     AUTO_FREE char *json = text_format("{\"event\":%u,\"text\":\"%s\"}", event.kind, event.text ? "text" : "");
     event.size = sizeof event;
     event.json = json;
+    event.progress = event.total ? (double)event.done / event.total : 0;
     event.elapsed_ms = clock_monotonic_ms() - context->began_ms;
     if (context->options.on_event)
         context->options.on_event(&event, context->options.user_data);
@@ -470,6 +471,21 @@ int memories_validate(memories_context *context, const memories_config *config, 
         *json = strdup("{\"valid\":true,\"topology\":\"consensus\",\"provider\":\"local\","
                        "\"notes\":[{\"where\":\"config.node_specs[0].machine_type\",\"text\":\"is recorded\"}]}");
     return failed;
+}
+
+int memories_backups_download(memories_context *context, const char *url, const char *file, memories_error **error)
+{
+    return fake_play(context, url, error);
+}
+
+int memories_backups_remove(memories_context *context, const char *url, memories_error **error)
+{
+    return fake_play(context, url, error);
+}
+
+char *memories_init(memories_context *context, const char *directory, const struct memories_init_options *options, memories_error **error)
+{
+    return fake_play(context, directory, error) ? NULL : strdup("{\"written\":[],\"guesses\":[]}");
 }
 
 char *memories_import(memories_context *context, const char *path, memories_error **error)

@@ -2,6 +2,7 @@
 #ifndef TESTS_CLI_FAKE_CORE_H
 #define TESTS_CLI_FAKE_CORE_H
 
+#include <memories/init.h>
 #include <memories/memories.h>
 #include <memories/run.h>
 #include <stdatomic.h>

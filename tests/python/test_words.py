@@ -1,22 +1,22 @@
-"""The package's methods and keywords against the command's verbs and options; words.sh runs it."""
+"""Holds the command's verbs and options, the library's functions and the package's methods together; words.sh runs it."""
 
 import ast
 import inspect
 import json
+import os
 import pathlib
 import re
 import subprocess
 import unittest
 
 import memories.deployments
-from memories.deployments import Deployment, DeploymentManager
+from memories.deployments import Deployment, DeploymentManager, _library
 from memories.deployments._words import METHODS, keyword_for, method_for, reword
 
 SOURCES = pathlib.Path(__file__).parents[2]
 
 # What has no method or keyword of its own, and why.
-OTHER_COMMANDS = {"agent": "a program of its own", "help": "help()", "version": "library_version",
-                  "init": "for people"}
+OTHER_COMMANDS = {"agent": "a program of its own", "help": "help()", "version": "library_version"}
 OTHER_OPTIONS = {
     **dict.fromkeys(("json", "json-lines", "timestamps", "plot", "report"), "results are dictionaries"),
     **dict.fromkeys(("spec", "resources", "calls", "exit-code", "detailed-exitcode"), "results have all fields"),
@@ -26,6 +26,27 @@ OTHER_OPTIONS = {
     "interactive": "stdin and input of run_command",
 }
 FIXED_BY_THE_RECORD = {("update", "topology"), ("update", "provider")}
+# Functions of the library that the package does not call, and the one by which it does the same.
+SAME_AS = {
+    "archive_describe": "backups_describe", "archive_open": "backups_open", "audit": "events", "audit_last": "events",
+    "config_load_backup": "config_load_backup_file", "config_set_backup": "config_set_backup_file",
+    "config_yaml": "config_json", "restore": "restore_file", "version_number": "version", "code_name": "error_json",
+    "exec": "exec_command", "run": "run_command", "run_job": "job_command",
+}
+ACCESSOR = r"(error|deployment|cluster_status|services|metrics)_(?!get$)"  # their objects' JSON has it all
+OTHER_FLAGS = {"ACTION_FROM_TEXT": "Python's values have types", "BACKUP_NAME_BY_CONTENT": "the agent's names"}
+# Methods without a command line of their own.
+OTHER_METHODS = {"read_config": "validate", "get_details": "show", "get_exec_command": "exec --json",
+                 "plan_heal": "heal asks", "list_backups": "backups", "trace_plugin": "--trace-plugin",
+                 "fault_plugin": "--fault"}
+
+
+def read_all(pattern, but=()):
+    return "".join(file.read_text(encoding="utf-8") for file in SOURCES.glob(pattern) if file.name not in but)
+
+
+HEADERS = re.sub(r"(?s)/\*.*?\*/", "", read_all("include/memories/*.h", but=["plugin.h", "kit.h", "version.h"]))
+PACKAGE = read_all("sdk/python/memories/deployments/*.py", but=["_library.py", "_words.py"])
 
 
 def output(*words):
@@ -66,6 +87,35 @@ class WordsTest(unittest.TestCase):
                     has_method = method_for(command, 1, [option]) != METHODS[command]
                     self.assertTrue(has_method or keyword_for(command, option) in known)
                     self.assertNotRegex(reword(f"memories {command} a-1 --{option}"), "memories|--")
+
+    def test_each_method_has_a_command(self):
+        methods = {name for name in vars(DeploymentManager) if not name.startswith("_")}
+        self.assertEqual(methods - set(METHODS.values()), set(OTHER_METHODS))
+
+    def test_the_package_has_each_function_of_the_library(self):
+        symbols = subprocess.check_output(["nm", "-D", "--defined-only", os.environ["MEMORIES_LIBRARY"]], text=True)
+        exported = {name for name in re.findall(r" T memories_(\w+)", symbols) if not re.match(ACCESSOR, name)}
+        declared = {name.removeprefix("memories_") for name in _library._FUNCTIONS}
+        self.assertEqual(exported - declared, set(SAME_AS))
+        self.assertLessEqual(set(SAME_AS.values()), declared)
+        for name in declared & set(re.findall(r"memories_(\w+)\(memories_context", HEADERS)):
+            self.assertTrue(re.search(rf'"{name}"|memories_{name}\(', PACKAGE), f"no method calls {name}")
+
+    def test_the_package_has_each_flag_and_option_of_the_library(self):
+        for name, value in re.findall(r"#define MEMORIES_(?!EVENT_)(\w+) (\d+)u", HEADERS):
+            if name not in OTHER_FLAGS:
+                self.assertEqual(getattr(_library, name), int(value))
+                self.assertGreater(len(re.findall(rf"\b{name}\b", PACKAGE)), 1, name)
+        for name, body in re.findall(r"(?s)struct memories_(\w+)_options {(.*?)}", HEADERS):
+            fields = getattr(_library, name.title() + "Options")._fields_
+            self.assertEqual([field for field, _ in fields], re.findall(r"(\w+);", body))
+
+    def test_each_keyword_is_read(self):
+        for function in ast.walk(ast.parse(PACKAGE)):
+            if isinstance(function, ast.FunctionDef):
+                given = {one.arg for one in ast.walk(function.args) if isinstance(one, ast.arg) and one.arg[0] != "_"}
+                read = {one.id for one in ast.walk(function) if isinstance(one, ast.Name)}
+                self.assertEqual(given - read - {"self"}, set(), function.name)
 
     def test_a_deployment_has_the_methods_of_the_manager(self):
         for name, method in vars(DeploymentManager).items():

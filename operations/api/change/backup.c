@@ -179,7 +179,7 @@ char *memories_backup(memories_context *context, const char *id, const char *fil
                          "memories_backup_options", error) ||
         argument_flags(known.flags, MEMORIES_ALLOW_DATA_LOSS | MEMORIES_BACKUP_NAME_BY_CONTENT | MEMORIES_FROM_CACHE,
                        error) ||
-        context_begin_urgent_change(context, known.flags & MEMORIES_FROM_CACHE, error))
+        context_begin_change(context, known.flags & MEMORIES_FROM_CACHE, MEMORIES_FROM_CACHE, error))
         return NULL;
     if (known.passphrase && !*known.passphrase) {
         error_set(error, MEMORIES_INVALID, "the passphrase is empty");

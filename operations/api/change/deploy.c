@@ -275,7 +275,7 @@ memories_deployment *memories_deploy(memories_context *context, const memories_c
 {
     PACKING(context, PACK_TO_KEEP);
     AUTO_CONFIG memories_config *config =
-        context_begin_change(context, flags, error) ? NULL : complete(context, given, error);
+        context_begin_change(context, flags, MEMORIES_KEEP_ON_FAILURE, error) ? NULL : complete(context, given, error);
     if (!config)
         return NULL;
     AUTO_ERROR memories_error *problem = NULL;

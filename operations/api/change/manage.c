@@ -123,7 +123,8 @@ static struct session *open_session(memories_context *context, const char *id, c
                                     uint32_t flags, memories_error **error)
 {
     bool deletes = change->reason == FOR_DELETE;
-    if ((deletes ? forget_begin_change : context_begin_urgent_change)(context, flags, error))
+    uint32_t used = MEMORIES_FROM_CACHE | (change->reason == FOR_STOP ? 0 : MEMORIES_ALLOW_DATA_LOSS);
+    if (deletes ? forget_begin_change(context, flags, error) : context_begin_change(context, flags, used, error))
         return NULL;
     AUTO_ERROR memories_error *problem = NULL;
     struct session *session = forget_find_session(context, id, flags, &problem);

@@ -21,7 +21,9 @@ char *memories_releases(memories_context *context, const char *id, memories_erro
 static struct session *open_locked(memories_context *context, const char *id, uint32_t flags, memories_error **error)
 {
     AUTO_SESSION struct session *session =
-        context_begin_urgent_change(context, flags, error) ? NULL : session_find(context, id, error);
+        context_begin_change(context, flags, MEMORIES_ALLOW_DATA_LOSS | MEMORIES_FROM_CACHE, error)
+            ? NULL
+            : session_find(context, id, error);
     return !session || session_enter(session, error) || session_refuse_deleted(session, error) ? NULL : STEAL(session);
 }
 

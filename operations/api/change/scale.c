@@ -115,7 +115,7 @@ static int check_sizes(const struct memories_group_size *sizes, size_t count, me
 memories_deployment *memories_scale(memories_context *context, const char *id, const struct memories_group_size *sizes,
                                     size_t count, uint32_t flags, memories_error **error)
 {
-    if (context_begin_change(context, flags, error) || check_sizes(sizes, count, error))
+    if (context_begin_change(context, flags, MEMORIES_ALLOW_DATA_LOSS, error) || check_sizes(sizes, count, error))
         return NULL;
     return scale_nodes(context, id, sizes, count, flags, error);
 }

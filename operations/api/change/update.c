@@ -83,7 +83,10 @@ memories_deployment *memories_update(memories_context *context, const char *id, 
 {
     PACKING(context, PACK_TO_KEEP);
     AUTO_CONFIG memories_config *config =
-        context_begin_change(context, flags, error) ? NULL : config_copy(given, error);
+        context_begin_change(context, flags,
+                             MEMORIES_ALLOW_DATA_LOSS | MEMORIES_ROLL_BACK | MEMORIES_ROLL_BACK_UNHEALTHY, error)
+            ? NULL
+            : config_copy(given, error);
     AUTO_JSON json_object *wanted = NULL;
     AUTO_SESSION struct session *session = open_update(context, id, config, &wanted, error);
     if (!session || session_lock(session, error) || sharing_check_version(session, error) ||

@@ -1,6 +1,10 @@
-/* run.c - the command lines that run a program on a node: as root, in a container, or by node/updater/runner.py */
+/* run.c - runs a program on a node, or tells how: as root, in a container, or by node/updater/runner.py */
+#include <errno.h>
+#include <fcntl.h>
+
 #include <memories/run.h>
 
+#include "common/base/child.h"
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
@@ -63,13 +67,19 @@ static bool needs_account(json_object *node, const char *service)
            !json_get_bool(launcher, "apart", false);
 }
 
+static int read_options(struct memories_exec_options *options, const struct memories_exec_options *given,
+                        memories_error **error)
+{
+    return argument_options(options, sizeof *options, ARGUMENT_BYTES(struct memories_exec_options, command), given,
+                            "struct memories_exec_options", error) ||
+           argument_flags(options->flags, MEMORIES_EXEC_INPUT | MEMORIES_EXEC_TERMINAL, error);
+}
+
 static char *describe(memories_context *context, const char *id, const struct memories_exec_options *given,
                       const char *job, bool is_exec, memories_error **error)
 {
     struct memories_exec_options options = MEMORIES_EXEC_OPTIONS_INIT;
-    if (argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_exec_options, command), given,
-                         "struct memories_exec_options", error) ||
-        argument_flags(options.flags, MEMORIES_EXEC_INPUT | MEMORIES_EXEC_TERMINAL, error))
+    if (read_options(&options, given, error))
         return NULL;
     context_begin(context);
     AUTO_SESSION struct session *session = session_find(context, id, error);
@@ -107,4 +117,92 @@ char *memories_run_command(memories_context *context, const char *id, const stru
 char *memories_job_command(memories_context *context, const char *id, const char *job, memories_error **error)
 {
     return argument_given(job, "job", error) ? NULL : describe(context, id, NULL, job, false, error);
+}
+
+/* ---- Running the words ---- */
+
+static int pass_output(const char *bytes, size_t count, void *user_data)
+{
+    const struct memories_streams *streams = user_data;
+    return streams->on_output && streams->on_output(STDOUT_FILENO, bytes, count, streams->user_data);
+}
+
+static int pass_messages(const char *bytes, size_t count, void *user_data)
+{
+    const struct memories_streams *streams = user_data;
+    return streams->on_output && streams->on_output(STDERR_FILENO, bytes, count, streams->user_data);
+}
+
+static int run_words(memories_context *context, json_object *way, bool shares_input, struct memories_streams *streams,
+                     memories_error **error)
+{
+    AUTO_FREE const char **words = way ? child_arguments(json_get_array(way, "command")) : NULL;
+    if (!words)
+        return error_no_memory(error);
+    AUTO_FD int input = shares_input ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, STDERR_FILENO + 1) : -1;
+    if (shares_input && input < 0)
+        return error_set_errno(error, errno, "can't pass standard input on");
+    const struct child child = { .arguments = words,
+                                 .input = shares_input ? input : 0,
+                                 .given = streams->input,
+                                 .given_bytes = streams->input_bytes,
+                                 .on_output = pass_output,
+                                 .on_messages = pass_messages,
+                                 .user_data = streams,
+                                 .cancel = &context->cancel,
+                                 .timeout_ms = context->patience_ms,
+                                 .is_unattended = true };
+    struct child_result result;
+    if (child_run(&child, &result))
+        return error_set_errno(error, result.start_error, "can't run %s on this machine", words[0]);
+    if (result.end == CHILD_STOPPED)
+        return error_set(error, MEMORIES_CANCELLED, "stopped on request");
+    if (result.end == CHILD_LATE)
+        return error_set(error, MEMORIES_TIMEOUT, "the program has not ended within the time limit");
+    if (result.code < 0 && !result.signal)
+        return error_set(error, MEMORIES_FAILED, "the exit code is unknown: this process ignores SIGCHLD");
+    return result.signal ? 128 + result.signal : result.code;
+}
+
+static int run(memories_context *context, const char *id, const struct memories_exec_options *given, const char *job,
+               bool is_exec, const struct memories_streams *given_streams, memories_error **error)
+{
+    struct memories_exec_options options = MEMORIES_EXEC_OPTIONS_INIT;
+    struct memories_streams streams = MEMORIES_STREAMS_INIT;
+    if (read_options(&options, given, error) ||
+        argument_options(&streams, sizeof streams, ARGUMENT_BYTES(struct memories_streams, user_data), given_streams,
+                         "struct memories_streams", error) ||
+        argument_flags(streams.flags, 0, error) ||
+        (streams.input_bytes && argument_given(streams.input, "input", error)))
+        return MEMORIES_INVALID;
+    bool shares_input = options.flags & MEMORIES_EXEC_INPUT;
+    if (options.flags & MEMORIES_EXEC_TERMINAL)
+        return error_with_hint(error, MEMORIES_INVALID, "ask for the program's words, and run them in your terminal",
+                               "MEMORIES_EXEC_TERMINAL: the library gives programs no terminal");
+    if (streams.input && (job || shares_input))
+        return error_set(error, MEMORIES_INVALID, "`input` can't be given %s",
+                         job ? "to a job" : "with MEMORIES_EXEC_INPUT");
+    options.flags |= streams.input ? MEMORIES_EXEC_INPUT : 0;
+    memories_error *problem = NULL;
+    AUTO_FREE char *text = describe(context, id, &options, job, is_exec, &problem);
+    AUTO_JSON json_object *way = text ? json_tokener_parse(text) : NULL;
+    return text ? run_words(context, way, shares_input, &streams, error) : error_move(error, problem);
+}
+
+int memories_exec(memories_context *context, const char *id, const struct memories_exec_options *options,
+                  const struct memories_streams *streams, memories_error **error)
+{
+    return run(context, id, options, NULL, true, streams, error);
+}
+
+int memories_run(memories_context *context, const char *id, const struct memories_exec_options *options,
+                 const struct memories_streams *streams, memories_error **error)
+{
+    return run(context, id, options, NULL, false, streams, error);
+}
+
+int memories_run_job(memories_context *context, const char *id, const char *job, const struct memories_streams *streams,
+                     memories_error **error)
+{
+    return argument_given(job, "job", error) ? MEMORIES_INVALID : run(context, id, NULL, job, false, streams, error);
 }

@@ -17,8 +17,12 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 
+/* memories_import. base: stands for the working directory, for `path` and in the result; or NULL. */
+char *compose_import(const char *base, const char *path, memories_error **error);
+
 /* One import. After the first error its functions do no harm and set no other, so that it is looked at once. */
 struct import {
+    const char *base; /* see compose_import */
     const char *file;
     const char *directory;     /* of the file, with its slash; "" for the working directory */
     json_object *root;         /* what is left of the file */
@@ -69,6 +73,8 @@ json_object *import_take_list(struct import *import, json_object *mapping, const
 json_object *import_append(struct import *import, json_object *mapping, const char *key);
 /* A path of the file as the working directory has it. */
 const char *import_path(struct import *import, const char *path);
+/* Where this process finds what such a path names. */
+const char *import_locate(struct import *import, const char *path);
 /* The text in lower case, with one hyphen for whatever is no letter or digit, and at most 56 characters; `otherwise`
  * if nothing is left. */
 const char *import_label(struct import *import, const char *text, const char *otherwise);

@@ -128,7 +128,7 @@ static void note_overrides(struct import *import)
     const char *dot = strrchr(import->file, '.');
     const char *path =
         dot ? import_format(import, "%.*s.override%s", (int)(dot - import->file), import->file, dot) : "";
-    if (!access(path, F_OK))
+    if (!access(import_locate(import, path), F_OK))
         import_note(import, path, "merge both with `docker compose config`, and import what that prints",
                     "this file is not read");
 }
@@ -198,17 +198,17 @@ static void begin(struct import *import, const char *path)
     if (utf8_valid_bytes(import->directory, strlen(import->directory)) != strlen(import->directory))
         import_fail(import, "", "import it from within its directory", "the name of its directory is not UTF-8");
     size_t bytes = 0;
-    AUTO_FREE char *text = import->error ? NULL : file_read(path, CONFIG_BYTES_MAX, &bytes, &import->error);
+    AUTO_FREE char *text =
+        import->error ? NULL : file_read(import_locate(import, path), CONFIG_BYTES_MAX, &bytes, &import->error);
     if (text)
         import->root = import_keep(import, config_parse_foreign(text, bytes, import->file, &import->error));
 }
 
-char *memories_import(memories_context *context, const char *path, memories_error **error)
+char *compose_import(const char *base, const char *path, memories_error **error)
 {
-    if (argument_given(path, "path", error))
-        return NULL;
     AUTO_JSON json_object *kept = json_object_new_array();
-    struct import import = { .file = strcmp(path, "-") ? path : "standard input",
+    struct import import = { .base = base,
+                             .file = strcmp(path, "-") ? path : "standard input",
                              .kept = kept,
                              .bytes_left = CONFIG_TEXT_BYTES_MAX,
                              .managers = 1,
@@ -219,4 +219,9 @@ char *memories_import(memories_context *context, const char *path, memories_erro
     if (import.error)
         error_move(error, import.error);
     return text;
+}
+
+char *memories_import(memories_context *context, const char *path, memories_error **error)
+{
+    return argument_given(path, "path", error) ? NULL : compose_import(NULL, path, error);
 }

@@ -103,6 +103,11 @@ json_object *import_append(struct import *import, json_object *mapping, const ch
     return failed ? NULL : entry;
 }
 
+const char *import_locate(struct import *import, const char *path)
+{
+    return import->base && *path && *path != '/' ? import_format(import, "%s/%s", import->base, path) : path;
+}
+
 const char *import_path(struct import *import, const char *path)
 {
     if (*path == '/' || !*import->directory)

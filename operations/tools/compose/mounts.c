@@ -87,7 +87,7 @@ static json_object *add_source(const struct mount *mount, const char *source, co
 {
     struct import *import = mount->service->import;
     struct stat status;
-    if (stat(source, &status) != 0 || !S_ISREG(status.st_mode)) {
+    if (stat(import_locate(import, source), &status) != 0 || !S_ISREG(status.st_mode)) {
         import_note(import, mount->key, "create it and import again", "it is left out: there is no file %s", source);
         return NULL;
     }
@@ -152,7 +152,9 @@ static void carry_directory(const struct mount *mount, const char *written, cons
     struct stat status;
     if (strlen(source) > 1 && source[strlen(source) - 1] == '/')
         source = import_format(import, "%.*s", (int)strlen(source) - 1, source);
-    if (!files || (!stat(source, &status) && !list_files(import, source, "", files, &room)) ||
+    if (!files ||
+        (!stat(import_locate(import, source), &status) &&
+         !list_files(import, import_locate(import, source), "", files, &room)) ||
         !written[strspn(written, "./")]) {
         import_note(import, mount->key, "put programs into the image, data into a volume, and settings under files",
                     "it is left out: the nodes don't have the directory %s", source);
@@ -178,7 +180,7 @@ static void carry_bind(const struct mount *mount, const char *source, const char
     if (*source == '/' || *source == '~')
         import_note(import, mount->key, "write a volume for data, and one of files for settings",
                     "it is left out: containers don't get paths of their node, such as %s", source);
-    else if (!stat(import_path(import, source), &status) && !S_ISDIR(status.st_mode))
+    else if (!stat(import_locate(import, import_path(import, source)), &status) && !S_ISDIR(status.st_mode))
         add_source(mount, import_path(import, source), target);
     else
         carry_directory(mount, source, target, is_read_only);

@@ -219,10 +219,11 @@ bool variables_read_file(struct import *import, const char *path, bool is_raw, j
 {
     struct stat status;
     size_t count = 0;
-    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode))
+    if (stat(import_locate(import, path), &status) != 0 || !S_ISREG(status.st_mode))
         return false;
     const char *name = strcmp(path, "-") ? path : "./-";
-    AUTO_FREE char *bytes = import->error ? NULL : file_read(name, CONFIG_BYTES_MAX, &count, &import->error);
+    AUTO_FREE char *bytes =
+        import->error ? NULL : file_read(import_locate(import, name), CONFIG_BYTES_MAX, &count, &import->error);
     AUTO_FREE char *text = bytes && import_spend(import, path, count) ? encoding_read_lines(bytes, &count) : NULL;
     import_check(import, !text);
     if (text && (strlen(text) != count || utf8_valid_bytes(text, count) != count))

@@ -282,11 +282,11 @@ def make_call(
     title: Optional[str] = None,
     started: Optional[Callable[[Call], object]] = None,
 ) -> Result:
-    """Does `work` on a new context. title: of work that takes long; its progress is told to the caller's function,
-    or shown on the terminal; without both, its warnings are logged. started: is given the call, for whoever wants to
+    """Does `work` on a new context. title: of work that takes long; unless the caller takes events, its progress is
+    shown on the terminal, or else its warnings are logged. started: is given the call, for whoever wants to
     cancel it."""
     progress = None
-    on_event = settings.on_event if title else None
+    on_event = settings.on_event
     if title and not on_event and sys.stderr is not None and sys.stderr.isatty():
         progress = TerminalProgress(title, sys.stderr)
         on_event = progress.show
@@ -308,11 +308,11 @@ def make_call(
             progress.close()
 
 
-def ask_list(settings: Settings, function: str) -> List[Document]:
+def ask_list(settings: Settings, function: str, *arguments: Any) -> List[Document]:
     """function: as in memories_FUNCTION."""
 
     def work(call: Call) -> Any:
-        return call.ask(function)
+        return call.ask(function, *arguments)
 
     documents: List[Document] = make_call(settings, work)
     return documents

@@ -3,7 +3,7 @@
 import json
 import os
 from contextlib import contextmanager
-from typing import Any, ContextManager, Iterator, Mapping, NamedTuple, Optional, Union
+from typing import Any, ContextManager, Iterator, List, Mapping, NamedTuple, Optional, Union
 
 from ._call import Call, Document, Path, encode, options_of
 from ._library import ArchiveOptions, take_text
@@ -64,6 +64,13 @@ def _check(overrides: Overrides) -> None:
             raise TypeError(f"{what} must be a mapping of names to values, not {type(value).__name__}")
 
 
+def assignments(changes: Optional[Changes]) -> List[str]:
+    """PATH=VALUE for each."""
+    _check(Overrides(changes=changes))
+    return [f"{path}={json.dumps(change, allow_nan=False, ensure_ascii=False, default=_plain)}"
+            for path, change in (changes or {}).items()]
+
+
 @contextmanager
 def _overridden(call: Call, config: int, overrides: Overrides) -> Iterator[int]:
     """Takes the object over."""
@@ -74,8 +81,7 @@ def _overridden(call: Call, config: int, overrides: Overrides) -> Iterator[int]:
             value = getattr(overrides, what)
             if value is not None:
                 call.check(getattr(library, f"memories_config_set_{what}")(config, encode(value), call.error))
-        for path, change in (overrides.changes or {}).items():
-            assignment = f"{path}={json.dumps(change, allow_nan=False, ensure_ascii=False, default=_plain)}"
+        for assignment in assignments(overrides.changes):
             call.check(library.memories_config_set(config, encode(assignment), call.error))
         for secret, given in (overrides.secrets or {}).items():
             _set_secret(call, config, secret, given)
@@ -140,6 +146,13 @@ def encode_passphrase(passphrase: Optional[str]) -> Optional[bytes]:
     if passphrase is not None and "\0" in passphrase:
         raise ValueError("there is a NUL character in the passphrase")
     return encode(passphrase)
+
+
+def check_archive_secrets(secrets: Optional[Secrets]) -> None:
+    """For calls that have no configuration which could refer to others."""
+    _check(Overrides(secrets=secrets))
+    if set(secrets or {}) - {"archive-keys", "archive-passphrase"}:
+        raise invalid("secrets", "only archive-keys and archive-passphrase are used here", "set others by an update")
 
 
 def archive_options(passphrase: Optional[str], secrets: Optional[Secrets]) -> Any:

@@ -157,6 +157,13 @@ class ExecOptions(ctypes.Structure):
     ]
 
 
+class InitOptions(ctypes.Structure):
+    """struct memories_init_options"""
+
+    _fields_ = [("size", c_uint32), ("flags", c_uint32), ("provider", c_char_p), ("name", c_char_p),
+                ("assignments", POINTER(c_char_p))]
+
+
 class TrialOptions(ctypes.Structure):
     """struct memories_trial_options"""
 
@@ -210,6 +217,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_context_set_purpose": (c_int, [c_void_p, POINTER(PurposeStructure), _ERROR]),
     "memories_context_state_dir": _TEXT,
     "memories_care_begin": (c_int, [c_void_p, _ERROR]),
+    "memories_care_claim": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_care": _LOOK,
     "memories_alerts": _LOOK,
     "memories_records": (c_void_p, [c_void_p, _ERROR]),
@@ -227,6 +235,7 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_config_set": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_config_json": (c_void_p, [c_void_p]),
     "memories_export": _LOOK,
+    "memories_init": (c_void_p, [c_void_p, c_char_p, POINTER(InitOptions), _ERROR]),
     "memories_import": _LOOK,
     "memories_config_topology": _TEXT,
     "memories_config_provider": _TEXT,
@@ -257,6 +266,9 @@ _FUNCTIONS: Dict[str, Tuple[Any, List[Any]]] = {
     "memories_rotate": (c_void_p, [c_void_p, c_char_p, POINTER(RotateOptions), c_uint32, _ERROR]),
     "memories_backup": (c_void_p, [c_void_p, c_char_p, c_char_p, POINTER(BackupOptions), _ERROR]),
     "memories_backups_describe": (c_void_p, [c_void_p, c_char_p, POINTER(ArchiveOptions), _ERROR]),
+    "memories_backups_list": _LOOK,
+    "memories_backups_download": (c_int, [c_void_p, c_char_p, c_char_p, _ERROR]),
+    "memories_backups_remove": (c_int, [c_void_p, c_char_p, _ERROR]),
     "memories_backups_open": (c_void_p, [c_void_p, c_char_p, c_char_p, POINTER(ArchiveOptions), _ERROR]),
     "memories_backup_file_open": (c_void_p, [c_void_p, c_char_p, _ERROR]),
     "memories_backup_file_unseal": (c_int, [c_void_p, c_void_p, c_char_p, _ERROR]),

@@ -22,9 +22,9 @@ class TerminalProgress:
             self._line(f"memories: note: {text}")
         elif kind == "failed":
             self._line(f"failed: {text}")
-        elif kind == "log":
+        elif kind == "log" and event.get("operation") != "build":
             return
-        elif kind == "phase":
+        elif kind in ("phase", "log"):
             self._phase = text or self._title
         now = time.monotonic()
         if now - self._drawn >= FRAME_S or kind == "phase":
@@ -36,10 +36,10 @@ class TerminalProgress:
         if event.get("bytes_total"):
             filled = BAR_COLUMNS * event["bytes_done"] // event["bytes_total"]
             parts += [f"[{'=' * filled}{' ' * (BAR_COLUMNS - filled)}]", event["text"]]
-        elif event.get("total"):
+        elif event["total"] or event["progress"]:
             filled = int(BAR_COLUMNS * event["progress"])
             parts.append(f"[{'=' * filled}{' ' * (BAR_COLUMNS - filled)}]")
-            parts.append(f"{event['done']} of {event['total']}")
+            parts += [f"{event['done']} of {event['total']}"] if event["total"] else []
         parts.append(f"{event['elapsed_ms'] // 1000} s")
         self._write("\r\033[K" + "  ".join(parts))
 

@@ -48,6 +48,11 @@ class Caretaker(DeploymentManager):
         if some can't be judged. For deployments whose care has "alerts_need_metrics"."""
         return self._ask("alerts", encode(deployment))
 
+    def claim(self, deployment: str) -> None:
+        """Tells a team's other machines, for the next minutes, that this one looks after a shared deployment. Fails
+        with the code "conflict" if another one does."""
+        self._do("care_claim", encode(deployment))
+
     def add_remark(self, deployment: str, program: str, text: str) -> None:
         """Adds a line to its events, also while others work on it. The text must not contain secrets."""
         self._do("remark", encode(deployment), encode(program), encode(text))

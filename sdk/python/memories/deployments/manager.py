@@ -33,8 +33,10 @@ from ._config import (
     Overrides,
     Secrets,
     archive_options,
+    assignments,
     backup_config,
     changed_config,
+    check_archive_secrets,
     config_document,
     encode_passphrase,
     new_config,
@@ -68,6 +70,7 @@ from ._library import (
     ExecOptions,
     GroupSize,
     HealOptions,
+    InitOptions,
     LogFunction,
     LogLineFunction,
     LogOptions,
@@ -88,6 +91,8 @@ Manager = TypeVar("Manager", bound="DeploymentManager")
 _Change = Callable[[Call, int], int]
 
 _OVER = ("running", "stopped", "deleted")
+# Keywords of subprocess.run that would change only the process on this machine, such as ssh.
+_OF_THE_LAUNCHER = ("env", "cwd", "shell", "executable", "user", "group", "extra_groups", "umask", "pass_fds")
 
 
 class DeploymentManager:
@@ -231,6 +236,12 @@ class DeploymentManager:
     def get_schema(self, topology: str, provider: str = "local") -> Document:
         """The JSON Schema of a configuration file."""
         return self._ask("schema", encode(topology), encode(provider))
+
+    def init_config(self, directory: Path = ".", *, provider: Optional[str] = None, name: Optional[str] = None,
+                    changes: Optional[Changes] = None) -> Document:
+        """Writes a first memories.yaml for the application in a directory. Returns "written" and "guesses"."""
+        options = options_of(InitOptions, 0, encode(provider), encode(name), strings(assignments(changes)))
+        return self._ask("init", encode(directory), options)
 
     def import_compose(self, file: Path) -> Document:
         """The configuration of the topology swarmed for a Compose file. result["configuration"]["config"] is what
@@ -422,7 +433,7 @@ class DeploymentManager:
         tty: bool = False,
         **options: Any,
     ) -> "subprocess.CompletedProcess[Any]":
-        """Runs the words of get_exec_command. options: those of subprocess.run, such as input, capture_output, check.
+        """Runs the words of get_exec_command. options: those of subprocess.run for input, output, check and timeout.
         Without `input`, `stdin` or `tty` the program reads nothing."""
         words = self.get_exec_command(deployment, command, node=node, service=service, tty=tty)
         return _run_words(words, tty, options)
@@ -442,7 +453,9 @@ class DeploymentManager:
         return _run_words(words, tty, options)
 
     def run_job(self, deployment: str, job: str, **options: Any) -> "subprocess.CompletedProcess[Any]":
-        """Runs a job of workload.jobs now, and waits for it. options: those of subprocess.run."""
+        """Runs a job of workload.jobs now, and waits for it. options: as for run_command, but it has no input."""
+        if options.get("input") or options.get("stdin") not in (None, subprocess.DEVNULL):
+            raise TypeError("a job reads no input: run its command with run_in_release")
         return _run_words(self._ask("job_command", encode(deployment), encode(job))["command"], False, options)
 
     # ---- Plans ----
@@ -696,10 +709,9 @@ class DeploymentManager:
         if isinstance(nodes, int):
             raise TypeError(f"say which nodes there shall be {nodes} of, as in worker_nodes={nodes}")
         wanted = dict(nodes or {})
-        if worker_nodes is not None:
-            wanted["worker"] = worker_nodes
-        if manager_nodes is not None:
-            wanted["manager"] = manager_nodes
+        for kind, given in ("worker", worker_nodes), ("manager", manager_nodes):
+            if given is not None and wanted.setdefault(kind, given) != given:
+                raise ValueError(f"`nodes` and `{kind}_nodes` contradict each other")
         for kind, count in wanted.items():
             if not 0 <= count < 1 << 32:
                 raise ValueError(f"{count} {kind} nodes can't be")
@@ -775,14 +787,28 @@ class DeploymentManager:
     def get_backups(self, source: Path, *, passphrase: Optional[str] = None,
                     secrets: Optional[Secrets] = None) -> Document:
         """What can be restored: `backups` and `archive`. source: a deployment; or a Path, or a str with a slash."""
+        check_archive_secrets(secrets)
         source = source if isinstance(source, str) else os.path.abspath(source)
         return self._ask("backups_describe", encode(source), archive_options(passphrase, secrets))
+
+    def list_backups(self, url: str) -> List[Document]:
+        """All objects in the folder at a URL: name, url, bytes."""
+        return ask_list(self._settings, "backups_list", encode(url))
+
+    def download_backup(self, url: str, file: Path) -> None:
+        """Copies a backup as it is into a file, which is created or emptied."""
+        self._do("backups_download", encode(url), encode(file))
+
+    def remove_backup(self, url: str) -> None:
+        """Deletes the backup at a URL, if there is one."""
+        self._do("backups_remove", encode(url))
 
     def restore_deployment(self, deployment: str, file: Optional[Path] = None, *, at: Optional[Time] = None,
                            passphrase: Optional[str] = None, secrets: Optional[Secrets] = None,
                            wait: bool = True) -> Document:
         """Gives the deployment the data of a backup or an archive in place of its own. at: a moment of that archive,
         or of its own. passphrase: that of an archive or a sealed file. secrets: archive-keys, archive-passphrase."""
+        check_archive_secrets(secrets)
 
         def work(call: Call, wait_flag: int) -> int:
             with open_backup(call, file, _time(at, "microseconds"), passphrase, secrets, deployment) as backup:
@@ -972,6 +998,10 @@ def _exec_options(command: Iterable[Path], node: Optional[str], service: Optiona
 
 
 def _run_words(words: List[str], tty: bool, options: Dict[str, Any]) -> "subprocess.CompletedProcess[Any]":
+    for name in _OF_THE_LAUNCHER:
+        if options.get(name) is not None and options[name] is not False:
+            raise TypeError(f"`{name}` would not reach the program on the node: say it in the command, as in "
+                            '["env", "-C", DIRECTORY, "NAME=value", PROGRAM], and give secrets as `input`')
     if not tty and options.get("input") is None:
         options.setdefault("stdin", subprocess.DEVNULL)
     return subprocess.run(words, **options)

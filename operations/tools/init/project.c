@@ -1,5 +1,5 @@
 /* project.c - reads a project's files, and collects what is guessed from them, see project.h */
-#include "cli/init/project.h"
+#include "operations/tools/init/project.h"
 
 #include <errno.h>
 #include <string.h>
@@ -12,7 +12,7 @@
 
 struct project project_new(void)
 {
-    struct project project = { .kept = json_object_new_array() };
+    struct project project = { .directory = -1, .kept = json_object_new_array() };
     project.paths = project_keep(&project, json_object_new_array());
     project_forget(&project);
     return project;
@@ -29,6 +29,7 @@ void project_forget(struct project *project)
 
 void project_clear(struct project *project)
 {
+    cleanup_fd(&project->directory);
     json_object_put(project->kept);
 }
 
@@ -73,18 +74,18 @@ void project_fail(struct project *project, const char *hint, const char *format,
     va_end(arguments);
 }
 
-bool project_has(const char *file)
+bool project_has(const struct project *project, const char *file)
 {
     struct stat info;
-    return !stat(file, &info) && S_ISREG(info.st_mode);
+    return !fstatat(project->directory, file, &info, 0) && S_ISREG(info.st_mode);
 }
 
 const char *project_read(struct project *project, const char *file)
 {
-    if (!project_has(file))
+    if (!project_has(project, file))
         return "";
     size_t count;
-    AUTO_FREE char *bytes = fs_read(AT_FDCWD, file, FILE_BYTES_MAX, &count);
+    AUTO_FREE char *bytes = fs_read(project->directory, file, FILE_BYTES_MAX, &count);
     AUTO_FREE char *text = bytes ? encoding_read_lines(bytes, &count) : NULL;
     if (!text) {
         project_fail(project, NULL, "can't read %s: %s", file, strerror(errno));
@@ -140,7 +141,7 @@ void project_add_step(struct project *project, const char *command, const char *
 bool project_add_file(struct project *project, const char *name, const char *content)
 {
     struct stat info;
-    if (!lstat(name, &info))
+    if (!fstatat(project->directory, name, &info, AT_SYMLINK_NOFOLLOW))
         return false;
     project->no_memory |= json_set_string(project->files, name, content) != 0;
     return true;

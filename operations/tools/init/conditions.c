@@ -6,10 +6,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "cli/init/project.h"
 #include "common/base/cleanup.h"
 #include "common/base/encoding.h"
 #include "common/base/fs.h"
+#include "operations/tools/init/project.h"
 
 /* These bound time and memory, whatever the directory holds. */
 #define PATHS_MAX 20000
@@ -44,7 +44,8 @@ static void list_folder(struct project *project, const char *folder)
     static const char *const skipped[] = { "node_modules", "vendor", "venv",   "site-packages", "__pycache__", "target",
                                            "dist",         "build",  "test",   "tests",         "testdata",    "spec",
                                            "e2e",          "deps",   "_build", "examples",      NULL };
-    DIR *directory = opendir(*folder ? folder : ".");
+    int fd = openat(project->directory, *folder ? folder : ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    DIR *directory = fd < 0 ? NULL : fdopendir(fd);
     AUTO_JSON json_object *paths = json_object_new_array();
     struct dirent *entry;
     for (int left = *folder ? PATHS_OF_FOLDER_MAX : PATHS_MAX; directory && left-- && (entry = readdir(directory));) {
@@ -58,6 +59,8 @@ static void list_folder(struct project *project, const char *folder)
     }
     if (directory)
         closedir(directory);
+    else
+        cleanup_fd(&fd);
     if (json_count(paths))
         json_sort_strings(paths);
     project->no_memory |= json_add_all(project->paths, paths) != 0;
@@ -140,8 +143,8 @@ static void search_member(struct search *search, json_object *value, const char 
 static size_t search_file(struct search *search, const char *file, const char *member, size_t bytes_max)
 {
     size_t count = 0;
-    bool is_read = (search->has_regex || member) && project_has(file);
-    AUTO_FREE char *bytes = is_read ? fs_read(AT_FDCWD, file, bytes_max, &count) : NULL;
+    bool is_read = (search->has_regex || member) && project_has(search->project, file);
+    AUTO_FREE char *bytes = is_read ? fs_read(search->project->directory, file, bytes_max, &count) : NULL;
     AUTO_FREE char *text = bytes ? encoding_read_lines(bytes, &count) : NULL;
     if (member) {
         AUTO_JSON json_object *document = text ? json_tokener_parse(text) : NULL;
@@ -161,7 +164,7 @@ static void search_files(struct search *search, const char *pattern, const char 
     struct project *project = search->project;
     if (!strpbrk(pattern, "*(")) {
         struct stat info;
-        if (!stat(pattern, &info))
+        if (!fstatat(project->directory, pattern, &info, 0))
             search_file(search, pattern, member, FILE_BYTES_MAX);
         return;
     }

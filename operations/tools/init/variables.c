@@ -2,7 +2,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "cli/init/project.h"
+#include "operations/tools/init/project.h"
 
 #define NAME_BYTES_MAX 63
 

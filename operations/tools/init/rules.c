@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/init/project.h"
+#include "operations/tools/init/project.h"
 
 extern const char schema_rules[]; /* rules.json */
 

@@ -2,11 +2,11 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "cli/init/project.h"
 #include "common/base/cleanup.h"
 #include "common/base/utf8.h"
 #include "common/product/gunicorn.h"
 #include "common/product/specifiers.h"
+#include "operations/tools/init/project.h"
 
 #define PROCFILE "Procfile"
 
@@ -25,7 +25,7 @@ static bool add_process(struct project *project, const char *name, const char *c
                 is_release            ? "runs before each new version starts"
                 : strcmp(name, "web") ? "is a service"
                                       : "is a service that listens on $PORT");
-    if (gunicorn_is_synchronous(command) && !project_has("gunicorn.conf.py") &&
+    if (gunicorn_is_synchronous(command) && !project_has(project, "gunicorn.conf.py") &&
         project_set(project, "environment", "GUNICORN_CMD_ARGS", GUNICORN_THREADS))
         project_say(project, PROCFILE, "gunicorn gets threads, or one slow visitor would keep all others waiting");
     return project_set(project, is_release ? NULL : "services", name, escaped);

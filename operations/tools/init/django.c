@@ -1,8 +1,8 @@
 /* django.c - a Django project gets a server, its migrations, and settings that lie over its own */
 #include <string.h>
 
-#include "cli/init/project.h"
 #include "common/product/gunicorn.h"
+#include "operations/tools/init/project.h"
 
 #define MANAGE "manage.py"
 #define SETTINGS "memories_settings"
@@ -104,7 +104,7 @@ void guess_django(struct project *project)
         return;
     }
     const char *package = project_format(project, "%.*s", (int)strcspn(module, "."), module);
-    const char *application = project_has(project_format(project, "%s/wsgi.py", package))
+    const char *application = project_has(project, project_format(project, "%s/wsgi.py", package))
                                   ? project_format(project, "%s.wsgi", package)
                                   : "'django.core.wsgi:get_wsgi_application()'";
     const char *command = project_format(project, "gunicorn -b %%a:$PORT " GUNICORN_THREADS " %s", application);

@@ -1,11 +1,11 @@
 /*
- * project.h - guesses a configuration from the files of the working directory, and runs none of them
+ * project.h - guesses a configuration from the files of a directory, and runs none of them
  *
  * After a failure the functions go on and do no harm, so the caller checks once: `no_memory`, then `problem`. All texts
  * belong to the project.
  */
-#ifndef CLI_INIT_PROJECT_H
-#define CLI_INIT_PROJECT_H
+#ifndef OPERATIONS_TOOLS_INIT_PROJECT_H
+#define OPERATIONS_TOOLS_INIT_PROJECT_H
 
 #include "common/base/json.h"
 #include "common/base/text.h"
@@ -16,6 +16,7 @@
 #define FILE_BYTES_MAX (1u << 20)
 
 struct project {
+    int directory; /* owned; the names of files are relative to it */
     json_object *workload;
     json_object *files;   /* {name: content} of those to be written */
     json_object *guesses; /* [{"file", "text"}] */
@@ -23,7 +24,7 @@ struct project {
     json_object *rules, *variables;
     json_object *paths;  /* those near the top first; a directory's ends in "/" */
     size_t source_bytes; /* read so far of the files that wildcards have found */
-    const char *domain;  /* of the command line, or NULL */
+    const char *domain;  /* that the caller has set, or NULL */
     const char *problem, *hint;
     bool build_loads_settings; /* and so fails without the application's variables */
     bool no_memory;
@@ -44,7 +45,7 @@ void project_say(struct project *project, const char *file, const char *format, 
 /* The first failure counts. */
 void project_fail(struct project *project, const char *hint, const char *format, ...) PRINTF_LIKE(3, 4);
 
-bool project_has(const char *file);
+bool project_has(const struct project *project, const char *file);
 /* With LF and without a byte order mark, however it was saved; "" if there is no such file. */
 const char *project_read(struct project *project, const char *file);
 /* The line at *text without the spaces around it, and moves on; NULL at the end. */

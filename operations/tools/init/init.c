@@ -1,0 +1,252 @@
+/* init.c - writes a first configuration for the application in a directory */
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <memories/init.h>
+
+#include "common/base/io.h"
+#include "core/base/argument.h"
+#include "operations/config/config.h"
+#include "operations/context/context.h"
+#include "operations/tools/compose/compose.h"
+#include "operations/tools/init/project.h"
+
+#define CONFIGURATION "memories.yaml"
+#define IGNORE_FILE ".memoriesignore"
+/* Leaves room for the name of an environment. */
+#define NAME_BYTES_MAX 40
+/* An ignore file may have twice as much. */
+#define NESTED_BYTES_MAX (32u << 10)
+
+/* It follows the last key of `config`. */
+#define ARCHIVE_PROPOSAL                                                                                 \
+    "  # Continuous backups, from which any minute can be restored. Name your bucket, and deploy with\n" \
+    "  # --secret archive-keys=FILE --secret archive-passphrase=FILE\n"                                  \
+    "  # backup: {archive: {to: \"s3://BUCKET/%s\", keep: 14d}}\n"
+
+struct init {
+    memories_context *context;
+    const char *path; /* of the directory, absolute */
+    struct memories_init_options options;
+};
+
+/* ---- Guessing ---- */
+
+/* "my-shop" in the directory "2 My_Shop". */
+static const char *guess_name(struct project *project, const char *directory)
+{
+    char name[NAME_BYTES_MAX];
+    int length = 0;
+    for (const char *at = strrchr(directory, '/'); *at && length < NAME_BYTES_MAX; at++) {
+        if (*at != '_' && strchr(WORD_CHARACTERS, *at) && (length || !isdigit((unsigned char)*at)))
+            name[length++] = *at | ('a' - 'A'); /* in lower case whatever the locale; digits have that bit */
+        else if (length && name[length - 1] != '-')
+            name[length++] = '-';
+    }
+    return length ? project_format(project, "%.*s", length - (name[length - 1] == '-'), name) : "app";
+}
+
+/* The lines of each .gitignore below the top, as the top would have them. */
+static const char *nested_ignore_lines(struct project *project)
+{
+    const char *all = "";
+    json_object *files = rules_find_all(project, "**/.gitignore");
+    for (size_t i = 0; i < json_count(files); i++) {
+        const char *file = json_get_string(json_at(files, i), "file"), *text = project_read(project, file);
+        for (const char *line; strlen(all) < NESTED_BYTES_MAX && (line = project_next_line(project, &text));) {
+            const char *pattern = line + (*line == '!'), *slash = strchr(pattern, '/');
+            if (*pattern && *line != '#')
+                all = project_format(project, "%s%s/%s%s%s\n", all, *line == '!' ? "!" : "",
+                                     json_get_string(json_at(files, i), "folder"), slash && slash[1] ? "" : "**/",
+                                     pattern + (*pattern == '/'));
+        }
+        if (strlen(all) >= NESTED_BYTES_MAX)
+            project_say(project, file, "not all of it is in " IGNORE_FILE ", which would be too long");
+    }
+    return all;
+}
+
+/* These two return the configuration, which the project owns, or NULL. */
+
+static json_object *of_workload(struct project *project)
+{
+    static const char *const order[] = { "directory",   "packages", "build",  "database", "cache", "keep",
+                                         "environment", "release",  "static", "services", "ports", NULL };
+    project_set(project, NULL, "directory", ".");
+    guess_variables(project);
+    const char *ignored = project_format(
+        project, "# What is not shipped to the node, in the notation of .gitignore\n%s\n%s/" CONFIGURATION "\n%s",
+        rules_hold(project, "$copies_gitignore") ? project_read(project, ".gitignore") : "",
+        nested_ignore_lines(project), json_get_string(project->variables, "ignored") ?: "");
+    if (!project_add_file(project, IGNORE_FILE, ignored))
+        project_say(project, IGNORE_FILE, "it is used as it is; see that it names .env and other files with secrets");
+    json_object *file = project_keep(project, json_object_new_object());
+    json_object *workload = json_set_new_object(json_set_new_object(file, "config"), "workload");
+    project->no_memory |= json_set_string(file, "topology", "standalone") != 0;
+    for (const char *const *key = order; *key; key++) {
+        json_object *value = json_get(project->workload, *key);
+        if (json_get(value, "language") && json_object_object_length(value) == 1)
+            value = json_get(value, "language");
+        project->no_memory |= value && json_set(workload, *key, json_ref(value));
+    }
+    return file;
+}
+
+static json_object *of_compose(struct project *project, const char *directory, const char *file, memories_error **error)
+{
+    const char *source = project_read(project, file);
+    if (strstr(source, "env_file") ||
+        (project_has(project, ".env") && (strchr(source, '$') || strstr(source, "environment")))) {
+        project_fail(
+            project,
+            project_format(
+                project, "look for secrets in the result of `memories import %s`, and save it as " CONFIGURATION, file),
+            "%s may take values from .env or an env_file, which init does not copy", file);
+        return NULL;
+    }
+    AUTO_FREE char *text = compose_import(directory, file, error);
+    json_object *answer = text ? project_keep(project, json_tokener_parse(text)) : NULL;
+    project_say(project, file,
+                "its images run in a swarm; to deploy the code of this directory instead, write a Procfile");
+    json_each(json_get(answer, "notes"), note)
+        project_say(project, file, "%s: %s; %s", json_get_string(note, "key"), json_get_string(note, "text"),
+                    json_get_string(note, "hint"));
+    return json_get(answer, "configuration");
+}
+
+/* The configuration in a text, with the caller's options on top. */
+static memories_config *parse_with_options(const struct init *init, const char *text, memories_error **error)
+{
+    const struct memories_init_options *options = &init->options;
+    AUTO_CONFIG memories_config *config = memories_config_parse(init->context, text, strlen(text), "", error);
+    int failed = !config || (options->provider && memories_config_set_provider(config, options->provider, error)) ||
+                 (options->name && memories_config_set_name(config, options->name, error));
+    for (const char *const *set = options->assignments; !failed && set && *set; set++)
+        failed = memories_config_set(config, *set, error);
+    return failed ? NULL : STEAL(config);
+}
+
+static int add_configuration(const struct init *init, struct project *project, json_object *file,
+                             memories_error **error)
+{
+    project->no_memory |= !json_get(file, "name") && json_set_string(file, "name", guess_name(project, init->path));
+    AUTO_FREE char *json = json_text(file);
+    AUTO_CONFIG memories_config *config = json ? parse_with_options(init, json, error) : error_null(error);
+    if (!config)
+        return MEMORIES_FAILED;
+    AUTO_FREE char *yaml = memories_config_yaml(config);
+    bool proposes = yaml && json_says(file, "topology", "standalone") && !strstr(yaml, "\n  backup:");
+    const char *text = proposes ? project_format(project, "%s" ARCHIVE_PROPOSAL, yaml, config->name) : yaml;
+    return !text || json_set_string(project->files, CONFIGURATION, text) || project->no_memory ? error_no_memory(error)
+                                                                                               : 0;
+}
+
+static int guess(const struct init *init, struct project *project, memories_error **error)
+{
+    AUTO_CONFIG memories_config *given = parse_with_options(init, "{}", error);
+    if (!given)
+        return MEMORIES_INVALID;
+    project->domain = json_get_string(json_get(project_keep(project, json_ref(given->config)), "network"), "domain");
+    guess_procfile(project);
+    guess_by_rules(project);
+    const char *compose_file = json_get_string(project->variables, "swarm");
+    json_object *file = NULL;
+    if (!project->problem)
+        file = compose_file ? of_compose(project, init->path, compose_file, error) : of_workload(project);
+    if (project->no_memory)
+        return error_no_memory(error);
+    if (project->problem)
+        return project->hint ? error_with_hint(error, MEMORIES_INVALID, project->hint, "%s", project->problem)
+                             : error_set(error, MEMORIES_INVALID, "%s", project->problem);
+    return file ? add_configuration(init, project, file, error) : MEMORIES_FAILED;
+}
+
+/* ---- Writing ---- */
+
+/* Returns 0 or an errno value. */
+static int create_file(int directory, const char *name, const char *content)
+{
+    int fd = openat(directory, name, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+    if (fd < 0)
+        return errno;
+    int problem = write_all(fd, content, strlen(content)) ? errno : 0;
+    if (close(fd) && !problem)
+        problem = errno;
+    if (problem)
+        unlinkat(directory, name, 0);
+    return problem;
+}
+
+/* Those before the key `end`; all if that is NULL. */
+static void remove_files(const struct project *project, const char *end)
+{
+    json_each_member(project->files, name, content) {
+        if (name == end)
+            break;
+        unlinkat(project->directory, name, 0);
+    }
+}
+
+/* All or none. */
+static int create_files(const struct project *project, memories_error **error)
+{
+    json_each_member(project->files, name, content) {
+        int problem = create_file(project->directory, name, json_object_get_string(content));
+        if (!problem)
+            continue;
+        remove_files(project, name);
+        return error_set(error, MEMORIES_FAILED, "can't write %s: %s", name, strerrordesc_np(problem));
+    }
+    return 0;
+}
+
+/* A wrong option leaves no file, so that the call can be repeated. It shows only now: validation reads the files. */
+static int check_options(const struct init *init, const struct project *project, memories_error **error)
+{
+    const struct memories_init_options *options = &init->options;
+    if (!options->provider && !options->name && !(options->assignments && *options->assignments))
+        return 0;
+    const char *yaml = json_get_string(project->files, CONFIGURATION);
+    AUTO_CONFIG memories_config *config = memories_config_parse(init->context, yaml, strlen(yaml), "", error);
+    int failed = config && text_keep(&config->directory, init->path)
+                     ? memories_validate(init->context, config, NULL, error)
+                     : error_no_memory(error);
+    if (failed)
+        remove_files(project, NULL);
+    return failed;
+}
+
+static int check_directory(int fd, const char *name, memories_error **error)
+{
+    if (fd < 0)
+        return error_set(error, MEMORIES_FAILED, "can't enter %s: %s", name, strerrordesc_np(errno));
+    if (!fstatat(fd, CONFIGURATION, &(struct stat){ 0 }, AT_SYMLINK_NOFOLLOW))
+        return error_with_hint(error, MEMORIES_FAILED, "deploy it, or move it away to get a new one",
+                               "%s/" CONFIGURATION " is there already", name);
+    return 0;
+}
+
+char *memories_init(memories_context *context, const char *directory, const struct memories_init_options *given,
+                    memories_error **error)
+{
+    struct memories_init_options options = MEMORIES_INIT_OPTIONS_INIT;
+    if (context_check(context, error) || argument_given(directory, "directory", error) ||
+        argument_options(&options, sizeof options, ARGUMENT_BYTES(struct memories_init_options, assignments), given,
+                         "struct memories_init_options", error) ||
+        argument_flags(options.flags, 0, error))
+        return NULL;
+    __attribute__((cleanup(project_clear))) struct project project = project_new();
+    AUTO_FREE char *path = realpath(directory, NULL);
+    project.directory = path ? open(path, O_PATH | O_DIRECTORY | O_CLOEXEC) : -1;
+    const struct init init = { context, path, options };
+    if (check_directory(project.directory, directory, error) || guess(&init, &project, error) ||
+        create_files(&project, error) || check_options(&init, &project, error))
+        return NULL;
+    AUTO_JSON json_object *result =
+        json_build(JSON_NEW("written", json_keys(project.files)), JSON_REF("guesses", project.guesses));
+    return result ? json_result(result, error) : error_null(error);
+}

@@ -1,0 +1,13 @@
+operations_sources += \
+	%D%/conditions.c \
+	%D%/django.c \
+	%D%/init.c \
+	%D%/procfile.c \
+	%D%/project.c %D%/project.h \
+	%D%/rules.c \
+	%D%/variables.c
+operations_strings += %D%/django_settings.py.c %D%/rules.json.c
+EXTRA_DIST += %D%/django_settings.py.in %D%/rules.json %D%/README.md
+CLEANFILES += %D%/django_settings.py.c %D%/rules.json.c
+%D%/django_settings.py.c: %D%/django_settings.py.in
+	$(call embed,django_settings)
