@@ -1,16 +1,37 @@
 """One deployment: what the classes of all topologies have in common."""
 
+import functools
+import inspect
 import os
-import subprocess
 from contextlib import suppress
-from typing import Any, Dict, Iterable, List, Mapping, Optional, Type, TypeVar
+from typing import TYPE_CHECKING, Any, Callable, Dict, Optional, Type, TypeVar
 
-from ._call import Document, Path, Seconds, id_listener
+from ._call import Document, Path, Result, id_listener
 from ._config import Changes, Config, Secrets, as_document, checked
 from .errors import NotFound, invalid
-from .manager import DeploymentManager, LineCallback, LogCallback, Time
+from .manager import DeploymentManager
+
+if TYPE_CHECKING:  # Python 3.9 lacks these, and type checkers bring them along.
+    from typing_extensions import Concatenate, ParamSpec
+
+    Rest = ParamSpec("Rest")
 
 Self = TypeVar("Self", bound="Deployment")
+
+
+def _with_own_id(
+    method: "Callable[Concatenate[DeploymentManager, str, Rest], Result]",
+) -> "Callable[Concatenate[Deployment, Rest], Result]":
+    """A method of the manager as one of a deployment: with the same keywords, types and help."""
+
+    @functools.wraps(method)
+    def forward(self: "Deployment", /, *arguments: Any, **keywords: Any) -> Any:
+        return getattr(self.manager, method.__name__)(self.id, *arguments, **keywords)
+
+    signature = inspect.signature(method)
+    own, _deployment, *rest = signature.parameters.values()
+    setattr(forward, "__signature__", signature.replace(parameters=[own, *rest]))
+    return forward
 
 
 class Deployment:
@@ -225,294 +246,54 @@ class Deployment:
         own: Config = self.config
         return own if changes is None and (own or self._knows_config) else None
 
-    def roll_back(self, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True) -> Document:
-        """Goes back to the last configuration with which it worked before. self.config stays as it is."""
-        return self.manager.roll_back_deployment(
-            self.id, allow_data_loss=allow_data_loss, from_cache=from_cache, wait=wait
-        )
-
-    def roll_back_to_release(
-        self,
-        release: Optional[int] = None,
-        *,
-        allow_data_loss: bool = False,
-        reveal: bool = False,
-        from_cache: bool = False,
-        wait: bool = True,
-    ) -> Document:
-        """Goes to a release of `get_releases`. self.config stays as it is."""
-        return self.manager.roll_back_to_release(
-            self.id, release, allow_data_loss=allow_data_loss, reveal=reveal, from_cache=from_cache, wait=wait
-        )
-
-    def plan_roll_back(self, release: Optional[int] = None, *, reveal: bool = False) -> Document:
-        """What `roll_back_to_release` would do."""
-        return self.manager.plan_roll_back(self.id, release, reveal=reveal)
-
-    def scale(
-        self,
-        nodes: Optional[Mapping[str, int]] = None,
-        *,
-        worker_nodes: Optional[int] = None,
-        manager_nodes: Optional[int] = None,
-        allow_data_loss: bool = False,
-        wait: bool = False,
-    ) -> Document:
-        """Adds or takes away nodes. nodes: how many there shall be of other kinds than workers and managers."""
-        return self.manager.scale_deployment(
-            self.id,
-            nodes,
-            worker_nodes=worker_nodes,
-            manager_nodes=manager_nodes,
-            allow_data_loss=allow_data_loss,
-            wait=wait,
-        )
-
-    def autoscale(
-        self,
-        *,
-        once: bool = False,
-        dry_run: bool = False,
-        interval: int = 15,
-        period: int = 60,
-        on_decision: Optional[LineCallback] = None,
-    ) -> Document:
-        """Lets the load decide how many nodes it has."""
-        return self.manager.autoscale_deployment(
-            self.id, once=once, dry_run=dry_run, interval=interval, period=period, on_decision=on_decision
-        )
-
-    def heal(
-        self,
-        nodes: Optional[Iterable[str]] = None,
-        *,
-        force_new_cluster: Optional[str] = None,
-        new_disk: bool = False,
-        forget: bool = False,
-        allow_data_loss: bool = False,
-        wait: bool = True,
-    ) -> Document:
-        """Replaces nodes that are lost, or those that are named."""
-        return self.manager.heal_deployment(
-            self.id,
-            nodes,
-            force_new_cluster=force_new_cluster,
-            new_disk=new_disk,
-            forget=forget,
-            allow_data_loss=allow_data_loss,
-            wait=wait,
-        )
-
-    def plan_heal(
-        self, nodes: Optional[Iterable[str]] = None, *, force_new_cluster: Optional[str] = None, new_disk: bool = False
-    ) -> Document:
-        """What `heal` would do."""
-        return self.manager.plan_heal(self.id, nodes, force_new_cluster=force_new_cluster, new_disk=new_disk)
-
-    def backup(
-        self, file: Path, *, passphrase: Optional[str] = None, allow_data_loss: bool = False, from_cache: bool = False
-    ) -> Document:
-        """Writes its data and configuration into a file, or to a URL given as a str. A passphrase encrypts it."""
-        return self.manager.backup_deployment(
-            self.id, file, passphrase=passphrase, allow_data_loss=allow_data_loss, from_cache=from_cache
-        )
-
     def backups(self) -> Document:
         """What can be restored: `backups` and `archive`."""
         return self.manager.get_backups(self.id)
-
-    def restore(self, file: Optional[Path] = None, *, at: Optional[Time] = None, passphrase: Optional[str] = None,
-                secrets: Optional[Secrets] = None, wait: bool = True) -> Document:
-        """Gives it the data of a backup, or those of an archive `at` a time, in place of its own."""
-        return self.manager.restore_deployment(self.id, file, at=at, passphrase=passphrase, secrets=secrets, wait=wait)
-
-    def rotate(self, *, ca: bool = False, passwords: bool = False, cut_off: bool = False,
-               wait: bool = True) -> Document:
-        """Gives all nodes and clients new keys, the nodes in turns. ca: and a new certificate authority."""
-        return self.manager.rotate_deployment(self.id, ca=ca, passwords=passwords, cut_off=cut_off, wait=wait)
-
-    def restart(
-        self,
-        nodes: Optional[Iterable[str]] = None,
-        *,
-        service: Optional[str] = None,
-        at_once: bool = False,
-        from_cache: bool = False,
-        wait: bool = True,
-    ) -> Document:
-        """Switches all nodes off and on again, or those that are named, in turns where it is a cluster.
-
-        service: restarts this service instead, on one node after the other; of a swarm it replaces the tasks.
-        at_once: for nodes that do not work anyway: no turns, and no waiting until the whole works.
-        """
-        return self.manager.restart_deployment(
-            self.id, nodes, service=service, at_once=at_once, from_cache=from_cache, wait=wait
-        )
-
-    def defragment(self, *, keep_revisions: bool = False) -> Document:
-        """Gives free room in a cluster's databases back, in turns. A full cluster takes writes again."""
-        return self.manager.defragment_deployment(self.id, keep_revisions=keep_revisions)
-
-    def push(self, *, from_cache: bool = False, allow_data_loss: bool = False) -> None:
-        """Moves it from the state directory to the shared state."""
-        self.manager.push_deployment(self.id, from_cache=from_cache, allow_data_loss=allow_data_loss)
-
-    def pull(self, *, from_cache: bool = False) -> None:
-        """Moves it from the shared state to the state directory."""
-        self.manager.pull_deployment(self.id, from_cache=from_cache)
-
-    def forget_state(self) -> None:
-        """Removes its damaged records from the shared state."""
-        self.manager.forget_state(self.id)
-
-    def get_actions(self) -> Document:
-        """The verbs that its topology adds: "actions" has "summary", "changes" and "schema" for each name."""
-        return self.manager.get_actions(self.id)
-
-    def run_action(self, name: str, arguments: Optional[Mapping[str, Any]] = None) -> Document:
-        """Runs one of them; the answer has its "result"."""
-        return self.manager.run_action(self.id, name, arguments)
-
-    def stop(self, *, from_cache: bool = False, wait: bool = True) -> Document:
-        """Switches all nodes off. They keep their data."""
-        return self.manager.stop_deployment(self.id, from_cache=from_cache, wait=wait)
-
-    def start(self, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = False) -> Document:
-        """Switches them on again."""
-        return self.manager.start_deployment(self.id, allow_data_loss=allow_data_loss, from_cache=from_cache, wait=wait)
-
-    def resume(self, *, allow_data_loss: bool = False, from_cache: bool = False, wait: bool = True) -> Document:
-        """Finishes what was interrupted, or what goes on in the background."""
-        return self.manager.resume_deployment(
-            self.id, allow_data_loss=allow_data_loss, from_cache=from_cache, wait=wait
-        )
-
-    def interrupt(self) -> None:
-        """Asks whoever works on it to stop."""
-        self.manager.interrupt_deployment(self.id)
 
     def delete(self, *, forget: bool = False, allow_data_loss: bool = False, wait: bool = True) -> Document:
         """Removes the deployment and everything that was made for it, its data too. forget: what can't be deleted is
         given up, and named in the result's "forgotten"."""
         return self.manager.delete_deployment(self.id, forget=forget, allow_data_loss=allow_data_loss, wait=wait)
 
-    # ---- Looking ----
+    # ---- As the manager has them. None of them changes self.config. ----
 
-    def wait_for(self, status: str = "running", *, timeout: Seconds = None) -> Document:
-        """Returns the deployment as soon as it has this status."""
-        return self.manager.wait_for_deployment(self.id, status, timeout=timeout)
-
-    def get_details(self) -> Document:
-        """The deployment as it is now, with its resources."""
-        return self.manager.get_deployment(self.id)
-
-    def get_cluster_status(self, *, verify: bool = False) -> Document:
-        """The cluster as its members tell."""
-        return self.manager.get_cluster_status(self.id, verify=verify)
-
-    def get_services(self) -> List[Document]:
-        """What it runs: name, replicas, running, status of each service."""
-        return self.manager.get_services(self.id)
-
-    def get_environment(self) -> Document:
-        """How programs connect to it."""
-        return self.manager.get_environment(self.id)
-
-    def get_releases(self) -> List[Document]:
-        """The last configurations with which it has worked."""
-        return self.manager.get_releases(self.id)
-
-    def get_config(self, *, reveal: bool = False) -> Document:
-        """The configuration on record: topology, provider, name, config."""
-        return self.manager.get_config(self.id, reveal=reveal)
-
-    def get_secret(self, name: str) -> str:
-        """The value of secret:NAME."""
-        return self.manager.get_secret(self.id, name)
-
-    def get_events(
-        self, last: int = 0, follow: bool = False, on_entry: Optional[LineCallback] = None
-    ) -> List[Document]:
-        """What was done to it."""
-        return self.manager.get_events(self.id, last, follow, on_entry)
-
-    def get_metrics(
-        self,
-        metric_names: Optional[Iterable[str]] = None,
-        start_time: Optional[Time] = None,
-        end_time: Optional[Time] = None,
-        period: int = 300,
-    ) -> Dict[str, List[Document]]:
-        """The points of each metric."""
-        return self.manager.get_metrics(self.id, metric_names, start_time, end_time, period)
-
-    def get_logs(
-        self,
-        node: Optional[str] = None,
-        lines: int = 0,
-        follow: bool = False,
-        on_log: Optional[LogCallback] = None,
-    ) -> Dict[str, str]:
-        """The text of each node's logs."""
-        return self.manager.get_logs(self.id, node, lines, follow, on_log)
-
-    def get_log_lines(
-        self,
-        *,
-        node: Optional[str] = None,
-        service: Optional[str] = None,
-        since: Optional[Time] = None,
-        until: Optional[Time] = None,
-        lines: int = 0,
-        follow: bool = False,
-        console: bool = False,
-        on_line: Optional[LineCallback] = None,
-    ) -> List[Document]:
-        """The lines of all logs in the order of their times."""
-        return self.manager.get_log_lines(
-            self.id,
-            node=node,
-            service=service,
-            since=since,
-            until=until,
-            lines=lines,
-            follow=follow,
-            console=console,
-            on_line=on_line,
-        )
-
-    logs = get_logs
-    log_lines = get_log_lines
-
-    # ---- On the nodes ----
-
-    def get_exec_command(
-        self, command: Iterable[Path], *, node: Optional[str] = None, service: Optional[str] = None, tty: bool = False
-    ) -> List[str]:
-        """The words that run a program on a node, or in a container of a service."""
-        return self.manager.get_exec_command(self.id, command, node=node, service=service, tty=tty)
-
-    def run_command(
-        self,
-        command: Iterable[Path],
-        *,
-        node: Optional[str] = None,
-        service: Optional[str] = None,
-        tty: bool = False,
-        **options: Any,
-    ) -> "subprocess.CompletedProcess[Any]":
-        """Runs those words. options: those of subprocess.run."""
-        return self.manager.run_command(self.id, command, node=node, service=service, tty=tty, **options)
-
-    def run_in_release(
-        self, command: Iterable[Path], *, service: Optional[str] = None, tty: bool = False, **options: Any
-    ) -> "subprocess.CompletedProcess[Any]":
-        """Runs a program with the directory, the account and the variables of the application."""
-        return self.manager.run_in_release(self.id, command, service=service, tty=tty, **options)
-
-    def run_job(self, job: str, **options: Any) -> "subprocess.CompletedProcess[Any]":
-        """Runs a job of workload.jobs now, and waits for it."""
-        return self.manager.run_job(self.id, job, **options)
+    roll_back = _with_own_id(DeploymentManager.roll_back_deployment)
+    roll_back_to_release = _with_own_id(DeploymentManager.roll_back_to_release)
+    plan_roll_back = _with_own_id(DeploymentManager.plan_roll_back)
+    scale = _with_own_id(DeploymentManager.scale_deployment)
+    autoscale = _with_own_id(DeploymentManager.autoscale_deployment)
+    heal = _with_own_id(DeploymentManager.heal_deployment)
+    plan_heal = _with_own_id(DeploymentManager.plan_heal)
+    backup = _with_own_id(DeploymentManager.backup_deployment)
+    restore = _with_own_id(DeploymentManager.restore_deployment)
+    rotate = _with_own_id(DeploymentManager.rotate_deployment)
+    restart = _with_own_id(DeploymentManager.restart_deployment)
+    defragment = _with_own_id(DeploymentManager.defragment_deployment)
+    push = _with_own_id(DeploymentManager.push_deployment)
+    pull = _with_own_id(DeploymentManager.pull_deployment)
+    forget_state = _with_own_id(DeploymentManager.forget_state)
+    get_actions = _with_own_id(DeploymentManager.get_actions)
+    run_action = _with_own_id(DeploymentManager.run_action)
+    stop = _with_own_id(DeploymentManager.stop_deployment)
+    start = _with_own_id(DeploymentManager.start_deployment)
+    resume = _with_own_id(DeploymentManager.resume_deployment)
+    interrupt = _with_own_id(DeploymentManager.interrupt_deployment)
+    wait_for = _with_own_id(DeploymentManager.wait_for_deployment)
+    get_details = _with_own_id(DeploymentManager.get_deployment)
+    get_cluster_status = _with_own_id(DeploymentManager.get_cluster_status)
+    get_services = _with_own_id(DeploymentManager.get_services)
+    get_environment = _with_own_id(DeploymentManager.get_environment)
+    get_releases = _with_own_id(DeploymentManager.get_releases)
+    get_config = _with_own_id(DeploymentManager.get_config)
+    get_secret = _with_own_id(DeploymentManager.get_secret)
+    get_events = _with_own_id(DeploymentManager.get_events)
+    get_metrics = _with_own_id(DeploymentManager.get_metrics)
+    logs = get_logs = _with_own_id(DeploymentManager.get_logs)
+    log_lines = get_log_lines = _with_own_id(DeploymentManager.get_log_lines)
+    get_exec_command = _with_own_id(DeploymentManager.get_exec_command)
+    run_command = _with_own_id(DeploymentManager.run_command)
+    run_in_release = _with_own_id(DeploymentManager.run_in_release)
+    run_job = _with_own_id(DeploymentManager.run_job)
 
 
 def _own(config: Config) -> Config:
