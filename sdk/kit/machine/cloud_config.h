@@ -31,7 +31,8 @@ struct cloud_config {
     /* The machine may be told later what it is told with `is_taken`: then it has all its files, and those that may hold
      * secrets are left out. Certificates are none. */
     bool may_forget, is_taken;
-    /* For user data that are large: a stand-in, which runs only until its program is shipped, is a short script. */
+    /* For user data that are large: a stand-in, which runs only until its program is shipped, is a short script,
+     * and our scripts lose indentation. */
     bool has_short_stand_in;
     /* For user data that are too large otherwise: the console gets only the result, and retries are silent. */
     bool is_compact;

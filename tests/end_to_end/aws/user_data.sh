@@ -71,6 +71,13 @@ equal "$(curl -s --noproxy "*" -o /dev/null -w '%{http_code}' http://127.0.0.1:8
 
 largest postgres '' "postgres: {nodes: 7, version: 16, synchronous_standbys: 2, parameters: {$parameters}}" node1 node2 node3
 
+# Its shell scripts have lost their indentation, but not the Python in them.
+cloud_ask "user_data(launches[-1])['bootcmd'][-1][2]" >boot.sh
+sh -n boot.sh
+equal "$(grep '^ ' boot.sh)" "    fcntl.ioctl(disk, 0xC0484E41, identify)"
+cloud_ask "next(one['content'] for one in user_data(launches[-1])['write_files'] if one['path'].endswith('/receiver.py'))" >receiver.py
+equal "$(python3 -m ast receiver.py)" "$(python3 -m ast "$builddir/node/receiver.py")"
+
 # with_filling NAME BYTES: a cluster whose settings take about so many bytes more
 with_filling() {
     filling=$(python3 -c 'import random, sys; random.seed(1); print(random.randbytes(int(sys.argv[1])).hex())' "$2")
