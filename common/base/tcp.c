@@ -9,9 +9,11 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <poll.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"
+#include "common/base/text.h"
 
 socklen_t ip_address_parse(const char *text, long port, union ip_address *address)
 {
@@ -65,4 +67,34 @@ const char *tcp_problem(const char *address, int port, int timeout_ms)
     if (number)
         return strerrordesc_np(number);
     return await_answer(fd, timeout_ms) ? TCP_SILENT : NULL;
+}
+
+bool tcp_has_end(const char *const *headers)
+{
+    return text_find_header(headers, "Until") || text_find_header(headers, "Until-Bytes");
+}
+
+static bool has_just_come(const char *encoded, const struct buffer *answer, size_t fresh)
+{
+    unsigned char mark[256];
+    size_t length = 0, known = answer->length - fresh;
+    for (int used; *encoded && length < sizeof mark; encoded += used, length++) {
+        if (*encoded != '%' || sscanf(encoded, "%%%2hhx%n", &mark[length], &used) != 1) {
+            mark[length] = (unsigned char)*encoded;
+            used = 1;
+        }
+    }
+    size_t from = known > length ? known - length : 0;
+    return memmem(answer->data + from, answer->length - from, mark, length);
+}
+
+bool tcp_is_complete(const char *const *headers, const struct buffer *answer, size_t fresh)
+{
+    if (!fresh)
+        return !tcp_has_end(headers);
+    const char *mark, *bytes = text_find_header(headers, "Until-Bytes");
+    for (; (mark = text_find_header(headers, "Until")); headers++)
+        if (has_just_come(mark, answer, fresh))
+            return true;
+    return bytes && answer->length >= strtoul(bytes, NULL, 10);
 }

@@ -16,6 +16,8 @@
     FUNCTION(easy_cleanup) \
     FUNCTION(easy_getinfo) \
     FUNCTION(easy_init) \
+    FUNCTION(easy_recv) \
+    FUNCTION(easy_send) \
     FUNCTION(easy_setopt) \
     FUNCTION(easy_strerror) \
     FUNCTION(free) \

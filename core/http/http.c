@@ -16,6 +16,7 @@
 #include <sys/resource.h>
 
 #include "common/base/array.h"
+#include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/http_date.h"
 #include "common/base/json.h"
@@ -85,10 +86,30 @@ static void finish_completed(struct http_client *client)
 {
     int left;
     for (CURLMsg *message; (message = curl.multi_info_read(client->multi, &left));) {
-        char *private = NULL;
-        if (message->msg == CURLMSG_DONE && !curl.easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &private))
-            finish(client, (struct transfer *)(void *)private, message->data.result, false);
+        struct transfer *transfer = NULL;
+        if (message->msg != CURLMSG_DONE || curl.easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &transfer))
+            continue;
+        if (transfer->route.is_exchange && !message->data.result)
+            transfer->deadline_ms = clock_monotonic_ms() + transfer->timeout_ms;
+        else
+            finish(client, transfer, message->data.result, false);
     }
+}
+
+/* libcurl watches neither the sockets nor the time limits of exchanges. */
+static void exchange_and_wait(struct http_client *client)
+{
+    struct curl_waitfd waits[CONNECTIONS_MAX];
+    unsigned count = 0;
+    for (struct transfer *transfer = client->active, *next; transfer && count < CONNECTIONS_MAX; transfer = next) {
+        next = transfer->next;
+        CURLcode result = transfer->deadline_ms ? exchange_advance(transfer, &waits[count]) : CURLE_AGAIN;
+        if (result != CURLE_AGAIN)
+            finish(client, transfer, result, false);
+        else if (transfer->deadline_ms)
+            count++;
+    }
+    curl.multi_poll(client->multi, waits, count, count ? CANCEL_LOOK_MS : 60000, NULL);
 }
 
 static void finish_cancelled(struct http_client *client)
@@ -138,7 +159,7 @@ static void *drive(void *argument)
         finish_cancelled(client);
         curl.multi_perform(client->multi, &running);
         finish_completed(client);
-        curl.multi_poll(client->multi, NULL, 0, 60000, NULL);
+        exchange_and_wait(client);
     }
     take_queued(client);
     finish_cancelled(client);

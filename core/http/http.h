@@ -18,7 +18,7 @@
 enum http_manner {
     HTTP_PLAIN,
     HTTP_EAGER, /* its first bytes change nothing, so the proxy may take them before it has a connection: TLS, a GET */
-    HTTP_PROBE, /* a URL with tcp://. The proxy grants the connection once the program has reacted to its end */
+    HTTP_PROBE, /* tcp:// without bytes. The proxy grants the connection once the program reacts to its end */
 };
 
 /* The client calls these in the thread of its caller. */

@@ -62,11 +62,12 @@ static void take_url(struct route *route, const char *url)
 int route_choose(struct route *route, const struct memories_http_request *request, struct http_router *router,
                  memories_error **error)
 {
-    bool has_tls = text_begins_with(request->url, "https://"), is_get = text_equals(request->method, "GET");
-    *route =
-        (struct route){ .manner = has_tls || is_get ? HTTP_EAGER : HTTP_PLAIN, .is_plain_get = is_get && !has_tls };
-    if (text_begins_with(request->url, "tcp://"))
-        route->manner = HTTP_PROBE;
+    bool is_tcp = text_begins_with(request->url, "tcp://"), has_tls = text_begins_with(request->url, "https://");
+    bool is_exchange =
+        is_tcp ? request->body_bytes || tcp_has_end(request->headers) : text_begins_with(request->url, "tls://");
+    bool is_get = !is_exchange && text_equals(request->method, "GET");
+    *route = (struct route){ .is_plain_get = is_get && !has_tls, .is_exchange = is_exchange };
+    route->manner = is_tcp && !is_exchange ? HTTP_PROBE : has_tls || is_get ? HTTP_EAGER : HTTP_PLAIN;
     if (request->unix_socket || (!router && route->manner != HTTP_PROBE))
         return 0;
     take_url(route, request->url);

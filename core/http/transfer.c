@@ -167,11 +167,12 @@ static int set_headers(struct transfer *transfer, const struct memories_http_req
 static int set_target(struct transfer *transfer, const struct memories_http_request *request)
 {
     CURL *easy = transfer->easy;
-    bool is_probe = transfer->route.manner == HTTP_PROBE;
-    AUTO_FREE char *plain_url = is_probe ? text_format("http%s", request->url + strlen("tcp")) : NULL;
-    if (is_probe && !plain_url)
+    bool is_raw = transfer->route.manner == HTTP_PROBE || transfer->route.is_exchange;
+    const char *scheme = text_begins_with(request->url, "tls:") ? "https" : "http";
+    AUTO_FREE char *url = is_raw ? text_format("%s%s", scheme, strchr(request->url, ':')) : strdup(request->url);
+    if (!url)
         return MEMORIES_NO_MEMORY;
-    curl.easy_setopt(easy, CURLOPT_URL, is_probe ? plain_url : request->url);
+    curl.easy_setopt(easy, CURLOPT_URL, url);
     if (request->connect_to) {
         AUTO_FREE char *rule = route_connect_rule(request->connect_to);
         transfer->connect_to = rule ? curl.slist_append(NULL, rule) : NULL;
@@ -184,7 +185,7 @@ static int set_target(struct transfer *transfer, const struct memories_http_requ
     if (transfer->route.proxy) {
         curl.easy_setopt(easy, CURLOPT_PROXY, transfer->route.proxy);
         curl.easy_setopt(easy, CURLOPT_NOPROXY, ""); /* whatever the variable no_proxy says */
-    } else if (request->connect_to || request->unix_socket || request->identity || transfer->only_connects ||
+    } else if (request->connect_to || request->unix_socket || request->identity || transfer->only_connects || is_raw ||
                is_local_host(request->url))
         curl.easy_setopt(easy, CURLOPT_PROXY, "");
     return 0;
@@ -211,11 +212,12 @@ static void set_body(struct transfer *transfer, const struct memories_http_reque
     curl.easy_setopt(easy, CURLOPT_CUSTOMREQUEST, method);
 }
 
-static void set_only_connect(CURL *easy)
+static void set_only_connect(CURL *easy, bool stays_open)
 {
     curl.easy_setopt(easy, CURLOPT_CONNECT_ONLY, 1L);
     curl.easy_setopt(easy, CURLOPT_FRESH_CONNECT, 1L);
-    curl.easy_setopt(easy, CURLOPT_FORBID_REUSE, 1L);
+    curl.easy_setopt(easy, CURLOPT_FORBID_REUSE, (long)!stays_open);
+    curl.easy_setopt(easy, CURLOPT_SSL_ENABLE_ALPN, 0L);
 }
 
 int transfer_set_up(struct transfer *transfer, const struct memories_http_request *request,
@@ -230,8 +232,8 @@ int transfer_set_up(struct transfer *transfer, const struct memories_http_reques
         return error_no_memory(error);
     set_safety(easy);
     set_body(transfer, request);
-    if (transfer->only_connects || transfer->route.manner == HTTP_PROBE)
-        set_only_connect(easy);
+    if (transfer->only_connects || transfer->route.manner == HTTP_PROBE || transfer->route.is_exchange)
+        set_only_connect(easy, transfer->route.is_exchange);
     if (request->on_body || request->next_body) {
         curl.easy_setopt(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
         curl.easy_setopt(easy, CURLOPT_LOW_SPEED_TIME, (timeout + 999) / 1000);
@@ -348,7 +350,7 @@ static void fill_answer(struct transfer *transfer)
     struct memories_http_response *response = transfer->response;
     long status = 0;
     curl.easy_getinfo(transfer->easy, CURLINFO_RESPONSE_CODE, &status);
-    response->status = (int32_t)status;
+    response->status = transfer->route.is_exchange ? 200 : (int32_t)status;
     response->body_bytes = (uint32_t)transfer->body.length;
     response->body = buffer_take(&transfer->body);
     response->headers = header_array(transfer);
@@ -365,7 +367,7 @@ void transfer_fill_response(struct transfer *transfer, CURLcode result, bool can
     /* Whether the server may have received a request that got no answer. */
     long bytes = 0;
     curl.easy_getinfo(transfer->easy, CURLINFO_REQUEST_SIZE, &bytes);
-    transfer->response->sent = bytes > 0;
+    transfer->response->sent = bytes > 0 || (transfer->route.is_exchange && transfer->sent_bytes);
     if (cancelled) {
         transfer->response->error_code = MEMORIES_CANCELLED;
         transfer->response->error = strdup("cancelled");

@@ -13,6 +13,7 @@
 struct route {
     enum http_manner manner;
     bool is_plain_get;
+    bool is_exchange; /* of bytes, by tcp:// or tls:// */
     char address[64]; /* where the request connects to; empty if that can't be an IP address */
     int port;
     char *proxy; /* to be freed; NULL: directly */
@@ -49,6 +50,7 @@ struct transfer {
     long timeout_ms;
     char words[CURL_ERROR_SIZE];
     /* These belong to the client (http.c). */
+    int64_t deadline_ms; /* of an exchange, from when it has its connection; else 0 */
     struct batch *batch;
     struct transfer *next, *previous; /* previous is only used in `active` */
 };
@@ -61,6 +63,9 @@ int transfer_set_up(struct transfer *transfer, const struct memories_http_reques
 void transfer_fill_response(struct transfer *transfer, CURLcode result, bool cancelled);
 /* Frees all but the response, also after a set-up that has failed. */
 void transfer_clear(struct transfer *transfer);
+
+/* exchange.c: sends and reads as far as that needs no waiting. CURLE_AGAIN: call it again after *wait. */
+CURLcode exchange_advance(struct transfer *transfer, struct curl_waitfd *wait);
 
 /* ---- sockets.c: keeps programs that the host program starts from inheriting libcurl's sockets ----
  *

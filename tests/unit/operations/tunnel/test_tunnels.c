@@ -1,6 +1,7 @@
 /* test_tunnels.c - requests through the real relay, which a shell starts in place of a login */
 #include <arpa/inet.h>
 #include <check.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -156,6 +157,18 @@ START_TEST(tls_goes_from_end_to_end)
         (struct memories_http_request){ .url = "https://node1/hello", .connect_to = place, .identity = "deployment" },
         &identity);
     ck_assert_msg(responses.items->status == 200, "%s", responses.items->error);
+    static const char text[] = "GET /hello HTTP/1.1\r\n\r\n";
+    struct memories_http_request raw = { .url = "tls://node1",
+                                         .connect_to = place,
+                                         .identity = "deployment",
+                                         .headers = (const char *[]){ "Until: hello", NULL },
+                                         .body = text,
+                                         .body_bytes = sizeof text - 1 };
+    AUTO_RESPONSES struct http_responses exchanged = send_one(raw, &identity);
+    ck_assert_msg(text_begins_with(exchanged.items->body, "HTTP/1.1 200"), "%s", exchanged.items->error);
+    raw.url = "tls://node2";
+    AUTO_RESPONSES struct http_responses refused = send_one(raw, &identity);
+    ck_assert(refused.items->error_code == MEMORIES_DENIED && !refused.items->sent);
     http_server_stop(secure);
     secrets_free(secrets);
 }
@@ -245,6 +258,79 @@ START_TEST(a_probe_tells_a_program_that_hangs)
     ck_assert_int_eq(second.items->error_code, MEMORIES_TIMEOUT);
     ck_assert_str_eq(second.items->error, "the port is open, and nothing answers");
     ck_assert_int_eq(count_logins(NULL), !_i);
+}
+END_TEST
+
+/* Sends back what it gets, and closes the connection only after a "!". */
+static void *echo(void *listener)
+{
+    AUTO_FD int fd = accept4(*(int *)listener, NULL, NULL, SOCK_CLOEXEC);
+    char bytes[4096];
+    for (ssize_t count; (count = read(fd, bytes, sizeof bytes)) > 0;)
+        if (send(fd, bytes, (size_t)count, MSG_NOSIGNAL) != count || bytes[count - 1] == '!')
+            break;
+    return NULL;
+}
+
+static char zeros[12 << 20]; /* more than the kernel's buffers take */
+static const struct {
+    const char *body;
+    uint32_t count;
+    const char *headers[3];
+    int code;
+    uint32_t most;
+} exchanges[] = {
+    { "ruok!", 5, { NULL }, 0, 0 },
+    { "a\0b\r\n", 5, { "Until: %00b%0D%0A" }, 0, 0 },
+    { "ERROR", 5, { "Until: END", "until: ERROR" }, 0, 0 },
+    { zeros, sizeof zeros, { "Until-Bytes: 12582912" }, 0, 0 },
+    { "open", 4, { NULL }, MEMORIES_TIMEOUT, 0 },
+    { "cut!", 4, { "Until: END" }, MEMORIES_TRANSIENT, 0 },
+    { "long!", 5, { NULL }, MEMORIES_FAILED, 4 },
+};
+
+/* Through the relay, and directly. The server ends only if the connection is closed. */
+START_TEST(bytes_are_exchanged)
+{
+    int port, at = _i / 2;
+    pthread_t thread;
+    AUTO_FD int listener = open_port(true, &port);
+    ck_assert(!pthread_create(&thread, NULL, echo, &listener));
+    AUTO_FREE char *url = text_format("tcp://%s:%d", _i % 2 ? "127.0.0.1" : PUBLIC, port);
+    const struct memories_http_request request = { .url = url,
+                                                   .method = "GET",
+                                                   .body = exchanges[at].body,
+                                                   .body_bytes = exchanges[at].count,
+                                                   .headers = exchanges[at].headers,
+                                                   .max_response_bytes = exchanges[at].most,
+                                                   .timeout_ms = exchanges[at].code == MEMORIES_TIMEOUT ? 1000 : 0 };
+    AUTO_RESPONSES struct http_responses responses = send_one(request, NULL);
+    ck_assert_msg(responses.items->error_code == exchanges[at].code, "%s", responses.items->error);
+    ck_assert(!pthread_join(thread, NULL));
+    ck_assert(responses.items->sent);
+    ck_assert_int_eq(responses.items->status, exchanges[at].code ? 0 : 200);
+    ck_assert_uint_eq(responses.items->body_bytes, exchanges[at].code ? 0 : request.body_bytes);
+    ck_assert(exchanges[at].code || !memcmp(responses.items->body, request.body, request.body_bytes));
+}
+END_TEST
+
+/* The server answers when all have come. With few files, most have to wait for a connection instead. */
+START_TEST(exchanges_run_at_the_same_time)
+{
+    const char *text = _i ? "GET /hello HTTP/1.1\r\n\r\n" : "GET /together?40 HTTP/1.1\r\n\r\n";
+    ck_assert(!_i || !setrlimit(RLIMIT_NOFILE, &(struct rlimit){ 100, 100 }));
+    AUTO_FREE char *url = text_format("tcp://127.0.0.1:%d", http_server_port(server));
+    const char *const headers[] = { "Until: %0D%0A%0D%0A", NULL };
+    const struct memories_http_request request = {
+        .url = url, .headers = headers, .body = text, .body_bytes = (uint32_t)strlen(text)
+    };
+    const struct memories_http_request *requests[40];
+    AUTO_RESPONSES struct http_responses responses = { 0 };
+    for (size_t i = 0; i < ARRAY_COUNT(requests); i++)
+        requests[i] = &request;
+    ck_assert(!http_send(client, NULL, requests, ARRAY_COUNT(requests), NULL, NULL, &responses, NULL));
+    for (size_t i = 0; i < ARRAY_COUNT(requests); i++)
+        ck_assert_msg(text_begins_with(responses.items[i].body, "HTTP/1.1 200"), "%s", responses.items[i].error);
 }
 END_TEST
 
@@ -420,6 +506,8 @@ int main(void)
     tcase_add_loop_test(tests, a_refusal_is_told_as_one, 0, ARRAY_COUNT(schemes));
     tcase_add_loop_test(tests, a_refused_get_differs_from_one_without_an_answer, 0, 2);
     tcase_add_loop_test(tests, a_probe_tells_a_program_that_hangs, 0, 2);
+    tcase_add_loop_test(tests, bytes_are_exchanged, 0, 2 * ARRAY_COUNT(exchanges));
+    tcase_add_loop_test(tests, exchanges_run_at_the_same_time, 0, 2);
     tcase_add_test(tests, redirects_hold_as_from_outside);
     tcase_add_test(tests, an_empty_command_means_directly);
     tcase_add_loop_test(tests, a_failed_login_is_named, 0, ARRAY_COUNT(broken));
