@@ -5,6 +5,8 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "common/base/buffer.h"
+
 /* The name of the program and of its package. */
 #define GATEWAY_PROGRAM "memories-gateway"
 #define GATEWAY_SERVICE "memories-gateway"
@@ -70,6 +72,30 @@ static inline bool gateway_can_route(const char *path)
 {
     size_t bytes = strspn(path, GATEWAY_ALPHANUMERICS "/._~%@:+=-");
     return *path == '/' && !path[bytes] && bytes <= GATEWAY_PATH_BYTES_MAX;
+}
+
+#define GATEWAY_STEP_BYTES_MAX 1024
+
+/* Begins a check of steps in a backend of HAProxy. The default of its servers is TLS: GATEWAY_PRIMARY_CHECKS. */
+static inline void gateway_begin_steps(struct buffer *rules, unsigned port, bool has_tls)
+{
+    buffer_printf(rules, "    option tcp-check\n    tcp-check connect%s port %u linger\n", has_tls ? " default" : "",
+                  port);
+}
+
+/* Adds the step {verb: value}, as digits, which HAProxy can't take for anything else. False: it is not a step. */
+static inline bool gateway_add_step(struct buffer *rules, const char *verb, const char *value)
+{
+    bool sends = !strcmp(verb, "send") || !strcmp(verb, "send_hex"), is_hex = strstr(verb, "_hex");
+    size_t length = value ? strlen(value) : 0;
+    if ((!sends && strcmp(verb, "expect") && strcmp(verb, "expect_hex")) || !length ||
+        length > GATEWAY_STEP_BYTES_MAX || (is_hex && (length % 2 || value[strspn(value, "0123456789abcdefABCDEF")])))
+        return false;
+    buffer_add(rules, sends ? "    tcp-check send-binary " : "    tcp-check expect binary ");
+    for (; *value; value++)
+        buffer_printf(rules, is_hex ? "%c" : "%02x", (unsigned char)*value);
+    buffer_add(rules, "\n");
+    return true;
 }
 
 /* HAProxy's options for a server whose failure, and whose return, is to be seen at once. */

@@ -8,7 +8,6 @@
 CURLcode exchange_advance(struct transfer *transfer, struct curl_waitfd *wait)
 {
     const struct memories_http_request *request = transfer->request;
-    struct buffer *answer = &transfer->body;
     char bytes[CURL_MAX_WRITE_SIZE];
     size_t count = 0, left = request->body_bytes - transfer->sent_bytes;
     CURLcode result = left ? curl.easy_send(transfer->easy, request->body + transfer->sent_bytes, left, &count) : 0;
@@ -16,11 +15,11 @@ CURLcode exchange_advance(struct transfer *transfer, struct curl_waitfd *wait)
     if (result && result != CURLE_AGAIN)
         return result;
     while (!(result = curl.easy_recv(transfer->easy, bytes, sizeof bytes, &count))) {
-        buffer_add_bytes(answer, bytes, count);
-        transfer->too_large = answer->length > transfer->max_bytes;
-        if (transfer->too_large || answer->failed)
+        buffer_add_bytes(&transfer->body, bytes, count);
+        transfer->too_large = transfer->body.length > transfer->max_bytes;
+        if (transfer->too_large || transfer->body.failed)
             return CURLE_WRITE_ERROR;
-        if (tcp_is_complete(request->headers, answer, count))
+        if (tcp_is_complete(request->headers, &transfer->body, count))
             return CURLE_OK;
         if (!count)
             return CURLE_SEND_FAIL_REWIND; /* as for HTTP: closed before the answer */

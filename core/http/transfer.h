@@ -12,9 +12,8 @@
 
 struct route {
     enum http_manner manner;
-    bool is_plain_get;
-    bool is_exchange; /* of bytes, by tcp:// or tls:// */
-    char address[64]; /* where the request connects to; empty if that can't be an IP address */
+    bool is_plain_get, is_exchange; /* the latter of bytes, by tcp:// or tls:// */
+    char address[64];               /* where the request connects to; empty if that can't be an IP address */
     int port;
     char *proxy; /* to be freed; NULL: directly */
 };
@@ -63,7 +62,6 @@ int transfer_set_up(struct transfer *transfer, const struct memories_http_reques
 void transfer_fill_response(struct transfer *transfer, CURLcode result, bool cancelled);
 /* Frees all but the response, also after a set-up that has failed. */
 void transfer_clear(struct transfer *transfer);
-
 /* exchange.c: sends and reads as far as that needs no waiting. CURLE_AGAIN: call it again after *wait. */
 CURLcode exchange_advance(struct transfer *transfer, struct curl_waitfd *wait);
 

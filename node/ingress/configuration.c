@@ -335,7 +335,9 @@ static void write_backend(struct buffer *text, const struct ingress_route *route
     if (route->compresses)
         site_policy_write_exemption(text);
     placeholder_write_rules(text);
-    if (route->check)
+    if (route->has_steps)
+        buffer_add(text, route->check);
+    else if (route->check)
         write_check(text, route);
     /* A statement may be silent for hours; this is near HAProxy's limit. */
     if (route->primary_check_port || route->leads_to_database)

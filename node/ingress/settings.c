@@ -171,23 +171,56 @@ static int read_primary_check(const struct json_member *member, size_t fallback_
 {
     if (!member->value.length)
         return 0;
-    if (!route->check || route->protocol != PROTOCOL_TCP)
+    if (!(route->check || route->has_steps) || route->protocol != PROTOCOL_TCP)
         return problem_invalid(problem, member->name, "it needs a check, and the protocol tcp");
     if (fallback_count || route->sends_proxy_protocol || route->sends_tls)
         return problem_invalid(problem, member->name, "it excludes fallbacks, proxy_protocol and tls");
     return read_number(member, UINT16_MAX, &route->primary_check_port, problem);
 }
 
+static bool read_step(struct json_reader *reader, struct arena *arena, struct buffer *rules)
+{
+    struct json_span name, value;
+    bool is_mended = false;
+    if (!json_reader_enter(reader, JSON_KIND_OBJECT) || !json_reader_member(reader, &name) ||
+        !json_reader_string(reader, &value))
+        return false;
+    const char *verb = json_span_text(name, arena, NULL), *text = json_span_text(value, arena, &is_mended);
+    return verb && !is_mended && gateway_add_step(rules, verb, text) && !json_reader_member(reader, &name);
+}
+
+/* No message quotes a step, which may have a password. */
+static int read_steps(const struct json_member *member, bool has_tls, struct arena *arena, struct ingress_route *route,
+                      struct problem *problem)
+{
+    AUTO_BUFFER struct buffer rules = { 0 };
+    struct json_reader reader = json_member_reader(member);
+    if (route->check || !route->primary_check_port || !count_items(member))
+        return problem_invalid(problem, member->name, "expected a list, with primary_check_port and without check");
+    gateway_begin_steps(&rules, route->primary_check_port, has_tls);
+    json_reader_enter(&reader, JSON_KIND_ARRAY);
+    for (size_t i = 1; json_reader_item(&reader); i++)
+        if (!read_step(&reader, arena, &rules))
+            return problem_invalid(
+                problem, member->name,
+                "item %zu is not one of send, expect, send_hex and expect_hex, with 1 to %d characters", i,
+                GATEWAY_STEP_BYTES_MAX);
+    route->check = rules.failed ? NULL : arena_copy(arena, rules.data, rules.length);
+    return route->check ? 0 : problem_no_memory(problem);
+}
+
 /* The members that the routes of ports and of sites have alike. */
 static int read_destination(struct json_span object, struct settings *settings, struct ingress_route *route,
                             struct problem *problem)
 {
-    enum { TARGETS, FALLBACKS, CHECK, CHECK_HOST, PROXY_PROTOCOL, TLS, PRIMARY, DATABASE, END };
+    enum { TARGETS, FALLBACKS, CHECK, CHECK_HOST, STEPS, STEPS_TLS, PROXY_PROTOCOL, TLS, PRIMARY, DATABASE, END };
     struct json_member members[END + 1] = {
         [TARGETS].name = "targets",
         [FALLBACKS].name = "fallbacks",
         [CHECK].name = "check",
         [CHECK_HOST].name = "check_host",
+        [STEPS].name = "check_steps",
+        [STEPS_TLS].name = "check_tls",
         [PROXY_PROTOCOL].name = "proxy_protocol",
         [TLS].name = "tls",
         [PRIMARY].name = "primary_check_port",
@@ -205,7 +238,12 @@ static int read_destination(struct json_span object, struct settings *settings, 
         return problem->status;
     if (route->sends_tls && count_items(&members[FALLBACKS]) && !settings->fallback_authority)
         return problem_invalid(problem, members[FALLBACKS].name, "with tls, the settings need a fallback_authority");
-    return read_primary_check(&members[PRIMARY], count_items(&members[FALLBACKS]), route, problem);
+    bool has_tls = false;
+    route->has_steps = members[STEPS].value.length;
+    if (read_primary_check(&members[PRIMARY], count_items(&members[FALLBACKS]), route, problem) ||
+        read_flag(&members[STEPS_TLS], &has_tls, problem))
+        return problem->status;
+    return route->has_steps ? read_steps(&members[STEPS], has_tls, arena, route, problem) : 0;
 }
 
 static int read_port(const struct json_member *member, struct settings *settings, unsigned *port,

@@ -40,9 +40,10 @@ struct ingress_route {
 
     const struct target *targets;
     size_t target_count;
-    const char *check; /* a path, or NULL */
+    const char *check; /* a path, or with has_steps their rules for HAProxy; or NULL */
+    bool has_steps;
     const char *check_host;
-    unsigned primary_check_port; /* where the check asks, by TLS, whether a target is the primary; or 0 */
+    unsigned primary_check_port; /* where the check asks whether a target is the primary; or 0 */
     bool sends_proxy_protocol, sends_tls;
     bool leads_to_database; /* its sessions may be silent for long, and its names are not those of containers */
 };

@@ -9,6 +9,7 @@
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
 #include "operations/pki/login_key.h"
+#include "operations/pki/tokens.h"
 
 #define DAY_MS INT64_C(86400000)
 #define WARNING_DAYS 30
@@ -72,13 +73,12 @@ static int number_list(struct dating *dating, json_object *file)
     return json_set_int(file, LIST_NUMBER, dating->list_number);
 }
 
-static int mark_login(struct dating *dating, json_object *login)
+static int mark(struct dating *dating, json_object *file, const char *fingerprint)
 {
-    char fingerprint[LOGIN_FINGERPRINT_BYTES];
-    if (!login_key_fingerprint(dating->secrets, fingerprint) || json_says(login, FINGERPRINT, fingerprint))
+    if (!fingerprint || json_says(file, FINGERPRINT, fingerprint))
         return 0;
     dating->changed = true;
-    return json_set_string(login, FINGERPRINT, fingerprint);
+    return json_set_string(file, FINGERPRINT, fingerprint);
 }
 
 static int date_file(json_object *file, const char *reference, void *user_data)
@@ -86,8 +86,11 @@ static int date_file(json_object *file, const char *reference, void *user_data)
     struct dating *dating = user_data;
     if (!strcmp(reference, SECRET_REVOCATIONS))
         return number_list(dating, file);
+    char login[LOGIN_FINGERPRINT_BYTES];
     if (!strcmp(reference, SECRET_LOGIN))
-        return mark_login(dating, file);
+        return mark(dating, file, login_key_fingerprint(dating->secrets, login) ? login : NULL);
+    if (text_begins_with(reference, SECRET_TOKEN))
+        return mark(dating, file, tokens_fingerprint(dating->secrets, reference));
     if (count_authorities(dating, file, reference))
         return MEMORIES_NO_MEMORY;
     struct dates dates;

@@ -1,6 +1,7 @@
 /* secret_values.c - the values of the secrets that a configuration refers to, see secret_values.h */
 #include "operations/blueprint/secret_values.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include <openssl/crypto.h>
@@ -14,6 +15,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/base/secret.h"
+#include "operations/pki/tokens.h"
 
 /* 32 characters out of 62 are 190 bits. */
 #define RANDOM_CHARACTERS 32
@@ -139,13 +141,25 @@ static json_object *text_of(const struct place *place, const char *value)
     return whole ? json_object_new_string(whole) : NULL;
 }
 
+/* For %{secret:token/NAME}, which has no name of a user's secret. It moves the insert's end. */
+static const char *find_token(const struct place *place, struct secret_insert *insert)
+{
+    char reference[sizeof SECRET_TOKEN + SECRET_NAME_BYTES_MAX];
+    const char *begin = insert->begin + strlen("%{"), *end = strchr(begin, '}');
+    if (!end || !text_begins_with(begin, SECRET_TOKEN))
+        return NULL;
+    snprintf(reference, sizeof reference, "%.*s", (int)(end - begin), begin);
+    insert->end = end + 1;
+    return json_get_string(place->values, reference);
+}
+
 /* Inside a text a secret has the form for variables, also in a file. */
 static json_object *put_inserts(const struct place *place, const char *text)
 {
     AUTO_BUFFER struct buffer whole = { 0 };
     for (struct secret_insert insert = { .end = text }; secret_next_insert(&insert);) {
         AUTO_BUFFER struct buffer encoded = { 0 };
-        const char *value = json_get_string(place->values, insert.name);
+        const char *value = *insert.name ? json_get_string(place->values, insert.name) : find_token(place, &insert);
         if (!value)
             continue;
         if (insert.is_for_url)

@@ -1,6 +1,9 @@
 /* used.c - what a spec says of other deployments, see used.h */
 #include "operations/blueprint/used.h"
 
+#include <arpa/inet.h>
+#include <string.h>
+
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -76,15 +79,47 @@ int uses_note(struct blueprint *blueprint)
     return json_add_missing(ever, uses_get(present, "ever")) || json_add_missing(ever, json_get(used, "ids")) ||
            note(blueprint->spec, "used", used) || note(blueprint->spec, "ever", json_count(ever) ? ever : NULL) ||
            note_users(blueprint, present, "users") || note_users(blueprint, present, "accounts") ||
+           note(blueprint->spec, "nodes", uses_get(present, "nodes")) ||
            note(blueprint->spec, "passwords", uses_get(present, "passwords")) || uses_add_tokens(blueprint->spec);
+}
+
+int uses_add_block(json_object *blocks, const char *address)
+{
+    int family = address && strchr(address, ':') ? AF_INET6 : AF_INET;
+    if (!address || inet_pton(family, address, &(struct in6_addr){ 0 }) != 1)
+        return 0;
+    AUTO_FREE char *block = text_format("%s/%d", address, family == AF_INET6 ? 128 : 32);
+    return !block || (!json_has_string(blocks, block) && json_add_string(blocks, block));
+}
+
+json_object *uses_rule_for_nodes(json_object *spec)
+{
+    json_each(json_get(json_get(json_get(spec, "network"), "firewall"), "rules"), rule)
+        if (json_has_string(json_get(rule, "source_ranges"), "nodes"))
+            return rule;
+    return NULL;
+}
+
+static int resolve_nodes(json_object *rule, json_object *blocks)
+{
+    AUTO_JSON json_object *sources = json_object_new_array();
+    int failed = json_add_string(sources, "network");
+    json_each_string(json_get(rule, "source_ranges"), source)
+        if (!text_equals(source, "nodes") && !text_equals(source, "network"))
+            failed |= json_add_string(sources, source);
+    return failed || json_add_missing(sources, blocks) || json_set(rule, "source_ranges", STEAL(sources));
 }
 
 json_object *uses_with_rule(json_object *spec)
 {
     json_object *users = uses_get(spec, "users"), *ports = json_get_array(spec, "client_ports");
-    if (!json_first_entry(users) || !json_count(ports))
-        return json_ref(spec);
-    AUTO_JSON json_object *copy = json_copy(spec);
+    bool has_users = json_first_entry(users) && json_count(ports);
+    AUTO_JSON json_object *copy = has_users || uses_rule_for_nodes(spec) ? json_copy(spec) : json_ref(spec);
+    for (json_object *rule; (rule = uses_rule_for_nodes(copy));)
+        if (resolve_nodes(rule, uses_get(spec, "nodes")))
+            return NULL;
+    if (!has_users)
+        return STEAL(copy);
     json_object *firewall = json_ensure_object(json_ensure_object(copy, "network"), "firewall");
     json_object *rule = json_add_new_object(json_ensure_array(firewall, "rules"));
     int failed = json_set_string(rule, "name", "memories-users") || json_set_string(rule, "protocol", "tcp");

@@ -9,6 +9,7 @@
  *     "ever"       the ids of all that it has used, which may still let it in
  *     "users"      {id: [CIDR]} of those that use it
  *     "accounts"   {id: account} of the same, if its topology has accounts
+ *     "nodes"      [CIDR] of its own nodes' public addresses, if a rule has that source
  *     "passwords"  {"generation", "stand_ins"}, see operations/change/passwords.h
  */
 #ifndef OPERATIONS_BLUEPRINT_USED_H
@@ -39,7 +40,11 @@ int uses_recall(json_object *request, json_object *spec);
 int uses_note(struct blueprint *blueprint);
 /* Adds the tokens of its "passwords" to those of a spec. 0 or non-zero. */
 int uses_add_tokens(json_object *spec);
-/* The spec with a firewall rule for its users. New reference; NULL without memory. */
+/* Adds the CIDR of just this address to an array, if it is an IP address. 0 or non-zero. */
+int uses_add_block(json_object *blocks, const char *address);
+/* The first firewall rule with the source "nodes", or NULL. Borrowed. */
+json_object *uses_rule_for_nodes(json_object *spec);
+/* The spec with a firewall rule for its users, and CIDRs for "nodes". New reference; NULL without memory. */
 json_object *uses_with_rule(json_object *spec);
 
 #endif

@@ -4,10 +4,12 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "operations/blueprint/certificates.h"
 #include "operations/change/change.h"
 #include "operations/change/rollback.h"
 #include "operations/converge/admit.h"
 #include "operations/pki/tokens.h"
+#include "operations/realize/realize.h"
 #include "operations/session/secrets.h"
 #include "operations/session/topology_request.h"
 #include "operations/shared/shared.h"
@@ -24,6 +26,16 @@ static bool is_rotating(json_object *record)
     return json_get(passwords_of(record), "stand_ins");
 }
 
+static bool has_accounts(json_object *record)
+{
+    return json_get_bool(record_spec(record), "accounts", false);
+}
+
+static bool rotates_tokens(json_object *record)
+{
+    return json_first_entry(json_get(record_spec(record), "rotation"));
+}
+
 /* ---- The users ---- */
 
 /* The update of a stopped one is tried only when it starts. */
@@ -34,7 +46,9 @@ static bool is_settled(json_object *user)
 
 static bool lags(json_object *user, json_object *used)
 {
-    return !record_has_goal(user, "deleted") && (!is_settled(user) || !uses_has_passwords(user, used));
+    json_object *round = passwords_of(used);
+    bool has_news = has_accounts(used) || json_equal(json_get(round, "generation"), json_get(round, "stand_ins"));
+    return has_news && !record_has_goal(user, "deleted") && (!is_settled(user) || !uses_has_passwords(user, used));
 }
 
 static int update_user(memories_context *context, json_object *record, memories_error **error)
@@ -103,6 +117,10 @@ static int plan_round(struct session *used, json_object *spec, memories_error **
     AUTO_JSON json_object *status = session_topology_status(used, resources, NULL, error);
     if (!status)
         return MEMORIES_FAILED;
+    if (rotates_tokens(used->record) && !json_says(status, "status", "running") &&
+        !json_get_bool(status, "can_roll", false))
+        return error_with_hint(error, MEMORIES_CONFLICT, "bring all of it back first, with `memories heal`",
+                               "%s is not healthy, and a rolling restart needs all of its nodes", used->id);
     int64_t generation = json_get_int(passwords_of(used->record), "generation", 0);
     int64_t stand_ins = json_get_int(passwords_of(used->record), "stand_ins", 0);
     int64_t seen = json_get_int(status, "password_generation", 0);
@@ -120,7 +138,7 @@ static int plan_round(struct session *used, json_object *spec, memories_error **
     return failed ? error_no_memory(error) : 0;
 }
 
-/* The record comes last: users are given what it says. */
+/* Accounts are changed before the record, since users are given what it says. Tokens follow it, on the main path. */
 static int take_round(struct session *used, bool cuts_off, memories_error **error)
 {
     used->reason = FOR_ROTATE;
@@ -128,26 +146,42 @@ static int take_round(struct session *used, bool cuts_off, memories_error **erro
         uses_require_rest(used, error) || require_users(used, cuts_off, error))
         return MEMORIES_FAILED;
     AUTO_JSON json_object *spec = json_copy(record_spec(used->record)), *changes = json_object_new_object();
-    if (!spec || record_set_spec(changes, json_ref(spec)))
+    if (!spec || record_set_spec(changes, json_ref(spec)) ||
+        (rotates_tokens(used->record) &&
+         (record_set_status(changes, "rotating") || pending_put(changes, used->record, PENDING_SHIPPED, NULL))))
         return error_no_memory(error);
     if (plan_round(used, spec, error) || tokens_make(used->secrets, tokens_of(spec), error) ||
-        shared_save_secrets(used->store, error) || uses_tell_topology(used, spec, NULL, error) ||
+        shared_save_secrets(used->store, error) ||
+        (has_accounts(used->record) && uses_tell_topology(used, spec, NULL, error)) ||
         session_update(used, STEAL(changes), error))
         return MEMORIES_FAILED;
     session_audit(used, "rotate", json_ref(passwords_of(used->record)));
-    return 0;
+    return rotates_tokens(used->record) ? session_realize(used, true, error) : 0;
+}
+
+static int require_support(struct session *used, memories_error **error)
+{
+    json_object *tokens = tokens_of(record_spec(used->record));
+    json_each_member(json_get(record_spec(used->record), "rotation"), name, spare)
+        if (!json_has_string(tokens, name) || (spare && !json_has(tokens, spare)))
+            return error_set(error, MEMORIES_INTERNAL, "topology %s: `tokens` lacks \"%s\" of `rotation`, or its spare",
+                             used->topology->name, name);
+    if (rotates_tokens(used->record) && !certificates_are_changeable(used->provider, record_resources(used->record)))
+        return error_set(error, MEMORIES_UNSUPPORTED, "provider %s can't give other secrets to nodes that are there",
+                         used->provider->name);
+    if (has_accounts(used->record) || rotates_tokens(used->record))
+        return 0;
+    error_set(error, MEMORIES_UNSUPPORTED, "%s has no passwords that can be rotated", used->id);
+    error_cause(error, "the topology %s does not say that its nodes can take other ones", used->topology->name);
+    error_hint(error, "a database of an earlier release gets them with: memories update %s", used->id);
+    return MEMORIES_UNSUPPORTED;
 }
 
 json_object *passwords_rotate(memories_context *context, const char *id, bool cuts_off, memories_error **error)
 {
     for (;;) {
         AUTO_SESSION struct session *used = session_find(context, id, error);
-        if (used && !json_get_bool(record_spec(used->record), "accounts", false)) {
-            error_set(error, MEMORIES_UNSUPPORTED, "%s has no passwords that can be rotated", used->id);
-            error_hint(error, "a database of an earlier release gets them with: memories update %s", used->id);
-            return NULL;
-        }
-        if (!used || (is_rotating(used->record) && hand_over(used, cuts_off, error)) ||
+        if (!used || require_support(used, error) || (is_rotating(used->record) && hand_over(used, cuts_off, error)) ||
             take_round(used, cuts_off, error))
             return NULL;
         if (!is_rotating(used->record))

@@ -1,8 +1,11 @@
 /*
- * passwords.h - gives a deployment with `accounts` new passwords, and hands them to its users
+ * passwords.h - gives a deployment with `accounts` or `rotation` new passwords, and hands them to its users
  *
  * An account has one password at a time. So the users change to stand-ins, the accounts get their new passwords, the
  * users change back, and the stand-ins go. The spec tells how far that has got, and the next call goes on from there.
+ *
+ * Tokens take the same three rounds, each a rolling update: the spare gets the new value; the two swap, and the users
+ * follow; the spare gets a value that nobody uses.
  */
 #ifndef OPERATIONS_CHANGE_PASSWORDS_H
 #define OPERATIONS_CHANGE_PASSWORDS_H

@@ -12,6 +12,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "operations/blueprint/used.h"
 #include "operations/converge/run.h"
 #include "operations/team/sharing.h"
 
@@ -222,7 +223,7 @@ static json_object *with_firewalls(json_object *resources, const struct admissio
 }
 
 /* The record comes last, so that whoever is interrupted here finds the change still to be made. */
-int session_change_firewall(struct session *session, json_object *spec, memories_error **error)
+int session_change_firewall(struct session *session, json_object *spec, bool applies, memories_error **error)
 {
     json_object *record = session->record;
     AUTO_BLUEPRINT struct blueprint blueprint = { .spec = json_ref(spec),
@@ -240,9 +241,33 @@ int session_change_firewall(struct session *session, json_object *spec, memories
         record_set_resources(changes, json_ref(wanted)))
         return error_no_memory(error);
     const struct engine_exceptions exceptions = { .nodes = nodes };
-    bool runs = record_has_goal(record, "running");
-    int failed = runs ? session_run_engine_except(session, now, false, &exceptions, error) : 0;
+    int failed = applies ? session_run_engine_except(session, now, false, &exceptions, error) : 0;
     return failed ? failed : session_update(session, STEAL(changes), error);
+}
+
+int session_admit_nodes(struct session *session, bool *is_changed, memories_error **error)
+{
+    *is_changed = false;
+    if (!uses_rule_for_nodes(record_spec(session->record)))
+        return 0;
+    AUTO_JSON json_object *there = session_recorded(session, error), *spec = json_copy(record_spec(session->record));
+    json_object *blocks = json_set_new_array(json_ensure_object(spec, USES), "nodes");
+    json_object *choices = choice_nodes(record_choices(session->record));
+    int failed = !there || !blocks;
+    json_each_member(choices, node, choice) {
+        failed |= uses_add_block(blocks, json_get_string(choice, "access_address")) ||
+                  uses_add_block(blocks, json_get_string(choice, "second_address"));
+        json_each(there, resource) {
+            if (json_says(resource, "node", node))
+                failed |= uses_add_block(blocks, json_get_string(json_get(resource, "outputs"), "public_ip"));
+            else if (json_says(choice, "access_resource", json_get_string(resource, "key")))
+                failed |= uses_add_block(blocks, json_get_string(json_get(resource, "outputs"), "static_address"));
+        }
+    }
+    if (failed)
+        return there ? error_no_memory(error) : MEMORIES_FAILED;
+    *is_changed = !json_equal(blocks, uses_get(record_spec(session->record), "nodes"));
+    return *is_changed ? session_change_firewall(session, spec, false, error) : 0;
 }
 
 /* ---- The machines of a team ---- */

@@ -7,8 +7,10 @@
 /* If an update lets other addresses in to manage the nodes, makes this change alone. */
 int session_admit(struct session *session, const struct blueprint *blueprint, memories_error **error);
 
-/* Records a spec that differs only in its firewall, for a deployment at rest. No node is touched. */
-int session_change_firewall(struct session *session, json_object *spec, memories_error **error);
+/* Records a spec that differs only in its firewall. applies: changes that too, of a deployment at rest, but no node. */
+int session_change_firewall(struct session *session, json_object *spec, bool applies, memories_error **error);
+/* Records the public addresses that are known by now for the rules with the source "nodes". */
+int session_admit_nodes(struct session *session, bool *is_changed, memories_error **error);
 
 /* session_lock for work that needs the nodes. Of a shared deployment it refuses a later version than this one, and lets
  * this machine in; if that fails, it only warns. */

@@ -22,6 +22,8 @@
 /* By this beginning people and secret scanners know what a token is for. */
 #define PREFIX "mem_"
 #define DIGEST_DIGITS (2 * SHA256_DIGEST_LENGTH)
+#define FINGERPRINT_DIGITS 16
+#define FINGERPRINT_SUFFIX ".id"
 #define DIGESTS_BYTES_MAX (1 << 20)
 
 json_object *tokens_of(json_object *spec)
@@ -131,4 +133,59 @@ int tokens_keep_only(const char *directory, json_object *names, memories_error *
         is_changed |= !stays;
     }
     return is_changed ? write_digests(path, kept, error) : 0;
+}
+
+/* ---- Rotation ---- */
+
+/* The value is written last, so that it tells whether all is done. */
+static int set_token(struct secrets *secrets, const char *name, const char *value, memories_error **error)
+{
+    unsigned char digest[SHA256_DIGEST_LENGTH];
+    char digits[DIGEST_DIGITS + 1];
+    AUTO_FREE char *list = text_format("%s/" DIGESTS_FILE, secrets_directory(secrets));
+    AUTO_FREE char *path = text_format("%s/" TOKENS_DIRECTORY "/%s", secrets_directory(secrets), name);
+    AUTO_FREE char *beside = path ? text_format("%s" FINGERPRINT_SUFFIX, path) : NULL;
+    AUTO_JSON json_object *digests = read_digests(list, error);
+    hex_write(SHA256((const unsigned char *)value, strlen(value), digest), sizeof digest, digits);
+    if (!beside || json_set_string(digests, name, digits))
+        return digests ? error_no_memory(error) : MEMORIES_FAILED;
+    return write_digests(list, digests, error) || file_write(beside, digits, FINGERPRINT_DIGITS, 0600, true, error) ||
+           file_write(path, value, strlen(value), 0600, true, error);
+}
+
+/* Gives a token the value that a generation has for `label`. heir: the token that keeps its former one, or NULL. */
+static int renew_token(struct secrets *secrets, const char *name, int generation, const char *label, const char *heir,
+                       memories_error **error)
+{
+    AUTO_FREE char *own = text_format(SECRET_TOKEN "%s", name);
+    AUTO_FREE char *source = text_format(SECRET_TOKEN "passwords-%d/token:%s", generation, label);
+    if (!own || !source)
+        return error_no_memory(error);
+    const char *former = secrets_get(secrets, own, NULL, NULL), *value = secrets_get(secrets, source, NULL, error);
+    if (!value || text_equals(former, value))
+        return !value;
+    int failed = (heir && former && set_token(secrets, heir, former, error)) || set_token(secrets, name, value, error);
+    secrets_forget(secrets);
+    return failed;
+}
+
+int tokens_follow_rotation(struct secrets *secrets, json_object *spec, memories_error **error)
+{
+    json_object *round = json_get(json_get(spec, "memories_uses"), "passwords");
+    int generation = (int)json_get_int(round, "generation", 0), next = (int)json_get_int(round, "stand_ins", 0);
+    int failed = 0;
+    json_each_member(round ? json_get(spec, "rotation") : NULL, name, value) {
+        const char *spare = json_object_get_string(value);
+        if (next == generation)
+            failed = failed || renew_token(secrets, name, generation, name, spare, error);
+        else if (spare)
+            failed = failed || renew_token(secrets, spare, next ? next : generation, next ? name : spare, NULL, error);
+    }
+    return failed ? MEMORIES_FAILED : 0;
+}
+
+const char *tokens_fingerprint(struct secrets *secrets, const char *reference)
+{
+    AUTO_FREE char *beside = text_format("%s" FINGERPRINT_SUFFIX, reference);
+    return beside ? secrets_get(secrets, beside, NULL, NULL) : NULL;
 }

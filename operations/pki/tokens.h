@@ -20,6 +20,12 @@ json_object *tokens_of(json_object *spec);
  * its value is unknown: clients have it. */
 int tokens_make(struct secrets *secrets, json_object *names, memories_error **error);
 
+/* Gives the tokens in a spec's `rotation` the values of the round that it has reached (operations/change/passwords.h).
+ * It can be repeated, wherever it was cut off. */
+int tokens_follow_rotation(struct secrets *secrets, json_object *spec, memories_error **error);
+/* A text that changes with a token's value, and is no secret. NULL until that is rotated. */
+const char *tokens_fingerprint(struct secrets *secrets, const char *reference);
+
 /* Replaces a token by the one that is derived from it for a label, as in secret:token/NAME/LABEL. 0 or non-zero. */
 int tokens_derive(char *token, const char *label);
 

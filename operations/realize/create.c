@@ -5,6 +5,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "operations/config/config.h"
+#include "operations/converge/admit.h"
 #include "operations/converge/replacement.h"
 #include "operations/converge/run.h"
 #include "operations/data/data_disks.h"
@@ -88,12 +89,18 @@ static int make_where_room_is(struct session *session, json_object *nodes, memor
     }
 }
 
-/* If a static address is replaced, for example with its zone, its node needs one more certificate. */
+/* If a static address is replaced, for example with its zone, its node needs one more certificate. Other public
+ * addresses are known only when their nodes run. */
 int create_all_except(struct session *session, json_object *nodes, memories_error **error)
 {
     AUTO_JSON json_object *before = static_ips_choices(session, record_choices(session->record), error);
-    int failed = before ? make_where_room_is(session, nodes, error) : MEMORIES_FAILED;
-    if (failed || !static_ips_have_changed(session, before))
+    bool has_moved;
+    int failed = before ? session_admit_nodes(session, &has_moved, error) : MEMORIES_FAILED;
+    if (!failed)
+        failed = make_where_room_is(session, nodes, error);
+    if (!failed)
+        failed = session_admit_nodes(session, &has_moved, error);
+    if (failed || !(has_moved || static_ips_have_changed(session, before)))
         return failed;
     failed = session_prepare_secrets(session, error);
     return failed ? failed : make_where_room_is(session, nodes, error);

@@ -194,6 +194,20 @@ static int add_variables(struct environment *environment, json_object *given, me
     return 0;
 }
 
+/* The steps of a route's check may refer to tokens, as variables do. */
+static int resolve_steps(struct environment *environment, memories_error **error)
+{
+    json_each(json_get(json_get(environment->document, "route"), "check_steps"), step) {
+        json_each_member(step, verb, value) {
+            AUTO_FREE char *whole = value ? resolve(environment, json_object_get_string(value), error) : NULL;
+            if (!whole || !json_object_set_string(value, whole))
+                return error_set(error, MEMORIES_INTERNAL, "topology %s: its route has a wrong step \"%s\"",
+                                 environment->session->topology->name, verb);
+        }
+    }
+    return 0;
+}
+
 /* ---- Those that every deployment has ---- */
 
 /* The variable for a service's URL: MEMORIES_SERVICE_WEB_API for web-api. Names of services are DNS labels, so two
@@ -257,5 +271,6 @@ json_object *environment_describe(struct session *session, const struct environm
         (user ? json_take_members(document, answer, (const char *const[]){ "account", "route", "note", NULL })
               : add_common(&environment, answer)))
         return error_null(error);
-    return add_variables(&environment, json_get_object(answer, "environment"), error) ? NULL : STEAL(document);
+    int failed = add_variables(&environment, json_get_object(answer, "environment"), error);
+    return failed || resolve_steps(&environment, error) ? NULL : STEAL(document);
 }

@@ -1,7 +1,4 @@
 /* admission.c - lets a deployment in to those that it uses, by their firewalls and accounts, see uses.h */
-#include <arpa/inet.h>
-#include <string.h>
-
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
@@ -12,21 +9,12 @@
 
 /* ---- The user's addresses ---- */
 
-static int add_block(json_object *blocks, const char *address)
-{
-    int family = address && strchr(address, ':') ? AF_INET6 : AF_INET;
-    if (!address || inet_pton(family, address, &(struct in6_addr){ 0 }) != 1)
-        return 0;
-    AUTO_FREE char *block = text_format("%s/%d", address, family == AF_INET6 ? 128 : 32);
-    return !block || (!json_has_string(blocks, block) && json_add_string(blocks, block));
-}
-
 /* A node on this machine calls from its access address. If that is one of loopback, it can't be told from the machine
  * itself, which alone reaches the nodes of such a provider. */
 static int add_local_block(json_object *blocks, const char *address)
 {
     if (!text_begins_with(address, "127."))
-        return add_block(blocks, address);
+        return uses_add_block(blocks, address);
     return !json_count(blocks) && json_add_string(blocks, "0.0.0.0/0");
 }
 
@@ -45,9 +33,9 @@ static json_object *list_blocks(struct session *session, memories_error **error)
         if (blueprint_is_on_this_machine(session->provider))
             failed = add_local_block(blocks, json_get_string(outputs, "address"));
         else
-            failed = add_block(blocks, json_get_string(outputs, "public_ip")) ||
-                     add_block(blocks, json_get_string(choice, "second_address")) ||
-                     (shares_network && add_block(blocks, json_get_string(outputs, "private_address")));
+            failed = uses_add_block(blocks, json_get_string(outputs, "public_ip")) ||
+                     uses_add_block(blocks, json_get_string(choice, "second_address")) ||
+                     (shares_network && uses_add_block(blocks, json_get_string(outputs, "private_address")));
     }
     return failed ? error_null(error) : STEAL(blocks);
 }
@@ -116,7 +104,7 @@ static int change_rule(struct session *other, const struct pass *pass, memories_
     AUTO_FREE char *message = text_format("the firewall %s %s in", blocks ? "lets" : "no longer lets", pass->user);
     if (!spec || !message || json_set_string(detail, "message", message))
         return error_no_memory(error);
-    int failed = session_change_firewall(other, spec, error);
+    int failed = session_change_firewall(other, spec, record_has_goal(other->record, "running"), error);
     if (!failed)
         session_audit(other, "admit", STEAL(detail));
     return failed;

@@ -252,6 +252,9 @@ static void add_targets(struct spec *spec, json_object *route, const struct bala
     }
     spec_add_words(spec, targets, offer->primary->targets, offer->primary->target_count);
     spec->failed |= json_set_int(route, "primary_check_port", offer->primary->check_port);
+    if (offer->primary->check_steps)
+        spec->failed |= json_set(route, "check_steps", json_ref(offer->primary->check_steps)) ||
+                        json_set_bool(route, "check_tls", offer->primary->check_tls);
 }
 
 static void add_route(struct planner *planner, json_object *asked, const struct balancer_offer *offer, int node_port)
@@ -326,9 +329,12 @@ static int32_t add_port(struct planner *planner, json_object *asked, const char 
     spec->failed |= json_set_int(entry, "port", ports[0]) | json_set_int(entry, "node_port", ports[1]);
     spec->failed |= json_set_int(entry, "to", offer->port) | json_set_string(entry, "scheme", scheme_of(asked, offer));
     if (offer->primary) {
-        json_object *check = json_set_new_object(entry, "primary_check");
+        json_object *steps = offer->primary->check_steps;
+        json_object *check = json_set_new_object(entry, steps ? "primary_steps" : "primary_check");
         spec->failed |= json_set_int(check, "port", offer->primary->check_port);
-        spec->failed |= json_set_string(check, "path", offer->check);
+        spec->failed |=
+            steps ? json_set(check, "steps", json_ref(steps)) || json_set_bool(check, "tls", offer->primary->check_tls)
+                  : json_set_string(check, "path", offer->check);
     }
     if (!offer->primary || !open_to_operators(spec, entry, ports, offer->port))
         open_port(spec, entry, ports, sources, false);

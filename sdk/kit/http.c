@@ -34,6 +34,24 @@ struct memories_http_request http_node_request(const char *url, const char *conn
     };
 }
 
+struct memories_http_request tcp_node_request(struct memories_call *call, const char *connect, const char *bytes,
+                                              size_t count, const char *until)
+{
+    const char **headers = plugin_allocate(call, 2 * sizeof *headers);
+    if (headers && until) {
+        struct buffer line = plugin_buffer(call);
+        buffer_add(&line, "Until: ");
+        buffer_add_encoded(&line, until, strlen(until), "");
+        headers[0] = buffer_text(&line);
+    }
+    struct memories_http_request request =
+        http_node_request(connect ? plugin_format(call, "tcp://%s", connect) : NULL, connect, NULL);
+    request.headers = headers;
+    request.body = bytes;
+    request.body_bytes = (uint32_t)count;
+    return request;
+}
+
 int32_t http_send_all(struct memories_call *call, const struct memories_http_request *requests, size_t count,
                       const struct memories_http_response **responses)
 {

@@ -169,13 +169,13 @@ static const char *free_name(struct spec *spec, json_object *rules, const char *
 static void add_opening(struct spec *spec, json_object *rules, const struct spec_opening *opening, json_object *network)
 {
     AUTO_JSON json_object *ports = json_object_new_array();
-    bool from_outside = strcmp(opening->source, "network") != 0;
+    bool from_outside = strcmp(opening->source, "network") && strcmp(opening->source, SPEC_NODES);
     /* A provider of shared hosts knows the ports past a gateway by these rules, and lets no range open them. */
     bool is_plain = text_equals(opening->name, "memories-bypass") || text_equals(opening->name, "memories-direct");
     for (size_t i = 0; i < opening->port_count; i++) {
         char port[16];
         snprintf(port, sizeof port, "%d", opening->ports[i]);
-        spec_listen(spec, opening->protocol, opening->ports[i], opening->source);
+        spec_listen(spec, opening->protocol, opening->ports[i], from_outside ? opening->source : "network");
         if (!from_outside || (is_plain && json_get(spec->document, "listeners")) ||
             !rules_decide(network, opening->protocol, opening->ports[i]))
             spec->failed |= json_add_string(ports, port);

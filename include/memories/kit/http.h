@@ -22,6 +22,10 @@ const char *memories_kit_http_authority(struct memories_call *call, const char *
 /* A request to the node at `connect`, from memories_kit_http_authority: GET without a body, POST of JSON with one. It
  * has a short time limit, since no slot may hang on a dead node. Over https the deployment's own identity is used. */
 struct memories_http_request memories_kit_http_node_request(const char *url, const char *connect, const char *body);
+/* The same for a protocol that is not HTTP: sends `count` bytes. The answer is complete when it has the text `until`,
+ * or for NULL when the node closes the connection. For TLS, set the request's url to tls://NODE and its identity. */
+struct memories_http_request memories_kit_tcp_node_request(struct memories_call *call, const char *connect,
+                                                           const char *bytes, size_t count, const char *until);
 /* Sends such requests all at once. A `url` or `connect` that is NULL is reported as a failed allocation. */
 int32_t memories_kit_http_send_all(struct memories_call *call, const struct memories_http_request *requests,
                                    size_t count, const struct memories_http_response **responses);
@@ -39,6 +43,7 @@ uint32_t memories_kit_header_retry_after_ms(const struct memories_http_response 
 MEMORIES_KIT_SHORT_NAME(plugin_http);
 MEMORIES_KIT_SHORT_NAME(http_authority);
 MEMORIES_KIT_SHORT_NAME(http_node_request);
+MEMORIES_KIT_SHORT_NAME(tcp_node_request);
 MEMORIES_KIT_SHORT_NAME(http_send_all);
 MEMORIES_KIT_SHORT_NAME(http_problem);
 MEMORIES_KIT_SHORT_NAME(header_find);

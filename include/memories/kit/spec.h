@@ -54,6 +54,8 @@ struct memories_kit_spec_opening {
 /* The source of a rule for those who manage the nodes: config.network.operators. Without this key the rule is open to
  * everybody, and spec.operators names it, so that a provider can restrict it to the deploying machine. */
 #define MEMORIES_KIT_SPEC_OPERATORS "operators"
+/* The source of a rule for the nodes themselves, at their public addresses too. */
+#define MEMORIES_KIT_SPEC_NODES "nodes"
 /* The port by which a node gets what the core ships to it, such as a gateway. */
 #define MEMORIES_KIT_SPEC_RECEIVER_PORT 8437
 
@@ -125,6 +127,7 @@ MEMORIES_KIT_SHORT_NAME(spec_warn) MEMORIES_PRINTF(2, 3);
 MEMORIES_KIT_SHORT_NAME(spec_finish);
 #define AUTO_SPEC MEMORIES_KIT_AUTO_SPEC
 #define SPEC_ANYWHERE MEMORIES_KIT_SPEC_ANYWHERE
+#define SPEC_NODES MEMORIES_KIT_SPEC_NODES
 #define SPEC_OPERATORS MEMORIES_KIT_SPEC_OPERATORS
 #define SPEC_RECEIVER_PORT MEMORIES_KIT_SPEC_RECEIVER_PORT
 #define SPEC_ADD_WORDS MEMORIES_KIT_SPEC_ADD_WORDS

@@ -85,6 +85,7 @@ static enum given what_is_given(const char *name, json_object *value)
         { "args", json_type_array, GIVEN_WORDS },
         { "copy", json_type_array, GIVEN_WORDS },
         { "content", json_type_string, GIVEN_CONTENT },
+        { "send", json_type_string, GIVEN_CONTENT }, /* of a check */
     };
     for (size_t i = 0; name && i < ARRAY_COUNT(known); i++)
         if (!strcmp(name, known[i].name) && json_object_is_type(value, known[i].type))

@@ -26,6 +26,7 @@
 
 /* The network's end of its connection with this machine. */
 #define HOST_PORT "host"
+#define ROUTE_LOOPBACK "echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet"
 
 /* Translates access addresses to private ones and back. The maps get an element for each node. The last rule is for a
  * node that calls another one by its access address: the answer has to come back by the same way. */
@@ -363,7 +364,7 @@ static int32_t write_fabric_side(struct buffer *out, const struct fabric *fabric
 static int32_t start_routing(const struct fabric *fabric, struct problem *problem)
 {
     const char *arguments[] = { "ip", "netns", "exec", fabric->names.space, "sh", "-c",
-                                "echo 1 >/proc/sys/net/ipv4/ip_forward && exec nft -f -", NULL };
+                                ROUTE_LOOPBACK " && echo 1 >/proc/sys/net/ipv4/ip_forward && exec nft -f -", NULL };
     struct local_run run = {
         .arguments = arguments, .input = fabric_rules, .holder = fabric->holder, .held = fabric->lock
     };
@@ -496,14 +497,19 @@ static void write_node_side(struct buffer *out, const struct fabric *fabric, con
                   "netns exec %s sh -c 'nft -f firewall.nft && ip link set lo up && ip addr add %s/%u dev eth0 && "
                   "ip link set eth0 up && ip route add default via %s'\n",
                   plug->space, address, plug->subnet.prefix, plug->gateway);
+    if (fabric->holder) /* access addresses are of loopback then, and would not leave the node */
+        buffer_printf(out,
+                      "netns exec %s sh -c '" ROUTE_LOOPBACK " && ip route replace 127.64.0.0/10 via %s src %s table local'\n",
+                      plug->space, plug->gateway, address);
 }
 
+/* What a node sends to its own access address leaves the bridge by the port that it has come from: a hairpin. */
 static void write_port(struct buffer *out, const struct fabric_plug *plug)
 {
     char port[BLOCK_TEXT_BYTES], bridge[BLOCK_TEXT_BYTES];
     port_name(plug->port, port);
     bridge_name(plug->subnet, bridge);
-    buffer_printf(out, "link set %s master %s\nlink set %s up\n", port, bridge, port);
+    buffer_printf(out, "link set %s master %s\nlink set %s type bridge_slave hairpin on\nlink set %s up\n", port, bridge, port, port);
 }
 
 /* Changes elements of the maps. nft accepts it when an element is added twice, but not when a missing one is deleted.

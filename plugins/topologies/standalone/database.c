@@ -95,7 +95,10 @@ static void add_relay(struct spec *spec, json_object *workload)
     spec->failed |= json_set_int(route, "port", relay_port(spec, 0)) ||
                     json_add(json_set_new_array(settings, "routes"), json_ref(route)) ||
                     packages_require(workload, "haproxy", "haproxy");
-    add_file(spec, workload, ROUTES, "content", plugin_json_text(spec->call, settings));
+    json_object *file = json_add_new_object(json_ensure_array(workload, "files")); /* a check may refer to a secret */
+    spec->failed |= json_set_string(file, "path", ROUTES) ||
+                    (json_get(route, "check_steps") && json_set_string(file, "mode", "0600")) ||
+                    json_set_string(file, "content", plugin_json_text(spec->call, settings));
     add_file(spec, workload, RELAY, "program", GATEWAY_PROGRAM);
     used_lead_to(spec, "127.0.0.1", relay_port(spec, 0));
 }
@@ -108,6 +111,8 @@ static void start_relay(struct spec *spec, json_object *command, json_object *va
     SPEC_ADD_WORDS(spec, command, "relay", RELAY, "--ingress", ROUTES, "--port",
                    plugin_format(spec->call, "%d", relay_port(spec, 1)));
     spec->failed |= !targets || json_set_all(variables, json_get(used, "environment"));
+    /* The updater waits for this port, whichever protocol it has. */
+    spec->failed |= json_set_format(variables, "PGPORT", "%d", relay_port(spec, 0));
     json_each_member(json_get(used, "accounts"), id, account) {
         if (json_get_bool(account, "is_own", false))
             spec->failed |= json_set_string(variables, "MEMORIES_MOVE_TO", targets);
@@ -126,6 +131,10 @@ int32_t database_expand(struct spec *spec, json_object *workload)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.database",
                            "leave this one out, and the update moves the data to the cluster",
                            "both this key and config.uses give a DATABASE_URL");
+    if (is_on_node && route_of(spec))
+        return plugin_fail(spec->call, MEMORIES_INVALID, "config.workload.database",
+                           "deploy a postgres in its place, and name that first in config.uses",
+                           "a node can't have both this and the route of a deployment in config.uses");
     if (is_on_node || route_of(spec))
         add_file(spec, workload, PROGRAM, "content", script_postgresql_single);
     if (route_of(spec))

@@ -15,3 +15,4 @@ CLEANFILES += %D%/other-state$(EXEEXT)
 %C%_other_state_SOURCES = %D%/other_state.c
 %C%_other_state_CFLAGS = $(AM_CFLAGS) $(JSON_C_CFLAGS)
 %C%_other_state_LDADD = $(library_libs)
+plain_tests += %D%/nodes_rule.sh

@@ -544,6 +544,11 @@ class Settings(Case):
                               ("protocol: expected", [self.route(protocol="udp")]),
                               ("check: expected", [self.route(check="/a\n b")]),
                               ("it needs a check", [self.route(protocol="tcp", primary_check_port=1)]),
+                              ("check_steps: expected", [self.route(protocol="tcp", check_steps=[{"send": "a"}])]),
+                              *((f"item {index + 1} is not one of", [self.route(
+                                  protocol="tcp", primary_check_port=1, check_steps=[{"send": "a"}] * index + [step])])
+                                for index, step in enumerate([{"sned": "a"}, {"send_hex": "00\n0"}, {"send": "\0"},
+                                                              {"expect": ""}, {"send": "a", "expect": "b"}])),
                               ("it excludes", [self.route(protocol="tcp", check="/", primary_check_port=1, tls=True)]),
                               ("certificate: can't read", [self.route(certificate=self.directory + "/none")]),
                               ("certificate: expected a file with", [self.route(certificate=gateway.file)]),

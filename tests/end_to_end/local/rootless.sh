@@ -6,6 +6,7 @@
 . "$srcdir/tests/end_to_end/lib/machine.sh"
 . "$srcdir/tests/end_to_end/lib/load.sh"
 . "$srcdir/tests/end_to_end/lib/local_balancer.sh"
+. "$srcdir/tests/end_to_end/lib/redis.sh"
 
 for program in etcd dockerd iptables ip nft newuidmap setpriv curl python3; do
     command -v "$program" >/dev/null ||
@@ -160,6 +161,13 @@ walk_balancer() {
     delete_all_of "$id"
 }
 
+walk_redis() {
+    build_redis "$tree/plugins"
+    deploy_redis namespace process
+    expect 0 memories delete app
+    expect 0 memories delete cache
+}
+
 # What is missing is told before anything is there.
 refuse_without_ranges() {
     usermod --del-subuids 0-4294967294 "$user"
@@ -173,6 +181,7 @@ example=$srcdir/examples/consensus.yaml
 [ "$(id -u)" -ne 0 ] || become_a_user
 memories plan "$example" --provider local --set isolation=namespace >"$test_dir/out" \
     2>"$test_dir/err" || skip "$(sed -n 's/^memories: //p' "$test_dir/err" | sed -n 1p)"
+[ -z "$user" ] || ! command -v redis-server >/dev/null || walk_redis
 walk_consensus
 walk_balancer
 walk_swarm

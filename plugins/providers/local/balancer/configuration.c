@@ -61,6 +61,16 @@ static void write_frontend(struct buffer *text, const char *address, json_object
                      "    default_backend " BALANCER_BACKEND "\n");
 }
 
+static void write_steps(struct buffer *text, json_object *check, struct problem *problem)
+{
+    gateway_begin_steps(text, (unsigned)json_get_int(check, "port", 0), json_get_bool(check, "tls", false));
+    json_each(json_get(check, "steps"), step) {
+        json_each_member(step, verb, value)
+            if (!gateway_add_step(text, verb, json_object_get_string(value)))
+                problem_set(problem, MEMORIES_INVALID, "the check of the primary has a wrong step \"%s\"", verb);
+    }
+}
+
 /* It saves each query a second proxy. While the primary is not known, the gateways hold new connections. */
 static void write_primary(struct buffer *text, const char *source, json_object *port, json_object *members,
                           struct problem *problem)
@@ -68,14 +78,14 @@ static void write_primary(struct buffer *text, const char *source, json_object *
     json_object *check = json_get(port, "primary_check");
     if (!check)
         return;
-    buffer_printf(text,
-                  "\nbackend primary-%d\n"
-                  "    option httpchk GET %s\n"
-                  "    http-check connect default port %d linger\n"
-                  "    timeout check 5s\n"
-                  "    default-server " GATEWAY_CHECKS " " GATEWAY_PRIMARY_CHECKS "\n",
-                  (int)json_get_int(port, "port", 0), word(json_get_string(check, "path"), PATH_CHARACTERS, problem),
-                  (int)json_get_int(check, "port", 0));
+    buffer_printf(text, "\nbackend primary-%d\n", (int)json_get_int(port, "port", 0));
+    if (json_get(check, "steps"))
+        write_steps(text, check, problem);
+    else
+        buffer_printf(text, "    option httpchk GET %s\n    http-check connect default port %d linger\n",
+                      word(json_get_string(check, "path"), PATH_CHARACTERS, problem),
+                      (int)json_get_int(check, "port", 0));
+    buffer_add(text, "    timeout check 5s\n    default-server " GATEWAY_CHECKS " " GATEWAY_PRIMARY_CHECKS "\n");
     json_each_member(members, node, address)
         buffer_printf(text, "    server %s %s:%d source %s\n", word(node, LOCAL_NODE_NAME_CHARACTERS, problem),
                       word(json_object_get_string(address), ADDRESS_CHARACTERS, problem),

@@ -128,14 +128,23 @@ static bool is_for_operators(const struct lowering *lowering, json_object *wante
     return json_has_string(lowering->operator_rules, rule);
 }
 
+/* Only the gateways get what specifiers stand for, such as a password. So steps with one are left to them. */
+static json_object *primary_check_of(json_object *entry)
+{
+    json_object *steps = json_get(entry, "primary_steps");
+    const char *text = json_object_get_string(steps);
+    return text && !strchr(text, '%') ? steps : json_get(entry, "primary_check");
+}
+
 /* Rules have no effect without namespaces. */
 static int add_port(const struct lowering *lowering, json_object *ports, json_object *wanted)
 {
     json_object *port = json_add_new_object(ports);
     int failed = json_set_int(port, "port", json_get_int(wanted, "port", 0));
     failed |= json_set_int(port, "node_port", json_get_int(wanted, "node_port", 0));
-    if (json_get(wanted, "primary_check"))
-        failed |= json_take_members(port, wanted, (const char *const[]){ "to", "primary_check", NULL });
+    if (primary_check_of(wanted))
+        failed |= json_set_int(port, "to", json_get_int(wanted, "to", 0)) ||
+                  json_set(port, "primary_check", json_ref(primary_check_of(wanted)));
     if (local_has_namespaces(lowering->isolation) && !is_for_operators(lowering, wanted))
         failed |= add_sources(lowering, json_set_new_array(port, "source_ranges"), json_get(wanted, "source_ranges"));
     return failed;
@@ -189,7 +198,7 @@ int balancer_admit(json_object *spec, json_object *choices, json_object *firewal
     json_object *ports = json_set_new_array(rule, "ports");
     failed |= add_rule_port(ports, json_get_int(wanted, "check_port", 0));
     json_each(balanced, entry) {
-        json_object *check = json_get(entry, "primary_check");
+        json_object *check = primary_check_of(entry);
         failed |= add_rule_port(ports, json_get_int(entry, "node_port", 0));
         if (check) {
             failed |= add_rule_port(ports, json_get_int(entry, "to", 0));

@@ -9,6 +9,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
+#include "common/product/specifiers.h"
 #include "plugins/topologies/swarmed/gateways/gateways.h"
 #include "plugins/topologies/swarmed/plan/plan.h"
 #include "sdk/kit/sites.h"
@@ -106,9 +107,11 @@ static void publish(struct spec *spec, json_object *gateway, int64_t number)
                                     JSON_INT("target", number), JSON_TEXT("protocol", "tcp"));
 }
 
+/* Docker shows a config to its clients, so one with a password becomes a secret. */
 static void add_config(struct spec *spec, json_object *gateway, const struct balancer_file *from)
 {
-    json_object *file = json_add_new_object(json_ensure_array(gateway, "files"));
+    const char *list = from->content && specifiers_find_secret(from->content) ? "secrets" : "files";
+    json_object *file = json_add_new_object(json_ensure_array(gateway, list));
     spec->failed |= json_set_string(file, "path", from->path) | json_set_string(file, "mode", "0444");
     spec->failed |= json_set_string(file, from->is_source ? "source" : "content", from->content);
 }

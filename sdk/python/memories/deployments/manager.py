@@ -819,7 +819,7 @@ class DeploymentManager:
     def rotate_deployment(self, deployment: str, *, ca: bool = False, passwords: bool = False, cut_off: bool = False,
                           wait: bool = True) -> Document:
         """Gives all nodes and clients new keys and certificates, the nodes in turns. ca: and a new certificate
-        authority: nothing that the old one signed is accepted any more. passwords: a database gets new ones instead,
+        authority: nothing that the old one signed is accepted any more. passwords: generated ones are changed instead,
         and its users are updated; with cut_off, one that can't be does not hold that up."""
         flags = ROTATE_AUTHORITY * bool(ca) | ROTATE_PASSWORDS * bool(passwords) | ROTATE_CUT_OFF * bool(cut_off)
         work = _change_of("rotate", deployment, options_of(RotateOptions, flags))
