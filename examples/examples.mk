@@ -22,6 +22,7 @@ nobase_dist_django_example_DATA = examples/django/.memoriesignore examples/djang
 # The trial deploys a copy of its own, because a system may leave documentation out.
 nobase_pkgdata_DATA = $(nobase_dist_django_example_DATA)
 plugins_exampledir = $(exampledir)/plugins
+dist_plugins_example_SCRIPTS = examples/plugins/provider-sheet.exec
 dist_plugins_example_DATA = examples/plugins/provider-paper.c examples/plugins/topology-pair.c
 fields_exampledir = $(exampledir)/fields
 dist_fields_example_DATA = examples/fields/parcels.geojson

@@ -69,6 +69,6 @@ copy_scripts
 lint shellcheck env -C "$work/copy" shellcheck -x -S warning -e SC1007,SC3013 <"$work/scripts" || failed=1
 grep '^tests/.*\.sh$' "$work/all" | grep -v -x -e tests/assert.sh -e tests/style.sh |
     lint shfmt /usr/bin/python3 -B scripts/lint_tests.py || failed=1
-grep '\.py$' "$work/all" | lint flake8 flake8 --max-line-length 120 || failed=1
-grep '\.py$' "$work/all" | grep -v '^tests/' | lint mypy mypy --strict --no-error-summary || failed=1
+grep -e '\.py$' -e '\.exec$' "$work/all" | lint flake8 flake8 --max-line-length 120 || failed=1
+grep -e '\.py$' -e '\.exec$' "$work/all" | grep -v '^tests/' | lint mypy mypy --strict --scripts-are-modules --no-error-summary || failed=1
 exit $failed

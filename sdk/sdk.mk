@@ -24,6 +24,12 @@ sdk_memories_plugin_SOURCES = \
 	sdk/check/cases/world.c \
 	sdk/check/check.h \
 	sdk/check/leftovers.c \
+	sdk/check/live/changes.c \
+	sdk/check/live/data.c \
+	sdk/check/live/deployment.c \
+	sdk/check/live/faults.c \
+	sdk/check/live/live.h \
+	sdk/check/live/status.c \
 	sdk/check/model.c \
 	sdk/check/outcome.c \
 	sdk/check/rehearsal.c sdk/check/rehearsal.h \
@@ -85,9 +91,13 @@ nobase_dist_kit_DATA = \
 	sdk/templates/provider/example.yaml \
 	sdk/templates/provider/memories-provider-NAME.7 \
 	sdk/templates/provider/provider.c \
+	sdk/templates/python/README.md \
+	sdk/templates/python/topology-NAME.exec \
+	sdk/templates/store/example.yaml \
+	sdk/templates/store/topology-NAME.json \
+	sdk/templates/store/topology-NAME.server.py \
 	sdk/templates/topology/Makefile.am \
 	sdk/templates/topology/README.md \
-	sdk/templates/topology/example.yaml \
 	sdk/templates/topology/memories-topology-NAME.7 \
 	sdk/templates/topology/topology.c
 
@@ -131,4 +141,5 @@ dist_aclocal_DATA = sdk/m4/memories.m4
 
 dist_man_MANS += docs/man/memories-plugin.1 docs/man/memories-host.3 docs/man/memories-provider.3 \
 	docs/man/memories-topology.3
-dist_doc_DATA = docs/abi-changelog.md docs/documents.md docs/embedding.md docs/nodes.md docs/plugins.md docs/python.md docs/schema.md
+dist_doc_DATA = docs/abi-changelog.md docs/documents.md docs/embedding.md docs/nodes.md docs/plugins.md \
+	docs/plugins-any-language.md docs/python.md docs/schema.md

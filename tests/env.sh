@@ -67,6 +67,7 @@ link_program() {
 libexec=$builddir/tests/libexec
 mkdir -p "$libexec"
 link_program "$builddir/plugins/providers/local/node/memories-node" "$libexec/memories-node"
+link_program "$srcdir/sdk/host/memories_plugin.py" "$libexec/memories_plugin.py"
 link_program "$builddir/sdk/memories-plugin-host" "$libexec/memories-plugin-host"
 link_program "$builddir/plugins/providers/local/rootless/memories-rootless" "$libexec/memories-rootless"
 link_program "$builddir/server/memories-server" "$libexec/memories-server"

@@ -88,12 +88,12 @@ ${CC:-cc} -std=gnu17 -Wall -Wextra -Werror "$srcdir/tests/kit/life.c" $(pkg-conf
     -Wl,-rpath,"$libdir" -o "$work/life"
 "$work/life" "$srcdir/examples/consensus.yaml" cloudlet 3 || fail "consensus on cloudlet"
 
-# The pair on this machine.
+# The topology on this machine.
 MEMORIES_PLUGIN_PATH=$(dirname "$(find "$work" -name topology-duo.so -path '*plain*' | sed -n 1p)"):$plugindir
 memories deploy topology-duo/example.yaml --name pair || fail "duo on local"
 memories status pair | tee "$work/out"
 grep -q '^Status: running' "$work/out" || fail "the pair does not run"
-[ "$(grep -c ' yes ' "$work/out")" = 2 ] || fail "not both are healthy"
-memories action pair disk path=/tmp | finds '^Standby: [0-9]*% full'
+[ "$(grep -c ' yes ' "$work/out")" = 3 ] || fail "not all are healthy"
+memories action pair disk | finds '^Node3: [0-9.]*K'
 memories delete pair
 equal "$(memories list --json)" '[]'

@@ -61,3 +61,12 @@ const char *suggest_name(const char *word, const char *const *names, size_t coun
     }
     return best;
 }
+
+bool suggest_is_misspelt(const char *word, const char *name)
+{
+    size_t length = strlen(word), name_length = strlen(name), allowed = name_length < 6 ? 1 : 2;
+    if (!strncmp(word, name, length) && !strcmp(name + length, "_ms"))
+        return true;
+    return name_length + allowed <= WORD_MAX && length <= name_length + allowed && name_length <= length + allowed &&
+           distance(word, length, name, name_length) <= allowed;
+}

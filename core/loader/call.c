@@ -195,6 +195,7 @@ static int run(const struct plugin *plugin, const struct call_environment *envir
                                   .environment = environment ? environment : &no_environment,
                                   .invocation = invocation,
                                   .slot = invocation->slot_name,
+                                  .began_ms = clock_monotonic_ms(),
                                   .number = atomic_fetch_add(&calls, 1) + 1,
                                   .operations = invocation->operations,
                                   .answers = answers,
@@ -231,7 +232,10 @@ static int run_with_request(const struct plugin *plugin, const struct call_envir
     if (!text)
         return error_no_memory(error);
     invocation->request = text;
-    return run(plugin, environment, invocation, NULL, result, error);
+    int failed = run(plugin, environment, invocation, NULL, result, error);
+    if (!failed && result && *result && plugin->review)
+        plugin->review(plugin, environment, invocation->slot_name, request, *result);
+    return failed;
 }
 
 int call_document(const struct plugin *plugin, const struct call_environment *environment, const char *slot_name,

@@ -20,6 +20,7 @@ struct memories_call {
     const struct invocation *invocation;
     struct http_observer *observer; /* or NULL */
     const char *slot;
+    int64_t began_ms;
     uint64_t number; /* the number of this call in the process, from 1 */
     const struct memories_operation *const *operations; /* NULL if the slot has no batch */
     struct operation_answer *answers;

@@ -404,3 +404,9 @@ void isolate_end_use(const struct plugin *plugin)
     if (!--remote->users && remote->process.pid)
         plugin_process_end(&remote->process);
 }
+
+void isolate_end_unused(const struct plugin *plugin)
+{
+    isolate_begin_use(plugin);
+    isolate_end_use(plugin);
+}

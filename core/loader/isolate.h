@@ -26,6 +26,8 @@ enum load_failure isolate_start(struct plugin *plugin, struct decorator **innerm
  * in this process. */
 void isolate_begin_use(const struct plugin *plugin);
 void isolate_end_use(const struct plugin *plugin);
+/* Ends the process unless a context uses it. */
+void isolate_end_unused(const struct plugin *plugin);
 
 /* ---- What both sides know ---------------------------------------------------------------------------------------- */
 

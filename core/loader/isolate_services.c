@@ -1,8 +1,10 @@
 /* isolate_services.c - the services of the host table, for a plugin in another process, see isolate.h */
 #include "core/loader/isolate.h"
 
+#include "common/base/clock.h"
 #include "core/loader/call_object.h"
 #include "core/loader/isolate_wire.h"
+#include "core/loader/name.h"
 
 static void serve_http(const struct memories_host *host, struct memories_call *call, size_t count,
                        struct message *question, struct message *answer)
@@ -32,6 +34,20 @@ static void serve_run(const struct memories_host *host, struct memories_call *ca
         wire_put_result(answer, results[i]);
 }
 
+/* Unlike a function, a program can be ended when the caller's time is over. Calls that begin later, to clean up, get
+ * a while too. */
+static bool end_if_late(struct memories_call *call)
+{
+    enum { GRACE_MS = 10000 };
+    int64_t deadline_ms = call->environment->deadline_ms, limit_ms = clock_monotonic_ms() - GRACE_MS;
+    if (!plugin_is_program(call->plugin->path) || !deadline_ms || deadline_ms > limit_ms || call->began_ms > limit_ms)
+        return false;
+    memories_error *error = NULL;
+    error_set(&error, MEMORIES_TIMEOUT, "the time is over, and %s is still in its slot %s", call->plugin->path,
+              call->slot);
+    return call_report(call, error);
+}
+
 void isolate_serve(const struct memories_host *host, struct memories_call *call, enum isolate_service service,
                    struct message *question, struct message *answer)
 {
@@ -47,7 +63,7 @@ void isolate_serve(const struct memories_host *host, struct memories_call *call,
         message_put_number(answer, host->fail(call, wire_detail(question, &detail)));
         break;
     case SERVICE_CANCELLED:
-        message_put_number(answer, host->cancelled(call));
+        message_put_number(answer, host->cancelled(call) || end_if_late(call));
         break;
     case SERVICE_SECRET: {
         const char *secret = host->secret(call, message_text(question), &bytes);

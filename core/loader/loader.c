@@ -297,7 +297,11 @@ static enum load_failure make_ready(struct module *module, const struct plugin_f
                                     : query_module(module, file, error);
     if (!failure)
         failure = check_duplicate(module, error);
-    return failure ? failure : start_plugin(module, error);
+    if (!failure)
+        failure = start_plugin(module, error);
+    if (failure)
+        isolate_end_unused(plugin);
+    return failure;
 }
 
 /* ---- Opening ----------------------------------------------------------------------------------------------------- */
@@ -344,7 +348,7 @@ static enum load_failure load_module(const char *path, const struct plugin_file_
 {
     memories_plugin_query_fn *query = NULL;
     enum load_failure failure = loader_check_metadata(path, file, error);
-    if (!failure)
+    if (!failure && !plugin_is_program(path))
         failure = loader_check_object(path, error);
     if (!failure && isolated)
         return load_isolated(path, info, module, error);
@@ -372,9 +376,9 @@ static enum load_failure open_file(const char *path, enum opening opening, struc
     if (failure)
         return failure;
     if (!plugin_file_name_parse(path, &file))
-        return refuse(LOAD_NAME_MISMATCH, path, "rename it to what it is", error,
+        return refuse(LOAD_NAME_MISMATCH, path, "rename it to what it is; a program ends in .exec", error,
                       "its file is not called provider-NAME.so or topology-NAME.so");
-    bool isolated = opening == OPEN_ISOLATED;
+    bool isolated = opening == OPEN_ISOLATED || plugin_is_program(path);
     *module = module_of_file(&info, isolated);
     if (!*module)
         *module = module_of_path(path, isolated);

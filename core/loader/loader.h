@@ -31,6 +31,7 @@ enum load_failure {
 };
 const char *load_failure_name(enum load_failure failure);
 
+struct call_environment;
 struct decorator;
 struct known_schema;
 
@@ -51,6 +52,9 @@ struct plugin {
      * its parts. Each context has a copy (operations/context/plugins.c). */
     json_object *description;
     struct known_schema **schemas; /* in a context's copy: those of the context (schemas.h); otherwise NULL */
+    /* in a context's copy: gets each document that a slot has answered with; otherwise NULL */
+    void (*review)(const struct plugin *plugin, const struct call_environment *environment, const char *slot,
+                   json_object *request, json_object *answer);
     pthread_mutex_t *lock;    /* held during every call; NULL if the plugin allows several at a time */
     struct decorator *decorator; /* the first decorator, see decorator.h; or NULL */
 };

@@ -2,10 +2,14 @@
 #include "core/loader/name.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 #include <memories/plugin.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
+
+#define PROGRAM_SUFFIX ".exec"
 
 static const struct {
     uint32_t kind;
@@ -42,7 +46,7 @@ bool plugin_file_name_parse(const char *path, struct plugin_file_name *file)
     const char *dash = strchr(base, '-');
     const char *dot = dash ? strchr(dash, '.') : NULL;
     char kind[16];
-    if (!dot || strcmp(dot, ".so") || (size_t)(dash - base) >= sizeof kind ||
+    if (!dot || (strcmp(dot, ".so") && strcmp(dot, PROGRAM_SUFFIX)) || (size_t)(dash - base) >= sizeof kind ||
         (size_t)(dot - dash - 1) >= sizeof file->name)
         return false;
     memcpy(kind, base, (size_t)(dash - base));
@@ -51,4 +55,17 @@ bool plugin_file_name_parse(const char *path, struct plugin_file_name *file)
     file->name[dot - dash - 1] = '\0';
     file->kind = plugin_kind_of(kind);
     return file->kind && plugin_name_is_valid(file->name);
+}
+
+bool plugin_is_program(const char *path)
+{
+    return path && text_equals(strrchr(path, '.'), PROGRAM_SUFFIX);
+}
+
+char *plugin_path_in(const char *directory, uint32_t kind, const char *name)
+{
+    AUTO_FREE char *library = text_format("%s/%s-%s.so", directory, plugin_kind_name(kind), name);
+    AUTO_FREE char *program = text_format("%s/%s-%s" PROGRAM_SUFFIX, directory, plugin_kind_name(kind), name);
+    struct stat info;
+    return library && program && lstat(library, &info) && !lstat(program, &info) ? STEAL(program) : STEAL(library);
 }

@@ -1,4 +1,4 @@
-/* name.h - kinds and names of plugins, and the names of their files: provider-NAME.so, topology-NAME.so */
+/* name.h - kinds and names of plugins, and the names of their files: KIND-NAME.so, or KIND-NAME.exec for a program */
 #ifndef CORE_LOADER_NAME_H
 #define CORE_LOADER_NAME_H
 
@@ -20,5 +20,9 @@ struct plugin_file_name {
 };
 /* Reads kind and name from the last part of `path`. False if the file does not have the name of a plugin. */
 bool plugin_file_name_parse(const char *path, struct plugin_file_name *file);
+/* Whether the name of this plugin's file is that of a program, which only memories-plugin-host can run. */
+bool plugin_is_program(const char *path);
+/* The path of a plugin in a directory: of the program if only that exists. New string; NULL without memory. */
+char *plugin_path_in(const char *directory, uint32_t kind, const char *name);
 
 #endif

@@ -17,6 +17,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/descriptor.h"
+#include "core/loader/isolate.h"
 #include "core/loader/name.h"
 #include "core/loader/open.h"
 #include "core/loader/search.h"
@@ -79,7 +80,7 @@ static enum load_failure check_search_path(const char *search_path, memories_err
 static char *find_file(uint32_t kind, const char *name, const char *search_path)
 {
     for (char *directory; (directory = search_path_next(&search_path));) {
-        char *path = text_format("%s/%s-%s.so", directory, plugin_kind_name(kind), name);
+        char *path = plugin_path_in(directory, kind, name);
         struct stat info;
         free(directory);
         if (path && (!lstat(path, &info) || (errno != ENOENT && errno != ENOTDIR)))
@@ -128,7 +129,7 @@ static bool is_searched(const char *wanted, const char *search_path)
 static char *what_is_left_out(uint32_t kind, const char *name, const char *search_path)
 {
     const char *directory = plugin_directory();
-    AUTO_FREE char *file = text_format("%s/%s-%.64s.so", directory, plugin_kind_name(kind), name);
+    AUTO_FREE char *file = plugin_path_in(directory, kind, name);
     struct stat info;
     if (!file || is_searched(directory, search_path) || !plugin_name_is_valid(name) || lstat(file, &info))
         return NULL;
@@ -298,19 +299,21 @@ static int add_entry(struct listing *listing, const char *path, const struct plu
     return json_add(listing->entries, STEAL(entry));
 }
 
-static int list_file(struct listing *listing, const char *path, const char *module)
+static int list_file(struct listing *listing, const char *path, const char *module, const char *preferred)
 {
     AUTO_ERROR memories_error *error = NULL;
     enum load_failure failure = LOAD_OK;
     const char *first = json_get_string(listing->first, module);
-    if (first) {
+    if (first || strcmp(path, preferred)) {
         failure = refuse(LOAD_DUPLICATE, path, "remove one of the two, or change the order of the path", &error,
-                         "%s comes first and is used", first);
+                         "%s comes first and is used", first ? first : preferred);
         return add_entry(listing, path, NULL, failure, error);
     }
     if (json_set_string(listing->first, module, path))
         return MEMORIES_NO_MEMORY;
     const struct plugin *plugin = loader_open_file(path, &failure, &error);
+    if (plugin)
+        isolate_end_unused(plugin);
     return add_entry(listing, path, plugin, failure, error);
 }
 
@@ -321,7 +324,8 @@ static int list_entry(struct listing *listing, const char *directory, const char
         return 0;
     AUTO_FREE char *path = text_format("%s/%s", directory, file_name);
     AUTO_FREE char *module = module_name(file.kind, file.name);
-    return path && module ? list_file(listing, path, module) : MEMORIES_NO_MEMORY;
+    AUTO_FREE char *preferred = plugin_path_in(directory, file.kind, file.name);
+    return path && module && preferred ? list_file(listing, path, module, preferred) : MEMORIES_NO_MEMORY;
 }
 
 static int list_refused_directory(struct listing *listing, const char *directory, int number)

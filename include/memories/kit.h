@@ -7,6 +7,7 @@
 #ifndef MEMORIES_KIT_H
 #define MEMORIES_KIT_H
 
+#include <memories/kit/answer.h>
 #include <memories/kit/balancer.h>
 #include <memories/kit/base64.h>
 #include <memories/kit/block.h>

@@ -11,6 +11,7 @@
 #include "core/loader/name.h"
 #include "core/loader/schemas.h"
 #include "operations/config/config.h"
+#include "operations/context/answers.h"
 #include "operations/context/context.h"
 
 /* Whether the configuration's "isolate" is true or names this kind of plugin. */
@@ -51,7 +52,10 @@ static const struct plugin *own_plugin(memories_context *context, const struct p
     *own = (struct context_plugin){ context->plugins, loaded, *loaded, isolated };
     own->plugin.description = description;
     own->plugin.schemas = &context->schemas;
+    own->plugin.review = answers_warn;
     context->plugins = own;
+    answers_warn(loaded, &(struct call_environment){ .on_log = context_on_log, .user_data = context }, "describe", NULL,
+                 description);
     isolate_begin_use(loaded);
     return &own->plugin;
 }

@@ -83,7 +83,8 @@ void check_skip(struct check *check, const char *format, ...)
 
 void check_not_applicable(struct check *check, const char *reason)
 {
-    check->inapplicable = reason;
+    free(STEAL(check->inapplicable));
+    text_keep(&check->inapplicable, reason);
 }
 
 static char *error_words(const memories_error *error)
@@ -168,6 +169,7 @@ const struct check_document_slot check_document_slots[] = {
     { PROVIDER(estimate), false, false }, { PROVIDER(programs), false, false },    { PROVIDER(enter), false, true },
     { TOPOLOGY(plan), true, false },      { TOPOLOGY(converge), false, false },    { TOPOLOGY(status), false, false },
     { TOPOLOGY(release), false, true },   { TOPOLOGY(service_logs), false, true }, { TOPOLOGY(act), false, true },
+    { TOPOLOGY(backup), false, true },
 };
 const size_t check_document_slot_count = ARRAY_COUNT(check_document_slots);
 

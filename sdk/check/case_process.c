@@ -9,7 +9,7 @@
 #include "core/http/http.h"
 #include "core/loader/name.h"
 #include "core/loader/slot.h"
-#include "sdk/check/scene.h"
+#include "sdk/check/live/live.h"
 #include "sdk/check/watch/guard.h"
 #include "sdk/check/watch/probe.h"
 #include "sdk/check/watch/watch.h"
@@ -37,7 +37,8 @@ static void on_log(const char *plugin, int level, const char *text, void *user_d
 static const struct plugin *load(struct check *check)
 {
     memories_error *error = NULL;
-    const struct plugin *plugin = probe_install(&error) ? NULL : loader_open_file(check->subject->file, NULL, &error);
+    const struct plugin *plugin =
+        probe_install(check->subject->file, &error) ? NULL : loader_open_file(check->subject->file, NULL, &error);
     if (!plugin)
         check_fail_error(check, NULL, error);
     return plugin;
@@ -47,6 +48,7 @@ bool case_process_begin(struct check *check, const struct check_subject *subject
 {
     *check = (struct check){ .subject = subject, .report = report };
     guard_catch_crashes(report);
+    setenv("MEMORIES_PLUGIN_CHECK", "1", 1); /* see memories_plugin.py */
     watch_begin(check);
     check->plugin = load(check);
     if (check->plugin)
@@ -61,11 +63,15 @@ bool case_process_begin(struct check *check, const struct check_subject *subject
 /* A case that is named after a slot does not apply to a plugin without that slot. */
 static void run_case(struct check *check, const struct check_case *check_case)
 {
-    static char reason[64];
+    char reason[64];
     const struct slot *slot = check->plugin ? slot_find(check->plugin->kind, check_case->name) : NULL;
     snprintf(reason, sizeof reason, "it has no %s", check_case->name);
     if (slot && !slot_is_filled(check->plugin, slot))
         check_not_applicable(check, reason);
+    else if (check_case->needs_library && plugin_is_program(check->subject->file))
+        check_not_applicable(check, "it is a program");
+    else if (check_case->live)
+        live_run(check, check_case);
     else
         check_case->run(check);
 }
@@ -74,7 +80,7 @@ static void run_case(struct check *check, const struct check_case *check_case)
 static void run_with_sample(struct check *check, const struct check_case *check_case)
 {
     static struct check_subject fuller;
-    const char *inapplicable = check->inapplicable;
+    bool was_applicable = !check->inapplicable;
     bool is_topology = check->plugin->kind == MEMORIES_PLUGIN_TOPOLOGY;
     if (check->failed || check->skipped || (!is_topology && !watch_is_self_contained()))
         return;
@@ -87,10 +93,10 @@ static void run_with_sample(struct check *check, const struct check_case *check_
     }
     check_report(check->report, "{\"sample\":%s}", json_object_to_json_string(added));
     check->subject = &fuller;
-    check->inapplicable = NULL;
+    check_not_applicable(check, NULL);
     run_case(check, check_case);
-    if (!inapplicable)
-        check->inapplicable = NULL;
+    if (was_applicable)
+        check_not_applicable(check, NULL);
 }
 
 static void report_end(const struct check *check)
@@ -105,12 +111,15 @@ int case_process_run(int report, void *data)
     check = (struct check){ .subject = work->subject, .report = report };
     if (work->check_case->setup)
         work->check_case->setup();
-    if (work->check_case->before_load || case_process_begin(&check, work->subject, report))
+    if (work->obstacle)
+        check_skip(&check, "%s has left no deployment that works", work->obstacle);
+    else if (work->check_case->before_load || case_process_begin(&check, work->subject, report))
         run_case(&check, work->check_case);
-    if (check.plugin)
+    if (check.plugin && !work->check_case->live)
         run_with_sample(&check, work->check_case);
-    if (check.inapplicable)
-        check_report(report, "{\"inapplicable\":\"%s\"}", check.inapplicable);
+    AUTO_JSON json_object *reason = check.inapplicable ? json_object_new_string(check.inapplicable) : NULL;
+    if (reason)
+        check_report(report, "{\"inapplicable\":%s}", json_object_to_json_string(reason));
     report_end(&check);
     return 0;
 }

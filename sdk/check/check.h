@@ -29,8 +29,11 @@ struct check_subject {
     json_object *spec;     /* what a provider has to deploy */
     const char *state_dir; /* used by this check only */
     const char *address;   /* of a place, in its normal form; or NULL */
-    bool may_log_in;       /* to machines that are not on this one */
+    const struct check_options *options;
 };
+
+struct live;
+struct scene;
 
 struct check {
     const struct check_subject *subject;
@@ -40,7 +43,7 @@ struct check {
     struct http_client *http;
     int report;
     bool failed, skipped;
-    const char *inapplicable; /* why the case does not concern this plugin, or NULL */
+    char *inapplicable; /* why the case does not concern this plugin, or NULL */
     /* The output of a slot that sends logs. */
     size_t streamed;
     size_t streamed_lines, streamed_headers;
@@ -57,6 +60,8 @@ struct check_case {
     bool before_load;    /* the case only reads the file: check->plugin is NULL */
     void (*setup)(void); /* called before the plugin is loaded; may be NULL */
     void (*run)(struct check *check);
+    void (*live)(struct live *live); /* in place of `run`, see live/live.h */
+    bool needs_library;              /* it is about the code in this process, and so not for a program */
 };
 extern const struct check_case check_cases[];
 extern const size_t check_case_count;
@@ -178,6 +183,9 @@ void case_metrics(struct check *check);
 void case_logs(struct check *check);
 /* topology.c */
 void check_step_answer(struct check *check, const char *slot, json_object *answer, const char *state);
+/* Each port in these variables of a status, as JSON, has to let other deployments in. */
+void check_client_ports(struct check *check, json_object *spec, const char *variables);
+void case_restore(struct check *check);
 void case_plan(struct check *check);
 void case_converge(struct check *check);
 void case_status(struct check *check);
@@ -195,12 +203,16 @@ void case_refusals(struct check *check);
 void case_outage(struct check *check);
 void case_secrets(struct check *check);
 /* health.c */
+/* What a status wrongly says of a node that does not answer, such as "is healthy"; NULL if nothing. */
+const char *health_problem(json_object *status, const char *node);
+void health_with_failing_requests(struct scene *scene);
 void case_health(struct check *check);
 void case_stateless(struct check *check);
 void case_actions(struct check *check);
 /* place.c */
 void case_place(struct check *check);
 /* leaks.c */
+void leaks_in_slot(struct scene *scene, const char *slot);
 void case_leaks(struct check *check);
 
 /* ---- Running (run.c) --------------------------------------------------------------------------------------------- */
@@ -210,8 +222,10 @@ struct check_options {
     const char *plugin_path; /* for the topology that a configuration names */
     const char *only;        /* names of cases, separated by commas; NULL: all */
     const char *address;     /* of a place that is checked instead of machines; or NULL */
-    bool may_log_in;
-    uint32_t timeout_ms; /* of one case */
+    uint32_t timeout_ms;     /* of one case, or of one step of a live case */
+    bool may_log_in;         /* to machines that are not on this one */
+    bool is_live;
+    const char *write, *read, *change; /* for live cases; NULL: as the description says */
 };
 
 /* Runs the suite. Returns the document that --json prints: {"file", "plugin", "slots", "cases": [{"name", "title",

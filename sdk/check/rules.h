@@ -33,5 +33,9 @@
 #define RULE_STATELESS "No state"
 #define RULE_RELEASE "Release"
 #define RULE_ACTIONS "Actions"
+#define RULE_BACKUPS "Backups"
+#define RULE_LIFE "A whole life"
+#define RULE_DATA "Data"
+#define RULE_PORTS "Ports"
 
 #endif

@@ -11,8 +11,12 @@
 #include "core/base/json.h"
 #include "core/loader/name.h"
 #include "operations/place/place.h"
+#include "sdk/check/live/live.h"
 #include "sdk/check/run.h"
 #include "sdk/tool/child.h"
+
+/* How many times the time limit a live case gets, in which it holds for each step. */
+#define LIVE_STEPS_MAX 15
 
 /* One whole check. */
 struct run {
@@ -22,6 +26,7 @@ struct run {
     json_object *document;
     struct outcome *outcomes; /* of the cases so far */
     size_t count;
+    const char *live_end; /* the live case that has not left a working deployment, or NULL */
     memories_error **error;
 };
 
@@ -30,18 +35,22 @@ static int run_child(struct run *run, const struct check_case *check_case, child
                      json_object **plugin)
 {
     struct child_end end;
-    int failed = child_fork(work, data, run->options->timeout_ms, &end, run->error);
+    uint32_t timeout_ms = run->options->timeout_ms * (check_case->live ? LIVE_STEPS_MAX : 1);
+    int failed = child_fork(work, data, timeout_ms, &end, run->error);
     if (failed)
         return failed;
     struct outcome *outcome = &run->outcomes[run->count++];
     outcome->check_case = check_case;
-    if (outcome_read(outcome, &end, run->options->timeout_ms))
+    if (outcome_read(outcome, &end, timeout_ms))
         failed = error_no_memory(run->error);
     if (!failed)
         failed = leftovers_remove(&run->subject, outcome, run->options->timeout_ms, run->error);
-    if (!failed && end.interrupted)
+    if (!failed && child_interrupted())
         failed =
             error_set(run->error, MEMORIES_CANCELLED, "the check was interrupted in the case %s", check_case->name);
+    if (check_case->live && !run->live_end &&
+        (!outcome->is_complete || (outcome->skip && check_case->live != live_mark)))
+        run->live_end = check_case->name;
     if (!failed && plugin)
         *plugin = json_ref(outcome->plugin);
     child_end_clear(&end);
@@ -58,16 +67,25 @@ static bool is_among(const char *names, const char *name)
     return false;
 }
 
-static bool is_wanted(const struct check_options *options, const char *name)
+static bool is_wanted(const struct check_options *options, const struct check_case *check_case)
 {
+    const char *name = check_case->name;
+    if (check_case->live && (!options->is_live || check_case->live == live_deploy))
+        return options->is_live;
     if (options->only)
         return is_among(options->only, name);
     return options->address ? is_among("metadata,linking,describe,place", name) : strcmp(name, "place") != 0;
 }
 
-static int check_names(const char *names, memories_error **error)
+static int check_options(const char *path, const struct check_options *options, memories_error **error)
 {
-    for (const char *at = names; at && *at;) {
+    struct plugin_file_name file;
+    if (options->is_live && plugin_file_name_parse(path, &file) && file.kind != MEMORIES_PLUGIN_TOPOLOGY)
+        return error_with_hint(error, MEMORIES_INVALID, "try a provider with `memories doctor --trial`",
+                               "--live is for topologies");
+    if (!options->is_live && options->only && strstr(options->only, "live-"))
+        return error_set(error, MEMORIES_INVALID, "the cases live-… need --live");
+    for (const char *at = options->only; at && *at;) {
         size_t length = strcspn(at, ",");
         AUTO_FREE char *name = strndup(at, length);
         bool known = name && !strcmp(name, "load");
@@ -95,13 +113,31 @@ static int run_cases(struct run *run, check_progress_fn *on_case, void *user_dat
         return error_no_memory(run->error);
     uint32_t kind = plugin_kind_of(json_get_string(plugin, "kind"));
     array_each_while(check_cases, check_case_count, check_case, !failed) {
-        struct case_work work = { &run->subject, check_case };
-        if ((check_case->kind && check_case->kind != kind) || !is_wanted(run->options, check_case->name))
+        struct case_work work = { &run->subject, check_case, check_case->live ? run->live_end : NULL };
+        if ((check_case->kind && check_case->kind != kind) || !is_wanted(run->options, check_case))
             continue;
         on_case(check_case->name, user_data);
         failed = run_child(run, check_case, case_process_run, &work, NULL);
     }
     return failed;
+}
+
+/* Deletes the deployments of the live cases, and then the directory that has their records. */
+static int clean_up(struct run *run)
+{
+    struct child_end end = { 0 };
+    bool is_left = run->options->is_live &&
+                   (child_fork(live_remove, &run->subject, run->options->timeout_ms * LIVE_STEPS_MAX, &end, NULL) ||
+                    end.exit_code);
+    child_end_clear(&end);
+    if (!is_left) {
+        directory_remove(run->directory, NULL);
+        return 0;
+    }
+    memories_error_free(STEAL(*run->error));
+    error_set(run->error, MEMORIES_FAILED, "the deployments of the check could not be deleted");
+    error_hint(run->error, "find and delete them with MEMORIES_STATE_DIR=%s/live", run->directory);
+    return MEMORIES_FAILED;
 }
 
 static int make_directory(struct run *run)
@@ -141,12 +177,13 @@ json_object *check_run(const char *file, const struct check_options *options, ch
                        void *user_data, memories_error **error)
 {
     AUTO_FREE char *absolute = realpath(file, NULL);
-    struct run run = { .subject = { .file = absolute ? absolute : file }, .options = options, .error = error };
-    run.subject.may_log_in = options->may_log_in;
+    struct run run = { .subject = { .file = absolute ? absolute : file, .options = options },
+                       .options = options,
+                       .error = error };
     AUTO_FREE char *address = NULL;
     if (options->address && !(run.subject.address = address = place_normal_address(options->address, error)))
         return NULL;
-    int failed = check_names(options->only, error);
+    int failed = check_options(file, options, error);
     if (!failed && !absolute) {
         failed = error_set_errno(error, errno, "can't check %s", file);
         if (!strchr(file, '/'))
@@ -166,7 +203,7 @@ json_object *check_run(const char *file, const struct check_options *options, ch
         outcome_clear(&run.outcomes[i]);
     free(run.outcomes);
     if (run.subject.state_dir)
-        directory_remove(run.directory, NULL);
+        failed |= clean_up(&run);
     free(run.directory);
     json_object_put(run.subject.config);
     json_object_put(run.subject.spec);

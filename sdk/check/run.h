@@ -19,6 +19,7 @@ int subject_read(struct check_subject *subject, const struct check_options *opti
 struct case_work {
     const struct check_subject *subject;
     const struct check_case *check_case;
+    const char *obstacle; /* the case because of which this one is skipped, or NULL */
 };
 
 /* Loads the plugin, and begins to watch it. False after a failure, which is reported. */

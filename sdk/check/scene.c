@@ -198,6 +198,10 @@ static int add_node(json_object *list, json_object *node, size_t number, const c
 
 json_object *scene_nodes_request(struct scene *scene, const char *state)
 {
+    if (scene->real) {
+        AUTO_JSON json_object *copy = json_copy(scene->real);
+        return json_set_string(copy, "reason", "resume") ? NULL : STEAL(copy);
+    }
     AUTO_JSON json_object *request = check_request(scene->check, scene->deployment);
     json_object *nodes = json_get_array(scene->spec, "nodes"), *list = json_object_new_array();
     if (json_set(request, "nodes", list) || json_set_string(request, "reason", "deploy") ||

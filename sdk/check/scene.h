@@ -15,6 +15,7 @@ struct scene {
     char *deployment;
     json_object *spec;       /* for a topology: the spec, with the specifiers of addresses replaced */
     struct secrets *secrets; /* for a topology */
+    json_object *real;       /* in a live case: the request of `status`, whose nodes stand for invented ones */
 };
 
 /* A subject like that of `check`, but for each number with another spec (for a provider) or another configuration (for

@@ -4,6 +4,7 @@
  * The core starts it with the plugin's file as its argument, and with a socket. It ends when the core closes the
  * socket.
  */
+#include <fcntl.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -20,6 +21,7 @@
 #include "core/loader/isolate_wire.h"
 #include "core/loader/open.h"
 #include "core/loader/slot.h"
+#include "sdk/host/executable.h"
 
 /* The first size of the memory for a body that a plugin sends in pieces. */
 #define GATHERED_FIRST_BYTES ((size_t)1 << 16)
@@ -439,7 +441,7 @@ static int say_hello(const char *path)
     AUTO_ERROR memories_error *error = NULL;
     AUTO_MESSAGE struct message hello = { 0 };
     enum load_failure failure = LOAD_OK;
-    plugin = loader_map_file(path, &failure, &error);
+    plugin = (plugin_is_program(path) ? executable_map : loader_map_file)(path, &failure, &error);
     message_put_number(&hello, failure);
     if (plugin)
         put_plugin(&hello);
@@ -458,6 +460,8 @@ int main(int argc, char **argv)
         return 2;
     }
     prctl(PR_SET_DUMPABLE, 0); /* nobody may read the memory of this process: a plugin gets the deployment's secrets */
+    fcntl(ISOLATE_DESCRIPTOR, F_SETFD, FD_CLOEXEC);
+    signal(SIGCHLD, SIG_DFL); /* the host program may ignore it, which hides exit codes */
     close_range(ISOLATE_DESCRIPTOR + 1, ~0U, 0);
     forward_host.allocate = call_host()->allocate;
     forward_host.release = call_host()->release;

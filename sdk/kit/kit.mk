@@ -1,6 +1,7 @@
 # The library for authors of plugins, memories-kit(3). The plugins of this tree link its objects as libkit.la.
 kitincludedir = $(pkgincludedir)/kit
 kitinclude_HEADERS =
+kitinclude_HEADERS += include/memories/kit/answer.h
 kitinclude_HEADERS += include/memories/kit/balancer.h
 kitinclude_HEADERS += include/memories/kit/base64.h
 kitinclude_HEADERS += include/memories/kit/block.h
@@ -21,6 +22,7 @@ kitinclude_HEADERS += include/memories/kit/team.h
 kitinclude_HEADERS += include/memories/kit/text.h
 
 kit_sources =
+kit_sources += %D%/answer.c
 kit_sources += %D%/balancer.h
 kit_sources += %D%/balancer_files.c
 kit_sources += %D%/balancer_node.c

@@ -59,6 +59,49 @@ json_object *spec_add_node(struct spec *spec, const char *name, const char *role
     return json_set_new_object(node, "bootstrap");
 }
 
+/* A new entry of a list in the last node's bootstrap, with its first member. */
+static json_object *add_entry(struct spec *spec, const char *list, const char *key, const char *value)
+{
+    json_object *bootstrap = json_get(json_at(spec->nodes, json_count(spec->nodes) - 1), "bootstrap");
+    json_object *entry = json_add_new_object(json_ensure_array(bootstrap, list));
+    spec->failed |= !value || json_set_string(entry, key, value);
+    return entry;
+}
+
+json_object *memories_kit_spec_add_package(struct spec *spec, const char *name, const char *command)
+{
+    json_object *package = add_entry(spec, "packages", "name", name);
+    SPEC_ADD_WORDS(spec, json_set_new_array(package, "commands"), command);
+    return package;
+}
+
+json_object *memories_kit_spec_add_file(struct spec *spec, const char *path, const char *content)
+{
+    json_object *file = add_entry(spec, "files", "path", path);
+    struct buffer literal = plugin_buffer(spec->call);
+    for (const char *at = content; at && *at; at++)
+        buffer_add_bytes(&literal, *at == '%' ? "%%" : at, *at == '%' ? 2 : 1);
+    spec->failed |= !content || !buffer_text(&literal) || json_set_string(file, "content", buffer_text(&literal));
+    return file;
+}
+
+json_object *memories_kit_spec_add_secret_file(struct spec *spec, const char *path, const char *reference)
+{
+    json_object *file = add_entry(spec, "files", "path", path);
+    spec->failed |= !reference || json_set_string(file, "secret", reference) || json_set_string(file, "mode", "0600");
+    return file;
+}
+
+json_object *memories_kit_spec_add_service(struct spec *spec, const char *name, const char *const *words)
+{
+    json_object *service = add_entry(spec, "services", "name", name), *command = json_set_new_array(service, "command");
+    for (; *words; words++)
+        spec->failed |= json_add_string(command, *words);
+    spec->failed |= json_set_string(service, "restart", "always");
+    spec_set_user(spec, service, NULL);
+    return service;
+}
+
 void spec_add_data(struct spec *spec, const char *place)
 {
     json_object *node = json_at(spec->nodes, json_count(spec->nodes) - 1);

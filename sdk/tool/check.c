@@ -212,7 +212,15 @@ int tool_check(const struct tool_request *request)
                                      .plugin_path = request->values[TOOL_OPTION_PLUGIN_PATH],
                                      .address = request->values[TOOL_OPTION_ADDRESS],
                                      .may_log_in = tool_has(request, TOOL_OPTION_LOG_IN),
-                                     .only = request->values[TOOL_OPTION_ONLY] };
+                                     .only = request->values[TOOL_OPTION_ONLY],
+                                     .is_live = tool_has(request, TOOL_OPTION_LIVE),
+                                     .write = request->values[TOOL_OPTION_WRITE],
+                                     .read = request->values[TOOL_OPTION_READ],
+                                     .change = request->values[TOOL_OPTION_CHANGE] };
+    if (!options.write != !options.read)
+        return tool_report_usage(request, "--write and --read need each other");
+    if (!options.is_live && (options.write || options.change))
+        return tool_report_usage(request, "--write, --read and --change need --live");
     if (tool_has(request, TOOL_OPTION_JSON) && tool_has(request, TOOL_OPTION_TAP))
         return tool_report_usage(request, "--json and --tap exclude each other");
     int code = read_timeout(request, &options.timeout_ms);

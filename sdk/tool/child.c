@@ -31,10 +31,12 @@ enum { REPORT, OUTPUT, PRINTED, PIPE_COUNT };
 
 static const int signals[] = { SIGINT, SIGTERM, SIGHUP };
 static volatile sig_atomic_t caught;
+static volatile sig_atomic_t is_pending; /* a signal ends one child, so that the next one can clean up */
 
 static void on_signal(int number)
 {
     caught = number;
+    is_pending = true;
 }
 
 void child_catch_signals(void)
@@ -114,10 +116,11 @@ static void listen_to(struct child *child, uint32_t timeout_ms, struct child_end
         fds[i] = (struct pollfd){ .fd = child->from[i], .events = POLLIN };
     while (!(fds[PIPE_COUNT].revents & POLLIN)) {
         int64_t left_ms = deadline_ms - clock_monotonic_ms();
-        end->interrupted = caught != 0;
+        end->interrupted = is_pending;
         end->timed_out = left_ms <= 0;
         if (end->interrupted || end->timed_out) {
             end_child(child);
+            is_pending = false;
             break;
         }
         if (poll(fds, ARRAY_COUNT(fds), (int)left_ms) < 0)

@@ -199,6 +199,26 @@ static void examine_name(struct diagnosis *diagnosis)
                 "its file is not called provider-NAME.so or topology-NAME.so", hint);
 }
 
+static void examine_object(struct diagnosis *diagnosis)
+{
+    memories_error *error = NULL;
+    enum load_failure failure = loader_check_object(diagnosis->file, &error);
+    if (add_refusal(diagnosis, failure, error))
+        return;
+    error = NULL;
+    struct elf *elf = elf_read(diagnosis->file, &error);
+    if (!elf) {
+        add_refusal(diagnosis, LOAD_LINK, error);
+        return;
+    }
+    /* The constructors of libraries are code like that of the plugin. */
+    examine_in_child((struct examination){ look_up_symbols, diagnosis, elf, "a library that it needs",
+                                           "its constructor has run; `ldd FILE` lists the libraries" });
+    if (diagnosis->wanted.kind)
+        examine_entry_point(diagnosis, elf);
+    elf_free(elf);
+}
+
 static void examine_file(struct diagnosis *diagnosis)
 {
     memories_error *error = NULL;
@@ -215,22 +235,8 @@ static void examine_file(struct diagnosis *diagnosis)
     else
         failure = loader_check_metadata(diagnosis->file, &diagnosis->wanted, &error);
     add_refusal(diagnosis, failure, error);
-    error = NULL;
-    failure = loader_check_object(diagnosis->file, &error);
-    if (add_refusal(diagnosis, failure, error))
-        return;
-    error = NULL;
-    struct elf *elf = elf_read(diagnosis->file, &error);
-    if (!elf) {
-        add_refusal(diagnosis, LOAD_LINK, error);
-        return;
-    }
-    /* The constructors of libraries are code like that of the plugin. */
-    examine_in_child((struct examination){ look_up_symbols, diagnosis, elf, "a library that it needs",
-                                           "its constructor has run; `ldd FILE` lists the libraries" });
-    if (diagnosis->wanted.kind)
-        examine_entry_point(diagnosis, elf);
-    elf_free(elf);
+    if (!plugin_is_program(diagnosis->file))
+        examine_object(diagnosis);
     if (!healthy(diagnosis))
         return;
     examine_in_child((struct examination){ load, diagnosis, NULL, "its code",
@@ -251,7 +257,7 @@ static void add_directory(struct diagnosis *diagnosis, const char *directory, co
 static void search_directory(struct diagnosis *diagnosis, const char *directory)
 {
     const struct plugin_file_name *wanted = &diagnosis->wanted;
-    AUTO_FREE char *path = text_format("%s/%s-%s.so", directory, plugin_kind_name(wanted->kind), wanted->name);
+    AUTO_FREE char *path = plugin_path_in(directory, wanted->kind, wanted->name);
     struct stat info;
     DIR *entries = directory[0] == '/' ? opendir(directory) : NULL;
     int number = errno;

@@ -35,7 +35,9 @@ static int dump_read(struct dump *dump, memories_error **error)
     dump->metadata = metadata_read(dump->path, error);
     if (!dump->metadata) {
         if (error && memories_error_code(*error) == MEMORIES_NOT_FOUND && !memories_error_cause(*error))
-            error_hint(error, "it is not a plugin, or was built without MEMORIES_PLUGIN of memories/plugin.h");
+            error_hint(error, plugin_is_program(dump->path)
+                                  ? "a program has to be asked: see `memories plugins`"
+                                  : "it is not a plugin, or was built without MEMORIES_PLUGIN of memories/plugin.h");
         return MEMORIES_FAILED;
     }
     dump->description = metadata_description(dump->path, NULL);

@@ -2,8 +2,8 @@
  * new.c - the command new: creates the project of a new plugin from templates
  *
  * A template is a directory of files. Some words in the files and in their names are replaced: @NAME@ (in file names:
- * NAME), and the others of fill_in. If a file name begins with "dot-", it gets a dot instead. Files for both kinds are
- * in `common`.
+ * NAME), and the others of fill_in. If a file name begins with "dot-", it gets a dot instead. A project is made of
+ * several: `common` is for all in C, and `store` has what the topologies of both languages run.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -30,6 +30,7 @@ struct project {
     const char *name;
     const char *directory;
     const char *templates;
+    bool is_python;
     const char *debian_name, *maintainer;
     char date[CLOCK_TEXT_BYTES], year[sizeof "YYYY"], mail_date[HTTP_DATE_BYTES];
 };
@@ -120,12 +121,15 @@ static int copy_directory(const struct project *project, const char *from, const
 
 static int copy_templates(const struct project *project, memories_error **error)
 {
-    AUTO_FREE char *common = text_format("%s/common", project->templates);
-    AUTO_FREE char *own = text_format("%s/%s", project->templates, project->kind);
-    if (!common || !own)
-        return error_no_memory(error);
-    int failed = copy_directory(project, common, project->directory, error);
-    return failed ? failed : copy_directory(project, own, project->directory, error);
+    const char *const parts[] = { project->is_python ? "python" : "common", project->is_python ? NULL : project->kind,
+                                  text_equals(project->kind, "topology") ? "store" : NULL };
+    int failed = 0;
+    for (size_t i = 0; !failed && i < ARRAY_COUNT(parts); i++) {
+        AUTO_FREE char *from = parts[i] ? text_format("%s/%s", project->templates, parts[i]) : NULL;
+        if (parts[i])
+            failed = from ? copy_directory(project, from, project->directory, error) : error_no_memory(error);
+    }
+    return failed;
 }
 
 /* Creates a new directory, so that no existing file is overwritten, and everything can be removed after a failure. */
@@ -189,6 +193,14 @@ int tool_new(const struct tool_request *request)
                                .templates = templates.path };
     if (!plugin_kind_of(project.kind))
         return tool_report_usage(request, "\"%s\" is neither provider nor topology", project.kind);
+    const char *language = request->values[TOOL_OPTION_LANGUAGE];
+    project.is_python = text_equals(language, "python");
+    if (language && !project.is_python && !text_equals(language, "c"))
+        return tool_report_usage(
+            request, "--language: \"%s\" is neither c nor python; for others see plugins-any-language.md", language);
+    if (project.is_python && !text_equals(project.kind, "topology"))
+        return tool_report_usage(request, "for a provider in Python, copy %s/plugins/provider-sheet.exec",
+                                 installed_examples().path);
     if (!plugin_name_is_valid(project.name))
         return tool_report_usage(request,
                                  "\"%s\" can't be a plugin's name: it takes lower-case letters, digits and _, up "
@@ -211,7 +223,7 @@ int tool_new(const struct tool_request *request)
     memories_error *error = NULL;
     if (make_project(&project, &error))
         return tool_report(request, error);
-    printf("%s holds the %s %s; README.md says more\n  cd %s && make -f plain.mk check\n", project.directory,
-           project.kind, project.name, project.directory);
+    printf("%s holds the %s %s; README.md says more\n  cd %s && %s\n", project.directory, project.kind, project.name,
+           project.directory, project.is_python ? "memories-plugin check --live *.exec" : "make -f plain.mk check");
     return TOOL_OK;
 }

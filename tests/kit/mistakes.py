@@ -89,8 +89,8 @@ def main(table, page):
     for case, rule in cases.items():
         assert f"`{case}`" in rules[rule], f"the rule {rule} does not name the case {case}"
     for rule, text in rules.items():
-        named = set(re.findall(r"`(.+?)`", text))
-        assert named <= set(cases) and (named or text in ("all", "none")), f"the rule {rule} names {text}"
+        named = {name for name in re.findall(r"`(.+?)`", text) if not name.startswith("live-")}  # see live.sh
+        assert named <= set(cases) and ("`" in text or text in ("all", "none")), f"the rule {rule} names {text}"
     missed = []
     for row, changes in re.findall(r"^(\w.*)\n((?: .*\n)+)", table, re.M):
         mistake, file, case, rule = row.split(" | ")

@@ -7,10 +7,9 @@ MEMORIES_TEMPLATE_DIR=$srcdir/sdk/templates PKG_CONFIG_PATH=$builddir/core
 export MEMORIES_TEMPLATE_DIR PKG_CONFIG_PATH
 cd "$test_dir"
 
-for kind in provider topology; do
-    memories-plugin new $kind planted >/dev/null
-    cp "$kind-planted"/*.[ch] .
-done
+memories-plugin new provider planted >/dev/null
+cp provider-planted/*.[ch] .
+sed s/duo/planted/g "$srcdir/tests/kit/duo/topology.c" >topology.c
 cp "$srcdir"/examples/plugins/*.c .
 export PLACE_PLUGIN="$builddir/tests/plugins/place/.libs/provider-jar.so"
 python3 "$srcdir/tests/kit/mistakes.py" "$srcdir/tests/kit/mistakes.txt" "$srcdir/docs/plugins.md"

@@ -68,7 +68,9 @@ if unshare $namespaces true 2>/dev/null; then
     equal "$(printf '%s\n' "$out" | awk '$1 == "Ip:" && !column { for (i = 2; i <= NF; i++) if ($i == "OutNoRoutes") column = i; next } $1 == "Ip:" { print $column }')" 0
 fi
 
-# Both work together, in one process: machines in memory last as long.
+# The provider works with a topology that asks no node, in one process: machines in memory last as long.
+cp "$srcdir/tests/kit/duo/topology.c" deep
+make -s -C deep -f plain.mk CC="${CC:-cc}" install DESTDIR="$test_dir/installed" plugindir=/plugins
 cat >box.yaml <<'END'
 topology: duo
 provider: box

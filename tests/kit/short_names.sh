@@ -35,9 +35,9 @@ int bytes_of(struct disk disk) { return disk.block_size + disk.buffer; }
 END
 build "${CC:-cc}" member.c -o member.so
 
-echo "the topology that memories-plugin 1.0 has written plans as today's does"
-MEMORIES_TEMPLATE_DIR=$srcdir/sdk/templates memories-plugin new topology duo --directory today >/dev/null
-mkdir former
+echo "the topology that memories-plugin 1.0 has written plans as it does with the long names"
+mkdir former today
+cp "$srcdir"/tests/kit/duo/* today
 sed 's/@NAME@/duo/g' "$srcdir/tests/kit/1.0/topology.c" >former/topology.c
 for version in former today; do
     build "${CC:-cc}" $version/topology.c -o $version/topology-duo.so

@@ -70,6 +70,26 @@ void memories_kit_spec_open(struct memories_kit_spec *spec, const struct memorie
 json_object *memories_kit_spec_add_node(struct memories_kit_spec *spec, const char *name, const char *role,
                                         json_object *node_spec);
 
+/* Add to the bootstrap of the node added last, and return the new entry, borrowed; NULL when memory ran out. A package
+ * has a command by which it is recognised. A file gets `content` as it is, without specifiers, or the value of a secret
+ * such as "secret:token/NAME". A service is always restarted, and has an account of its own; its last word is NULL. */
+json_object *memories_kit_spec_add_package(struct memories_kit_spec *spec, const char *name, const char *command);
+json_object *memories_kit_spec_add_file(struct memories_kit_spec *spec, const char *path, const char *content);
+json_object *memories_kit_spec_add_secret_file(struct memories_kit_spec *spec, const char *path, const char *reference);
+json_object *memories_kit_spec_add_service(struct memories_kit_spec *spec, const char *name, const char *const *words);
+
+/* At file scope: defines the string `name` with the content of a file, such as a script. The assembler looks for `path`
+ * in the working directory and along -I. Tell make that the object depends on it. */
+#define MEMORIES_KIT_EMBED(name, path) MEMORIES_KIT_EMBED_IN(".rodata", "", name, path)
+/* The same in place of MEMORIES_PLUGIN_DESCRIPTION, for a description that is a file. */
+#define MEMORIES_KIT_EMBED_DESCRIPTION(name, path) \
+    MEMORIES_KIT_EMBED_IN(".memories.plugin", "@(#)memories-description\\n", name, path)
+/* For these two. */
+#define MEMORIES_KIT_EMBED_IN(section, prefix, name, path)                                                        \
+    __asm__(".pushsection " section ", \"a\"\n.ascii \"" prefix "\"\n.globl " #name "\n.hidden " #name "\n" #name \
+            ":\n.incbin \"" path "\"\n.byte 0\n.popsection");                                                     \
+    extern const char name[] __attribute__((visibility("hidden")))
+
 /* The node added last holds data that is lost with it, at `place`: "%d/etcd". */
 void memories_kit_spec_add_data(struct memories_kit_spec *spec, const char *place);
 

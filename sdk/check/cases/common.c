@@ -10,6 +10,8 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/loader/isolate.h"
+#include "core/loader/name.h"
 #include "core/validator/schema.h"
 #include "sdk/check/rehearsal.h"
 #include "sdk/check/scene.h"
@@ -168,6 +170,7 @@ static void send_bad_ones(struct check *check, struct scene *scene, const struct
 void case_bad_requests(struct check *check)
 {
     struct scene scene;
+    probe.sends_nonsense = true;
     if (scene_begin(&scene, check, "bad"))
         for_each_slot(check, &scene, send_bad_ones);
     scene_end(&scene);
@@ -285,12 +288,14 @@ void case_pure(struct check *check)
     AUTO_JSON json_object *interleaved = scene_ask_something_else(&scene) ? ask_pure(check, &scene) : NULL;
     compare_answers(check, first, interleaved, "after another request");
     change_the_world();
+    isolate_end_unused(check->plugin); /* the next process of a program inherits the changes */
     AUTO_JSON json_object *elsewhere = ask_pure(check, &scene);
     compare_answers(check, first, elsewhere, "at another time, in another directory and with another environment");
     purity_shift_clock(0);
     mallopt(M_ARENA_MAX, 1); /* for further arenas, malloc reads files */
     pthread_t thread;
-    if (!check->failed && !pthread_create(&thread, NULL, ask_confined, &scene))
+    if (!check->failed && !plugin_is_program(check->plugin->path) &&
+        !pthread_create(&thread, NULL, ask_confined, &scene))
         pthread_join(thread, NULL);
     scene_end(&scene);
 }

@@ -97,6 +97,18 @@ static struct habits find_habits(struct scene *scene)
     return habits;
 }
 
+const char *health_problem(json_object *status, const char *node)
+{
+    if (json_get_bool(json_find(json_get(status, "members"), "name", node), "healthy", false))
+        return "is healthy";
+    json_each_member(json_get(status, "data"), name, set) {
+        json_object *copy = json_find(json_get(set, "copies"), "node", node), *lineage = NULL;
+        if (json_object_object_get_ex(copy, "lineage", &lineage) && !lineage)
+            return "is said to have no data: leave `lineage` out where it is unknown";
+    }
+    return NULL;
+}
+
 static void judge_status(struct scene *scene, struct situation situation, json_object *answer, const char *when)
 {
     bool all = situation.node == ALL, is_off = !strcmp(situation.state, "stopped");
@@ -107,10 +119,10 @@ static void judge_status(struct scene *scene, struct situation situation, json_o
         check_fail(scene->check, "status", "the agent and people act on it", "%s, its status is \"%s\"", when, status);
     for (size_t i = 0; i < json_count(nodes_of(scene)); i++) {
         const char *name = json_get_string(json_at(nodes_of(scene), i), "name");
-        json_object *member = json_find(json_get(answer, "members"), "name", name);
-        if ((all || situation.all_fail || i == situation.node) && json_get_bool(member, "healthy", false))
-            check_fail(scene->check, "status", "what is not known to work is not healthy", "%s, %s is healthy", when,
-                       name);
+        const char *problem = all || situation.all_fail || i == situation.node ? health_problem(answer, name) : NULL;
+        if (problem && (!strcmp(problem, "is healthy") || is_off || !strcmp(situation.state, "ready")))
+            check_fail(scene->check, "status", "what is not known to work is not healthy", "%s, %s %s", when, name,
+                       problem);
     }
 }
 
@@ -153,6 +165,21 @@ static void bring_down(struct scene *scene, struct habits habits, size_t node)
         judge(scene, habits,
               (struct situation){ .node = node, .state = "stopped", .http = failing_ways[i], .all_fail = true });
     }
+}
+
+void health_with_failing_requests(struct scene *scene)
+{
+    struct habits habits = find_habits(scene);
+    json_object *description = scene->check->plugin->description;
+    is_done(scene, all_well);
+    if (probe_counts().logins && probe_counts().logins == probe_counts().requests &&
+        scene->check->plugin->abi_minor >= 4 && !json_has_string(json_get(description, "needs"), "enter") &&
+        !json_has_string(json_get(scene->spec, "needs"), "enter"))
+        check_break(scene->check, RULE_DOCUMENTS, "converge", "then `plan` refuses a provider without it",
+                    "it depends on commands on nodes, and `needs` lacks \"enter\"");
+    for (size_t node = 0; habits.asks && node < json_count(nodes_of(scene)); node++)
+        for (size_t i = 0; i < ARRAY_COUNT(failing_ways); i++)
+            judge(scene, habits, (struct situation){ .node = node, .state = "ready", .http = failing_ways[i] });
 }
 
 void case_health(struct check *check)
@@ -246,7 +273,7 @@ void case_actions(struct check *check)
         return;
     }
     json_each_member(scene_begin(&scene, check, "actions") ? actions : NULL, name, action) {
-        bool changes = json_get_bool(action, "changes", false);
+        bool changes = json_get_bool(action, "changes", true);
         try_action(&scene, name, changes, "ready", PROBE_HTTP_OK);
         try_action(&scene, name, changes, "ready", PROBE_HTTP_RUBBISH);
         for (size_t i = 0; i < ARRAY_COUNT(failing_ways); i++)

@@ -61,7 +61,7 @@ struct exercise {
 static void repeat(struct exercise exercise)
 {
     struct check *check = exercise.scene->check;
-    bool is_remote = check->plugin->kind == MEMORIES_PLUGIN_PROVIDER && !watch_is_self_contained();
+    bool is_remote = probe.is_live || (check->plugin->kind == MEMORIES_PLUGIN_PROVIDER && !watch_is_self_contained());
     int64_t bytes = 0, files = 0, calls = 0;
     if (!is_remote && !check->failed)
         exercise.run(&exercise); /* the first one may free what others have left */
@@ -99,6 +99,11 @@ static void repeat_request(struct scene *scene, const char *slot, const char *wh
     if (request)
         repeat((struct exercise){ .run = ask, .scene = scene, .slot = slot, .what = what, .request = request });
     json_object_put(request);
+}
+
+void leaks_in_slot(struct scene *scene, const char *slot)
+{
+    repeat_request(scene, slot, "call", scene_request(scene, slot));
 }
 
 static json_object *with_number(json_object *request, const char *key, int number)
@@ -180,6 +185,7 @@ void case_leaks(struct check *check)
 {
     struct scene scene;
     bool is_provider = check->plugin->kind == MEMORIES_PLUGIN_PROVIDER;
+    probe.sends_nonsense = true;
     bool good = scene_begin(&scene, check, "leaks") && (!is_provider || rehearsal_create(&scene.rehearsal));
     for (size_t i = 0; good && i < check_document_slot_count; i++)
         if (check_has_slot(check, &check_document_slots[i]))

@@ -158,7 +158,7 @@ static void judge_bootstrap(struct rehearsal *rehearsal, struct object *node)
     else if (!probe_counts().secrets)
         check_fail(check, "create", "ask host->secret for it", "the secret of a node's file is never fetched");
     else if (check->plugin->ops.provider.enter &&
-             (check->subject->may_log_in || json_get_bool(check->plugin->description, "local_data", false)))
+             (check->subject->options->may_log_in || json_get_bool(check->plugin->description, "local_data", false)))
         look_inside(rehearsal, node);
 }
 

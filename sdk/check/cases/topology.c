@@ -15,7 +15,9 @@ static void check_key_modes(struct check *check, json_object *files)
     json_each(files, file) {
         const char *secret = json_get_string(file, "secret");
         const char *mode = json_get_string(file, "mode");
-        if (secret && mode && text_equals(strrchr(secret, '/'), "/key") && (strtol(mode, NULL, 8) & S_IROTH))
+        if (secret && mode &&
+            (text_equals(strrchr(secret, '/'), "/key") || text_begins_with(secret, "secret:token/")) &&
+            (strtol(mode, NULL, 8) & S_IROTH))
             check_break(check, RULE_SECRETS, "plan", "give it the mode 0600", "everybody may read the file of %s",
                         secret);
     }
@@ -36,6 +38,52 @@ static void check_nodes(struct check *check, json_object *spec)
     }
 }
 
+/* A provider may forward only the `ports` of bootstraps. Those of gateways and shipments are added by the core. */
+static void check_port(struct check *check, json_object *spec, int port, const char *whom)
+{
+    json_each(json_get(spec, "nodes"), node) {
+        json_object *bootstrap = json_get(node, "bootstrap");
+        if (json_has_int(json_get(bootstrap, "ports"), port) ||
+            json_get_int(json_get(bootstrap, "shipment"), "port", 0) == port)
+            return;
+    }
+    if (port != 22 && !json_get(spec, "load_balancer"))
+        check_break(check, RULE_PORTS, "plan", NULL, "port %d is open to %s, and in the `ports` of no bootstrap", port,
+                    whom);
+}
+
+static json_object *rules_of(json_object *spec)
+{
+    return json_get(json_get(json_get(spec, "network"), "firewall"), "rules");
+}
+
+static bool is_for_operators(json_object *spec, json_object *rule)
+{
+    return json_has(json_get(json_get(spec, "operators"), "rules"), json_get(rule, "name"));
+}
+
+static void check_ports(struct check *check, json_object *spec)
+{
+    json_each(json_get(spec, "client_ports"), port)
+        check_port(check, spec, json_object_get_int(port), "users");
+    json_each(rules_of(spec), rule)
+        json_each(is_for_operators(spec, rule) ? json_get(rule, "ports") : NULL, port)
+            check_port(check, spec, json_object_get_int(port), "operators");
+}
+
+void check_client_ports(struct check *check, json_object *spec, const char *variables)
+{
+    json_each(rules_of(spec), rule) {
+        json_each_string(is_for_operators(spec, rule) ? json_get(rule, "ports") : NULL, port) {
+            AUTO_FREE char *in_address = text_format("}:%s", port);
+            if (in_address && strstr(variables, in_address) &&
+                !json_has_int(json_get(spec, "client_ports"), atoi(port)))
+                check_fail(check, "plan", "on a cloud, only the deploying machine would get in",
+                           "its variables have the port %s, and `client_ports` has not", port);
+        }
+    }
+}
+
 static void plan_for(struct check *check, const char *name)
 {
     struct scene scene;
@@ -45,6 +93,7 @@ static void plan_for(struct check *check, const char *name)
             check_fail(check, "plan", NULL, "the spec is of the topology \"%s\", expected \"%s\"", topology,
                        check->plugin->name);
         check_nodes(check, scene.spec);
+        check_ports(check, scene.spec);
     }
     scene_end(&scene);
 }
@@ -146,22 +195,6 @@ void case_status(struct check *check)
 
 /* ---- release ----------------------------------------------------------------------------------------------------- */
 
-static void judge_release(struct check *check, json_object *request, json_object *answer, const char *state)
-{
-    json_object *done = json_get(answer, "done"), *released = json_get(answer, "released");
-    if (!json_object_is_type(done, json_type_boolean))
-        check_fail(check, "release", "{\"done\", \"released\": [names], \"message\", \"poll_after_ms\"}",
-                   "with nodes that are %s, its result has no boolean `done`", state);
-    else if (!json_object_get_boolean(done) && !json_get_string(answer, "message"))
-        check_fail(check, "release", "say what it waits for: the operator sees it",
-                   "with nodes that are %s, it is not done and has no message", state);
-    for (size_t i = 0; i < json_count(released); i++)
-        if (!json_has(json_get_array(request, "leaving"), json_object_array_get_idx(released, i)))
-            check_fail(check, "release", "name nodes of `leaving` only: what is released is destroyed",
-                       "with nodes that are %s, it released %s, which was not to go", state,
-                       json_string_at(released, i));
-}
-
 void case_release(struct check *check)
 {
     struct scene scene;
@@ -176,12 +209,36 @@ void case_release(struct check *check)
         AUTO_JSON json_object *answer =
             request ? check_call(check, check_slot("release"), NULL, request, &error) : NULL;
         if (answer)
-            judge_release(check, request, answer, state);
+            check_step_answer(check, "release", answer, state);
         else if (memories_error_code(error) == MEMORIES_INTERNAL)
             check_fail_error(check, "release", error_copy(error));
         else if (error)
             check_told_error(check, "release", error);
     }
+    scene_end(&scene);
+}
+
+/* ---- restore ----------------------------------------------------------------------------------------------------- */
+
+/* The file is the plugin's own. */
+void case_restore(struct check *check)
+{
+    struct scene scene;
+    AUTO_JSON json_object *request =
+        scene_begin(&scene, check, "restore") ? scene_nodes_request(&scene, "ready") : NULL;
+    AUTO_ERROR memories_error *error = NULL;
+    json_object *targets = json_set_new_object(request, "targets");
+    json_each(json_get(scene.spec, "nodes"), node) {
+        json_each_string(json_get(node, "data"), place) {
+            AUTO_FREE char *path = text_format("%s/target-%08x", check->subject->state_dir, arc4random());
+            json_set_string(json_ensure_object(targets, json_get_string(node, "name")), place, path);
+        }
+    }
+    if (!json_set_string(request, "file", check->subject->file) &&
+        !json_set_string(request, "token", "0123456789abcdef"))
+        call_document(check->plugin, &check->environment, "restore", check->plugin->ops.topology.restore, request, NULL,
+                      &error);
+    check_refusal(check, "restore", error);
     scene_end(&scene);
 }
 

@@ -17,6 +17,7 @@
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
+#include "core/loader/name.h"
 #include "sdk/check/watch/guard.h"
 #include "sdk/check/watch/watch.h"
 
@@ -29,19 +30,21 @@ struct probe probe;
 
 static const struct memories_host *core_host; /* the core's own table */
 static struct {
-    atomic_size_t allocations, questions, clock_reads, requests, failed_requests, rounds, secrets;
+    atomic_size_t allocations, questions, clock_reads, requests, failed_requests, rounds, secrets, logins,
+        streamed_bytes;
 } counts;
 
 struct probe_counts probe_counts(void)
 {
-    return (struct probe_counts){ counts.allocations,     counts.questions, counts.clock_reads, counts.requests,
-                                  counts.failed_requests, counts.rounds,    counts.secrets };
+    return (struct probe_counts){ counts.allocations, counts.questions,       counts.clock_reads,
+                                  counts.requests,    counts.failed_requests, counts.rounds,
+                                  counts.secrets,     counts.logins,          counts.streamed_bytes };
 }
 
 void probe_reset_counts(void)
 {
     counts.allocations = counts.questions = counts.clock_reads = counts.secrets = 0;
-    counts.requests = counts.failed_requests = counts.rounds = 0;
+    counts.requests = counts.failed_requests = counts.rounds = counts.logins = counts.streamed_bytes = 0;
 }
 
 /* ---- Whose code runs --------------------------------------------------------------------------------------------- */
@@ -200,7 +203,7 @@ static const char *probe_secret(struct memories_call *call, const char *referenc
 
 static enum probe_http http_way(const struct memories_call *call)
 {
-    bool is_sent = call->plugin->kind == MEMORIES_PLUGIN_PROVIDER;
+    bool is_sent = call->plugin->kind == MEMORIES_PLUGIN_PROVIDER || probe.is_live;
     return probe.http == PROBE_HTTP_REAL && !is_sent ? PROBE_HTTP_UNREACHABLE : probe.http;
 }
 
@@ -225,21 +228,21 @@ const char *probe_http_text(enum probe_http way)
     return canned[way].text;
 }
 
-/* target: a node's name, or a text with its address. */
+/* target: a node's name, or a text with its address. NULL: the request is really sent. */
 static const struct canned *canned_for(const struct memories_call *call, const char *target)
 {
     const char *address = json_get_string(json_get(probe.only_node, "outputs"), "address");
     const char *at = address && target ? strstr(target, address) : NULL;
     bool is_meant = !probe.only_node || json_says(probe.only_node, "name", target) ||
                     (at && !isdigit((unsigned char)at[strlen(address)]));
-    return &canned[is_meant ? http_way(call) : PROBE_HTTP_OK];
+    enum probe_http way =
+        is_meant && (!probe.good_rounds || counts.rounds > probe.good_rounds) ? http_way(call) : PROBE_HTTP_OK;
+    return way == PROBE_HTTP_REAL || (way == PROBE_HTTP_OK && probe.is_live) ? NULL : &canned[way];
 }
 
-static const struct memories_http_response *canned_response(struct memories_call *call,
-                                                            const struct memories_http_request *request)
+static const struct memories_http_response *canned_response(struct memories_call *call, const struct canned *answer)
 {
     static const char *const headers[] = { "content-type: application/json", NULL };
-    const struct canned *answer = canned_for(call, request->connect_to ? request->connect_to : request->url);
     struct memories_http_response *response = core_host->allocate(call, sizeof *response);
     if (response)
         *response = (struct memories_http_response){ .size = sizeof *response,
@@ -268,6 +271,7 @@ static int32_t begin_round(struct memories_call *call, size_t count)
 static void watch_exchange(struct memories_call *call, const struct memories_http_request *request, int32_t status)
 {
     watch_text(call, "a URL", request->url);
+    watch_node_request(call);
     if (status && status != 429 && status < 500)
         return;
     AUTO_FREE char *identity =
@@ -299,7 +303,11 @@ static int32_t probe_http(struct memories_call *call, const struct memories_http
         host_works(false);
     }
     for (size_t i = 0; !code && i < count; i++) {
-        if (!is_sent && !(responses[i] = canned_response(call, requests[i])))
+        const struct canned *answer =
+            is_sent ? NULL : canned_for(call, requests[i]->connect_to ? requests[i]->connect_to : requests[i]->url);
+        if (!is_sent && !answer && (code = core_host->http(call, &requests[i], 1, &responses[i])))
+            return code;
+        if (answer && !(responses[i] = canned_response(call, answer)))
             return MEMORIES_NO_MEMORY;
         watch_exchange(call, requests[i], responses[i]->status);
         if (probe.lend && !(responses[i] = lend_response(call, responses[i])))
@@ -308,9 +316,8 @@ static int32_t probe_http(struct memories_call *call, const struct memories_http
     return code;
 }
 
-static const struct memories_command_result *canned_result(struct memories_call *call, const char *node)
+static const struct memories_command_result *canned_result(struct memories_call *call, const struct canned *answer)
 {
-    const struct canned *answer = canned_for(call, node);
     struct memories_command_result *result = core_host->allocate(call, sizeof *result);
     if (result)
         *result = (struct memories_command_result){ .size = sizeof *result,
@@ -341,6 +348,9 @@ static void watch_command(struct memories_call *call, const struct memories_comm
     for (const char *const *word = command->words; word && *word; word++)
         buffer_printf(&identity, "%s ", *word);
     watch_text(call, "the words of a command", buffer_text(&identity));
+    counts.logins += command->node != NULL;
+    if (command->node)
+        watch_node_request(call);
     if (!exit_code)
         return;
     buffer_printf(&identity, "%s %.*s", command->node ? command->node : "", (int)command->input_bytes,
@@ -360,7 +370,10 @@ static int32_t probe_run(struct memories_call *call, const struct memories_comma
         host_works(false);
     }
     for (size_t i = 0; !code && i < count; i++) {
-        if (!is_run && !(results[i] = canned_result(call, commands[i]->node)))
+        const struct canned *answer = is_run ? NULL : canned_for(call, commands[i]->node);
+        if (!is_run && !answer && (code = core_host->run(call, &commands[i], 1, &results[i])))
+            return code;
+        if (answer && !(results[i] = canned_result(call, answer)))
             return MEMORIES_NO_MEMORY;
         watch_command(call, commands[i], results[i]->exit_code);
         if (probe.lend && !(results[i] = lend_result(call, results[i])))
@@ -379,7 +392,9 @@ static int32_t probe_result(struct memories_call *call, const char *json)
 static int32_t probe_stream(struct memories_call *call, const char *node, const char *bytes, size_t count)
 {
     meet();
-    watch_bytes(call, "the text of a log", bytes, count);
+    counts.streamed_bytes += count;
+    if (!text_equals(call->slot, "backup"))
+        watch_bytes(call, "the text of a log", bytes, count);
     int32_t stop = core_host->stream(call, node, bytes, count);
     watch_step(stop);
     return stop;
@@ -522,6 +537,8 @@ static int32_t pass(const struct decorator *decorator, const struct invocation *
     int32_t code = probe.lend ? pass_lending(decorator, invocation, call) : decorator_pass(decorator, invocation, call);
     allow_files(true);
     watch_leave();
+    if (!code && !probe.sends_nonsense)
+        watch_answers(call);
     guard_enter(NULL);
     return code;
 }
@@ -563,8 +580,11 @@ static struct decorator *make_probe(const struct plugin *plugin, void *data, mem
     return &decorator;
 }
 
-int probe_install(memories_error **error)
+int probe_install(const char *path, memories_error **error)
 {
+    struct plugin_file_name file;
+    AUTO_FREE char *name =
+        plugin_file_name_parse(path, &file) ? text_format("%s-%s", plugin_kind_name(file.kind), file.name) : NULL;
     getrlimit(RLIMIT_NOFILE, &usual_files);
-    return loader_decorate(NULL, make_probe, NULL, error);
+    return loader_decorate(name, make_probe, NULL, error);
 }

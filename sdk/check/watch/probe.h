@@ -1,7 +1,7 @@
 /*
  * probe.h - stands between the core and the plugin during a check: a decorator, and a table of services of its own
  *
- * There is one for the process, because the process of a case has one plugin. Its settings are changed between calls.
+ * There is one for the process, and only for the plugin that is checked. Its settings are changed between calls.
  */
 #ifndef SDK_CHECK_PROBE_H
 #define SDK_CHECK_PROBE_H
@@ -18,7 +18,7 @@
  * never sent.
  */
 enum probe_http {
-    PROBE_HTTP_REAL, /* a provider's requests are sent; those of a topology end as unreachable */
+    PROBE_HTTP_REAL, /* a provider's requests are sent; those of a topology end as unreachable, unless it is live */
     PROBE_HTTP_UNREACHABLE,
     PROBE_HTTP_EMPTY,       /* 200, without a body */
     PROBE_HTTP_RUBBISH,     /* 200, with a body that ends in the middle */
@@ -42,6 +42,9 @@ struct probe {
     atomic_int *cancel;
     enum probe_http http;
     json_object *only_node; /* as in a request: `http` is for this node, and PROBE_HTTP_OK for others; or NULL */
+    bool is_live;           /* the topology has real nodes: requests that would succeed are sent */
+    size_t good_rounds;     /* so many batches of requests succeed before `http` applies */
+    bool sends_nonsense;    /* the requests are not the core's, so the answers are not held to their schemas */
     bool no_files;          /* the plugin can open none */
     bool no_secrets;        /* host->secret finds none */
 };
@@ -55,11 +58,13 @@ struct probe_counts {
     size_t requests, failed_requests; /* commands count too */
     size_t rounds;                    /* batches of them */
     size_t secrets;
+    size_t logins; /* commands on nodes */
+    size_t streamed_bytes;
 };
 struct probe_counts probe_counts(void);
 void probe_reset_counts(void);
 
 /* To be called once, before the plugin is loaded. */
-int probe_install(memories_error **error);
+int probe_install(const char *file, memories_error **error);
 
 #endif

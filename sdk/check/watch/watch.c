@@ -12,6 +12,7 @@
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"
+#include "operations/context/answers.h"
 
 enum {
     PROCESS_PAUSE_MS_MAX = 100, /* between two looks at a process that the plugin has started */
@@ -160,6 +161,38 @@ void watch_result(const struct memories_call *call, const char *json)
     watch_text(call, "its result", json);
 }
 
+/* ---- Answers ----------------------------------------------------------------------------------------------------- */
+
+/* Choices and outputs are on record, and a plugin of before ABI 1.4 knew of no schema: these get only advice. */
+static void review(const struct memories_call *call, const char *name, json_object *request, json_object *answer)
+{
+    static const char hint[] = "see documents.md; a member of your own that resembles one there has to begin with x_";
+    AUTO_JSON json_object *problems = answer ? answers_review(call->plugin->kind, name, request, answer) : NULL;
+    struct check aside = { .report = watched->report };
+    json_each_string(problems, problem) {
+        if (!is_new(reported, problem))
+            continue;
+        if (call->plugin->abi_minor < 4 || call->count || text_equals(name, "prepare"))
+            check_advise(&aside, call->slot, hint, "%s", problem);
+        else
+            check_break(&aside, RULE_DOCUMENTS, call->slot, hint, "%s", problem);
+    }
+}
+
+void watch_answers(const struct memories_call *call)
+{
+    AUTO_JSON json_object *request = call->result && call->invocation->request ? request_of(call) : NULL;
+    json_object *types = json_get(call->plugin->description, "resource_types");
+    review(call, call->slot, request, call->result);
+    for (size_t i = 0; i < call->count; i++)
+        if (json_get_bool(json_get(types, call->operations[i]->type), "is_node", false))
+            review(call, "outputs", NULL, call->answers[i].outputs);
+    json_each_string(text_equals(call->slot, "release") ? json_get(call->result, "released") : NULL, name)
+        if (!json_has_string(json_get(request, "leaving"), name))
+            report(call, RULE_RELEASE, "name nodes of `leaving` only: what is released is destroyed",
+                   "it released %s, which was not to go", name);
+}
+
 /* ---- Cancellation and retries ------------------------------------------------------------------------------------ */
 
 void watch_step(bool is_told_to_stop)
@@ -184,6 +217,12 @@ void watch_round(const struct memories_call *call)
     if (is_pure(call))
         report(call, RULE_PURE, "ask in prepare, and remember in the choices", "it sent requests or ran commands");
     watch_step(watched->cancel);
+}
+
+void watch_node_request(const struct memories_call *call)
+{
+    if (text_equals(call->slot, "restore") && !json_get_bool(call->plugin->description, "live_data", false))
+        report(call, RULE_BACKUPS, "write only to `targets`, or say `live_data`", "it does not leave the nodes alone");
 }
 
 void watch_failed_request(const char *identity)

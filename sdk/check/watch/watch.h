@@ -27,9 +27,13 @@ void watch_text(const struct memories_call *call, const char *place, const char 
 void watch_bytes(const struct memories_call *call, const char *place, const char *bytes, size_t count);
 void watch_error(const struct memories_call *call, const struct memories_error_detail *detail);
 void watch_result(const struct memories_call *call, const char *json);
+/* A slot has succeeded: its result, or the outputs of its nodes, have to fit their schemas. */
+void watch_answers(const struct memories_call *call);
 
 /* The plugin begins a batch of requests or commands. */
 void watch_round(const struct memories_call *call);
+/* One of them goes to a node. */
+void watch_node_request(const struct memories_call *call);
 /* One of them has failed in a way that may pass. `identity` is equal for equal ones. */
 void watch_failed_request(const char *identity);
 /* The plugin sends a piece of a stream, or asks whether to stop. is_told_to_stop: the host's answer. */

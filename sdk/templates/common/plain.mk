@@ -28,8 +28,8 @@ all: $(plugin)
 $(plugin): $(objects)
 	$(CC) $(plugin_ldflags) $(LDFLAGS) -o $@ $(objects) $(shell $(PKG_CONFIG) --libs memories-kit) $(LDLIBS)
 
-%.o: %.c $(wildcard $(srcdir)/*.h) $(lastword $(MAKEFILE_LIST))
-	$(CC) $(packages) $(plugin_cflags) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
+%.o: %.c $(wildcard $(srcdir)/*.h $(srcdir)/*.json $(srcdir)/*.py) $(lastword $(MAKEFILE_LIST))
+	$(CC) -I'$(srcdir)' $(packages) $(plugin_cflags) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
 
 check: $(plugin)
 	@for test in $(srcdir)/tests/*.sh; do \

@@ -4,6 +4,8 @@ topology_@NAME@_la_CPPFLAGS = $(MEMORIES_CFLAGS) $(MEMORIES_KIT_CFLAGS)
 topology_@NAME@_la_CFLAGS = $(MEMORIES_PLUGIN_CFLAGS) -Wall -Wextra
 topology_@NAME@_la_LDFLAGS = -module $(MEMORIES_PLUGIN_LDFLAGS)
 topology_@NAME@_la_LIBADD = $(MEMORIES_KIT_LIBS)
+embedded = topology-@NAME@.json topology-@NAME@.server.py
+$(topology_@NAME@_la_OBJECTS): $(embedded)
 
 dist_man_MANS = memories-topology-@NAME@.7
 TESTS = tests/check.sh tests/plan.sh
@@ -12,7 +14,7 @@ AM_TESTS_ENVIRONMENT = \
 	MEMORIES_PLUGIN_TOOL='$(MEMORIES_PLUGIN_TOOL)'; export MEMORIES_PLUGIN_TOOL;
 TEST_EXTENSIONS = .sh
 SH_LOG_COMPILER = $(SHELL)
-EXTRA_DIST = README.md example.yaml plain.mk $(TESTS)
+EXTRA_DIST = README.md example.yaml plain.mk $(embedded) $(TESTS)
 
 # Nothing reads a plugin's .la file, and libtool's loader could be led astray by it.
 install-data-hook:

@@ -1,40 +1,26 @@
 /*
- * topology.c - the topology "@NAME@": a primary and a standby, which run the same command
+ * topology.c - the topology "@NAME@": notes, of which each node has a copy
  *
- * `plan` turns a configuration into a spec. It is pure: the same request gives the same result, and it looks at nothing
- * outside. `converge` and `status` ask the nodes, and `act` runs a command on them. memories-topology(3) says what each
- * slot has to do, and `memories-plugin check` checks it. The functions memories_kit_… are in memories-kit(3).
- * This file is valid C11 and C++20.
+ * `plan` turns a configuration into a spec, and looks at nothing outside. The other slots ask the nodes.
+ * memories-topology(3) says what each has to do, and `memories-plugin check --live` checks it. The functions
+ * memories_kit_… are in memories-kit(3). This file is valid C11 and C++20.
  */
-#include <stdio.h>
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
 
 #define MEMORIES_KIT_NO_SHORT_NAMES
 #include <memories/kit.h>
 
-#define NODES 2
+#define NODES_MAX 9 /* as in the description */
+#define PORT 7400
+#define PORT_TEXT MEMORIES_STRINGIFY(PORT)
+#define PLACE "%d/notes"
+#define TOKEN "secret:token/client"
+#define POLL_MS 200
 
-static const char *const roles[NODES] = { "primary", "standby" };
-
-/* The core has the keys that every topology has (network, hardware, monitoring, …). Here are only the keys of this
- * topology. */
-MEMORIES_PLUGIN_DESCRIPTION(
-    description,
-    "{\"version\": 1,"
-    " \"summary\": \"a primary and a standby\","
-    " \"schema\": {\"properties\": {"
-    "   \"command\": {\"type\": \"array\", \"items\": {\"type\": \"string\"}, \"minItems\": 1,"
-    "     \"title\": \"command\", \"description\": \"What both nodes run, word by word."
-    " %a stands for the node's address, %n for its name, %{primary} for the primary's address\","
-    "     \"examples\": [[\"memories-server\", \"--listen\", \"%a\", \"--port\", \"8000\"]]},"
-    "   \"health\": {\"type\": \"object\", \"additionalProperties\": false, \"required\": [\"port\"],"
-    "     \"title\": \"health\", \"description\": \"Where the command answers HTTP when it works;"
-    " nodes that run are taken as working without it\","
-    "     \"properties\": {"
-    "       \"port\": {\"type\": \"integer\", \"minimum\": 1, \"maximum\": 65535, \"title\": \"port\"},"
-    "       \"path\": {\"type\": \"string\", \"pattern\": \"^/\", \"default\": \"/\", \"title\": \"path\"}}}}},"
-    " \"actions\": {\"disk\": {\"summary\": \"show how full a file system is on each node\", \"changes\": false,"
-    "   \"schema\": {\"type\": \"object\", \"properties\": {"
-    "     \"path\": {\"type\": \"string\", \"default\": \"/\", \"description\": \"A file in it\"}}}}}}")
+MEMORIES_KIT_EMBED_DESCRIPTION(description, "topology-@NAME@.json");
+MEMORIES_KIT_EMBED(server, "topology-@NAME@.server.py");
 
 static int32_t describe(struct memories_call *call)
 {
@@ -43,211 +29,253 @@ static int32_t describe(struct memories_call *call)
 
 /* ---- Plan ---- */
 
-static void add_node(struct memories_kit_spec *spec, const char *role, int port)
+static void add_node(struct memories_kit_spec *spec, int number, int count)
 {
-    json_object *bootstrap = memories_kit_spec_add_node(spec, role, role, NULL);
-    json_object *service = memories_kit_json_add_new_object(memories_kit_json_set_new_array(bootstrap, "services"));
-    spec->failed |= memories_kit_json_set_string(service, "name", "@NAME@");
-    json_object *command = memories_kit_json_set_new_array(service, "command");
-    spec->failed |= memories_kit_json_add_all(command, memories_kit_json_get(spec->config, "command"));
-    if (!memories_kit_json_count(command)) /* so that an empty configuration works */
-        MEMORIES_KIT_SPEC_ADD_WORDS(spec, command, "sleep", "infinity");
-    json_object *environment = memories_kit_json_set_new_object(service, "environment");
-    spec->failed |= memories_kit_json_set_string(environment, "ROLE", role);
-    spec->failed |= memories_kit_json_set_string(service, "restart", "always");
-    if (port)
-        spec->failed |=
-            memories_kit_json_add(memories_kit_json_set_new_array(bootstrap, "ports"), json_object_new_int(port));
+    static const char *const words[] = { "python3", "%c/server.py", "%c", "%a", PORT_TEXT, NULL };
+    struct memories_call *call = spec->call;
+    json_object *bootstrap =
+        memories_kit_spec_add_node(spec, memories_kit_plugin_format(call, "node%d", number), "member", NULL);
+    spec->failed |= memories_kit_json_set_new(bootstrap, "ports", json_tokener_parse("[" PORT_TEXT "]"));
+    memories_kit_spec_add_data(spec, PLACE);
+    memories_kit_spec_add_package(spec, "python3", "python3");
+    memories_kit_spec_add_file(spec, "%c/server.py", server);
+    memories_kit_spec_add_secret_file(spec, "%c/token", TOKEN);
+    memories_kit_spec_add_secret_file(spec, "%c/ca.crt", "secret:ca/certificate");
+    memories_kit_spec_add_secret_file(spec, "%c/node.crt",
+                                      memories_kit_plugin_format(call, "secret:node/node%d/certificate", number));
+    memories_kit_spec_add_secret_file(spec, "%c/node.key",
+                                      memories_kit_plugin_format(call, "secret:node/node%d/key", number));
+    json_object *command = memories_kit_json_get(memories_kit_spec_add_service(spec, "notes", words), "command");
+    for (int peer = 1; peer <= count; peer++)
+        if (peer != number)
+            MEMORIES_KIT_SPEC_ADD_WORDS(spec, command,
+                                        memories_kit_plugin_format(call, "https://%%{node%d}:%d", peer, PORT));
 }
 
 static int32_t plan(struct memories_call *call, const char *request)
 {
+    static const int port = PORT;
+    static const struct memories_kit_spec_opening openings[] = {
+        { "peers", "tcp", "network", &port, 1 },
+        { "operators", "tcp", MEMORIES_KIT_SPEC_OPERATORS, &port, 1 },
+    };
     MEMORIES_KIT_AUTO_SPEC struct memories_kit_spec spec;
     int32_t code = memories_kit_spec_begin(&spec, call, request, "@NAME@");
-    if (code)
+    if (code || (code = memories_kit_spec_network(&spec, openings, 2)))
         return code;
-    /* The machine that runs memories must reach the port that converge asks. */
-    json_object *health = memories_kit_json_get(spec.config, "health");
-    int port = (int)memories_kit_json_get_int(health, "port", 0);
-    struct memories_kit_spec_opening opening = { "health", "tcp", MEMORIES_KIT_SPEC_OPERATORS, &port, 1 };
-    code = memories_kit_spec_network(&spec, &opening, port ? 1 : 0);
-    if (code)
-        return code;
-    for (size_t i = 0; i < NODES; i++)
-        add_node(&spec, roles[i], port);
-    /* The two nodes are never changed at the same time. */
-    json_object *rollout = memories_kit_json_set_new_object(spec.document, "rollout");
-    spec.failed |= memories_kit_json_set_int(rollout, "max_unavailable", 1);
-    /* The core ignores this member; converge gets it back with the spec. */
-    spec.failed |= memories_kit_json_set(spec.document, "health", memories_kit_json_ref(health));
+    int count = (int)memories_kit_json_get_int(spec.config, "members", 3);
+    for (int number = 1; number <= count; number++)
+        add_node(&spec, number, count);
+    json_object *scaling = memories_kit_json_set_new_object(spec.document, "scaling");
+    json_object *group =
+        memories_kit_json_set_new_object(memories_kit_json_set_new_object(scaling, "groups"), "member");
+    spec.failed |= memories_kit_json_set_string(group, "config", "members");
+    spec.failed |= memories_kit_json_set_int(group, "count", count);
+    spec.failed |= memories_kit_json_set_new(spec.document, "tokens", json_tokener_parse("[\"client\"]"));
+    spec.failed |= memories_kit_json_set_new(spec.document, "client_ports", json_tokener_parse("[" PORT_TEXT "]"));
+    spec.failed |= memories_kit_json_set_new(spec.document, "rollout", json_tokener_parse("{\"max_unavailable\": 1}"));
     return memories_kit_spec_finish(&spec);
 }
 
-/* ---- Converge and status ---- */
+/* ---- Asking the nodes ---- */
 
-/* The present state of one node. Strings belong to the request, or live until the slot returns. */
+/* Its texts live until the slot returns. */
 struct member {
-    const char *name, *role, *state, *address;
-    const char *problem; /* NULL: the node is known to work */
+    json_object *node;
+    const char *name;
+    const char *problem; /* NULL: it has answered with `state` */
+    const char *state;
+    struct memories_kit_answer_copy copy;
 };
 
-/* Asks all running nodes at once. No answer is a problem of that node: the slot does not fail. */
-static int32_t ask(struct memories_call *call, json_object *health, struct member members[NODES])
+struct cluster {
+    struct member members[NODES_MAX];
+    size_t count;
+    const struct member *best; /* the one with the most notes; NULL if none is seen to have a copy */
+};
+
+static void take_answer(struct memories_call *call, struct member *member,
+                        const struct memories_http_response *response)
 {
-    struct memories_http_request requests[NODES];
-    const struct memories_http_response *responses[NODES];
-    struct member *asked[NODES];
-    const char *path = memories_kit_json_get_string(health, "path");
-    size_t count = 0;
-    for (size_t i = 0; i < NODES; i++) {
+    MEMORIES_KIT_AUTO_JSON json_object *state = response->status == 200 ? json_tokener_parse(response->body) : NULL;
+    json_object *notes = memories_kit_json_get_array(state, "notes");
+    member->problem = notes ? NULL : memories_kit_http_problem(call, response);
+    member->state = response->body;
+    member->copy.lineage =
+        notes ? memories_kit_plugin_copy(call, memories_kit_json_get_string(state, "lineage")) : NULL;
+    member->copy.revision = (int64_t)memories_kit_json_count(notes);
+}
+
+/* Asks all running ones at once. No answer is a problem of that member: the slot does not fail. */
+static int32_t ask(struct memories_call *call, struct member *members, size_t count, const char *body)
+{
+    struct memories_http_request requests[NODES_MAX];
+    const struct memories_http_response *responses[NODES_MAX];
+    const char *token = memories_kit_plugin_host->secret(call, TOKEN, NULL);
+    if (!token)
+        return MEMORIES_NOT_FOUND;
+    const char *const headers[] = { memories_kit_plugin_format(call, "Authorization: Bearer %s", token), NULL };
+    size_t sent = 0;
+    for (size_t i = 0; i < count; i++) {
         if (members[i].problem)
             continue;
-        const char *authority =
-            memories_kit_http_authority(call, members[i].address, (int)memories_kit_json_get_int(health, "port", 0));
-        const char *url =
-            authority ? memories_kit_plugin_format(call, "http://%s%s", authority, path ? path : "/") : NULL;
-        requests[count] = memories_kit_http_node_request(url, authority, NULL);
-        asked[count++] = &members[i];
+        const char *address =
+            memories_kit_json_get_string(memories_kit_json_get(members[i].node, "outputs"), "address");
+        const char *url = memories_kit_plugin_format(call, "https://%s:%d/", members[i].name, PORT);
+        requests[sent] = memories_kit_http_node_request(url, memories_kit_http_authority(call, address, PORT), body);
+        requests[sent++].headers = headers;
     }
-    int32_t code = count ? memories_kit_http_send_all(call, requests, count, responses) : MEMORIES_OK;
-    for (size_t i = 0; !code && i < count; i++)
-        if (responses[i]->status / 100 != 2)
-            asked[i]->problem = memories_kit_http_problem(call, responses[i]);
+    int32_t code = sent ? memories_kit_http_send_all(call, requests, sent, responses) : MEMORIES_OK;
+    for (size_t i = 0, answered = 0; !code && i < count; i++)
+        if (!members[i].problem)
+            take_answer(call, &members[i], responses[answered++]);
     return code;
 }
 
-/* The state of an "unseen" node is only the last one on record. What is not known is not healthy. */
-static const char *problem_of(json_object *node, const struct member *member)
+/* request: NULL after an error, which is reported. */
+static int32_t look(struct memories_call *call, json_object *request, struct cluster *cluster)
 {
-    if (memories_kit_json_get_bool(node, "unseen", false))
-        return "its provider can't see it";
-    if (!memories_kit_text_equals(member->state, "ready"))
-        return member->state ? member->state : "absent";
-    return member->address ? NULL : "it has no address";
-}
-
-static int32_t look(struct memories_call *call, json_object *document, struct member members[NODES])
-{
-    json_object *health = memories_kit_json_get(memories_kit_json_get(document, "spec"), "health");
-    for (size_t i = 0; i < NODES; i++) {
-        json_object *node = memories_kit_json_find(memories_kit_json_get(document, "nodes"), "name", roles[i]);
-        members[i].name = members[i].role = roles[i];
-        members[i].state = memories_kit_json_get_string(node, "state");
-        members[i].address = memories_kit_json_get_string(memories_kit_json_get(node, "outputs"), "address");
-        members[i].problem = problem_of(node, &members[i]);
+    json_object *nodes = memories_kit_json_get(request, "nodes");
+    memset(cluster, 0, sizeof *cluster);
+    for (; cluster->count < memories_kit_json_count(nodes) && cluster->count < NODES_MAX; cluster->count++) {
+        struct member *member = &cluster->members[cluster->count];
+        member->node = memories_kit_json_at(nodes, cluster->count);
+        member->name = memories_kit_json_get_string(member->node, "name");
+        member->problem = memories_kit_answer_node_problem(member->node);
     }
-    return health ? ask(call, health, members) : MEMORIES_OK;
+    int32_t code = request ? ask(call, cluster->members, cluster->count, NULL) : MEMORIES_INTERNAL;
+    for (struct member *member = cluster->members; member < cluster->members + cluster->count; member++)
+        if (member->copy.lineage && (!cluster->best || member->copy.revision > cluster->best->copy.revision))
+            cluster->best = member;
+    for (struct member *member = cluster->members; member < cluster->members + cluster->count; member++)
+        member->copy.is_current = member->copy.lineage && member->copy.revision == cluster->best->copy.revision;
+    return code;
 }
 
-/* result: what the command prints, borrowed; NULL if it could not be built. */
-static int32_t done(struct memories_call *call, json_object *result)
-{
-    MEMORIES_KIT_AUTO_JSON json_object *answer = json_object_new_object();
-    int failed = memories_kit_json_set_bool(answer, "done", true);
-    failed |= memories_kit_json_set_new(answer, "result", memories_kit_json_ref(result));
-    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(answer));
-}
+/* ---- Converge, status and release ---- */
 
 /* The core calls again later, so that the plugin never waits. */
-static int32_t not_yet(struct memories_call *call, const char *message)
+static int32_t wait_for(struct memories_call *call, const char *what, const char *why)
 {
+    const char *message = memories_kit_plugin_format(call, "waiting for %s: %s", what, why);
+    return memories_kit_plugin_result(call, memories_kit_answer_wait(message, POLL_MS));
+}
+
+static int32_t converge(struct memories_call *call, const char *text)
+{
+    MEMORIES_KIT_AUTO_JSON json_object *request = memories_kit_plugin_parse(call, text, "request of converge");
+    json_object *recorded = memories_kit_json_get(memories_kit_json_get(request, "data"), "notes");
+    struct cluster cluster;
+    int32_t code = look(call, request, &cluster);
+    if (code)
+        return code;
+    bool are_copied = cluster.best && !memories_kit_json_get_bool(recorded, "lost", false);
+    for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++)
+        if (member->problem || (are_copied && !member->copy.lineage))
+            return wait_for(call, member->name, member->problem ? member->problem : "it has no copy yet");
+    /* Empty nodes get new data only in these two cases. In any other, that would hide a loss. */
+    bool may_begin = memories_kit_json_get_bool(request, "never_worked", false) ||
+                     memories_kit_json_get_bool(recorded, "given_up", false);
+    if (cluster.best || !may_begin)
+        return memories_kit_plugin_result(call, memories_kit_answer_done(NULL));
+    long long now_ms = memories_kit_plugin_host->now_ms(call);
+    code = ask(call, cluster.members, 1,
+               memories_kit_plugin_format(call, "{\"lineage\": \"%lld\", \"notes\": []}", now_ms));
+    return code ? code : wait_for(call, "the notes", "they are begun");
+}
+
+static int32_t status(struct memories_call *call, const char *text)
+{
+    MEMORIES_KIT_AUTO_JSON json_object *request = memories_kit_plugin_parse(call, text, "request of status");
     MEMORIES_KIT_AUTO_JSON json_object *answer = json_object_new_object();
-    int failed = memories_kit_json_set_bool(answer, "done", false);
-    failed |= memories_kit_json_set_string(answer, "message", message);
-    failed |= memories_kit_json_set_int(answer, "poll_after_ms", 50);
-    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(answer));
-}
-
-static int32_t converge(struct memories_call *call, const char *request)
-{
-    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of converge");
-    struct member members[NODES];
-    int32_t code = document ? look(call, document, members) : MEMORIES_INTERNAL;
-    if (code)
-        return code;
-    for (size_t i = 0; i < NODES; i++)
-        if (members[i].problem)
-            return not_yet(call,
-                           memories_kit_plugin_format(call, "waiting for %s: %s", members[i].name, members[i].problem));
-    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
-    int failed = memories_kit_json_set_string(result, "primary_node", members[0].name);
-    failed |= memories_kit_json_set_string(result, "standby_node", members[1].name);
-    return done(call, failed ? NULL : result);
-}
-
-static const char *judge(const struct member members[NODES])
-{
-    size_t working = 0, stopped = 0;
-    for (size_t i = 0; i < NODES; i++) {
-        working += members[i].problem == NULL;
-        stopped += memories_kit_text_equals(members[i].problem, "stopped");
+    struct cluster cluster;
+    int32_t code = look(call, request, &cluster);
+    json_object *variables = memories_kit_json_set_new_object(answer, "environment");
+    int failed = memories_kit_json_set_string(variables, "NOTES_URL", "https://%{node1}:" PORT_TEXT "/");
+    failed |= memories_kit_json_set_string(variables, "NOTES_CA", "secret:ca/certificate");
+    failed |= memories_kit_json_set_string(variables, "NOTES_TOKEN", TOKEN);
+    for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++) {
+        const char *problem = member->problem || member->copy.lineage ? member->problem : "it has no copy";
+        failed |= !memories_kit_answer_add_member(answer, member->node, problem);
+        failed |= memories_kit_answer_add_copy(answer, "notes", member->name, member->problem ? NULL : &member->copy);
     }
-    if (stopped == NODES)
-        return "stopped";
-    return working == NODES ? "running" : working ? "degraded" : "unavailable";
+    failed |= memories_kit_answer_set_status(answer, 1);
+    return code ? code : memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(answer));
 }
 
-static int add_member(json_object *list, const struct member *member)
+static int32_t release(struct memories_call *call, const char *text)
 {
-    json_object *entry = memories_kit_json_add_new_object(list);
-    int failed = memories_kit_json_set_string(entry, "name", member->name);
-    failed |= memories_kit_json_set_string(entry, "role", member->role);
-    failed |= memories_kit_json_set_bool(entry, "healthy", !member->problem);
-    failed |= memories_kit_json_set_string(entry, "address", member->address);
-    return failed | memories_kit_json_set_string(entry, "message", member->problem);
-}
-
-static int32_t status(struct memories_call *call, const char *request)
-{
-    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of status");
-    struct member members[NODES];
-    int32_t code = document ? look(call, document, members) : MEMORIES_INTERNAL;
+    MEMORIES_KIT_AUTO_JSON json_object *request = memories_kit_plugin_parse(call, text, "request of release");
+    json_object *leaving = memories_kit_json_get(request, "leaving");
+    struct cluster cluster;
+    int32_t code = look(call, request, &cluster);
     if (code)
         return code;
-    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
-    int failed = memories_kit_json_set_string(result, "status", judge(members));
-    json_object *list = memories_kit_json_set_new_array(result, "members");
-    for (size_t i = 0; i < NODES; i++)
-        failed |= add_member(list, &members[i]);
-    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_json_ref(result));
+    bool may_go = !cluster.best || memories_kit_json_count(leaving) == cluster.count;
+    for (const struct member *member = cluster.members; member < cluster.members + cluster.count; member++)
+        may_go |= member->copy.is_current && !memories_kit_json_has_string(leaving, member->name);
+    if (!may_go && !memories_kit_json_get_bool(request, "check", false))
+        return wait_for(call, "the other nodes", "they lack some notes");
+    return memories_kit_plugin_result(call, memories_kit_answer_done(NULL));
 }
 
-/* ---- Actions: memories action ID disk path=/var ---- */
+/* ---- Backup and restore ---- */
 
-/* The user's path is a word of its own, which no shell reads. */
-static int32_t show_disks(struct memories_call *call, const char *path)
+static int32_t backup(struct memories_call *call, const char *text)
 {
-    const char *const words[] = { "df", "--output=pcent", "--", path ? path : "/", NULL };
-    struct memories_command commands[NODES];
-    const struct memories_command_result *results[NODES];
-    for (size_t i = 0; i < NODES; i++)
-        commands[i] = memories_kit_plugin_command(roles[i], words, NULL);
-    int32_t code = memories_kit_plugin_run(call, commands, NODES, results);
+    MEMORIES_KIT_AUTO_JSON json_object *request = memories_kit_plugin_parse(call, text, "request of backup");
+    struct cluster cluster;
+    int32_t code = look(call, request, &cluster);
     if (code)
         return code;
-    MEMORIES_KIT_AUTO_JSON json_object *result = json_object_new_object();
+    if (!cluster.best)
+        return memories_kit_plugin_fail(call, MEMORIES_TRANSIENT, NULL, "see `memories status`",
+                                        "no node has answered with a copy of the notes");
+    memories_kit_plugin_host->stream(call, NULL, cluster.best->state, strlen(cluster.best->state));
+    return memories_kit_plugin_result(call, json_object_new_object());
+}
+
+static int32_t restore(struct memories_call *call, const char *text)
+{
+    MEMORIES_KIT_AUTO_JSON json_object *request = memories_kit_plugin_parse(call, text, "request of restore");
+    const char *file = memories_kit_json_get_string(request, "file");
+    MEMORIES_KIT_AUTO_JSON json_object *state = file ? json_object_from_file(file) : NULL;
+    json_object *targets = memories_kit_json_get_object(request, "targets");
+    if (!targets || !memories_kit_json_get_array(state, "notes"))
+        return memories_kit_plugin_fail(call, MEMORIES_INVALID, file, "take another backup", "the backup has no notes");
+    struct json_object_iter node;
+    json_object_object_foreachC(targets, node) {
+        const char *directory = memories_kit_json_get_string(node.val, PLACE);
+        const char *path = memories_kit_plugin_format(call, "%s/state.json", directory);
+        if (!path || mkdir(directory, 0700) || json_object_to_file(path, state))
+            return memories_kit_plugin_fail_errno(call, errno, directory, NULL, "can't write the notes of %s",
+                                                  node.key);
+    }
+    return memories_kit_plugin_result(call, json_object_new_object());
+}
+
+/* ---- The only action: memories action ID disk ---- */
+
+static int32_t act(struct memories_call *call, const char *text)
+{
+    static const char *const words[] = { "du", "-sh", "notes", NULL };
+    MEMORIES_KIT_AUTO_JSON json_object *request = memories_kit_plugin_parse(call, text, "request of act");
+    MEMORIES_KIT_AUTO_JSON json_object *sizes = json_object_new_object();
+    struct memories_command commands[NODES_MAX];
+    const struct memories_command_result *results[NODES_MAX];
+    struct cluster cluster;
+    int32_t code = look(call, request, &cluster);
+    for (size_t i = 0; i < cluster.count; i++)
+        commands[i] = memories_kit_plugin_command(cluster.members[i].name, words, NULL);
+    if (code || (code = memories_kit_plugin_run(call, commands, cluster.count, results)))
+        return code;
     int failed = 0;
-    for (size_t i = 0; i < NODES; i++) {
-        const char *problem = memories_kit_plugin_run_problem(call, results[i]);
-        unsigned percent;
-        if (problem || sscanf(results[i]->output, "%*[^\n]%3u", &percent) != 1)
-            return memories_kit_plugin_fail(call, MEMORIES_FAILED, roles[i],
-                                            "check the path, and see `memories status`", "df has failed on %s (%s)",
-                                            roles[i], problem ? problem : "it printed no number");
-        failed |=
-            memories_kit_json_set_string(result, roles[i], memories_kit_plugin_format(call, "%u%% full", percent));
+    for (size_t i = 0; i < cluster.count; i++) {
+        const char *problem = memories_kit_plugin_run_problem(call, results[i]), *output = results[i]->output;
+        const char *size = memories_kit_plugin_format(call, "%.*s", (int)strcspn(output, "\t"), output);
+        failed |= memories_kit_json_set_string(sizes, cluster.members[i].name, problem ? problem : size);
     }
-    return done(call, failed ? NULL : result);
-}
-
-static int32_t act(struct memories_call *call, const char *request)
-{
-    MEMORIES_KIT_AUTO_JSON json_object *document = memories_kit_plugin_parse(call, request, "request of act");
-    if (!document)
-        return MEMORIES_INTERNAL;
-    if (memories_kit_json_says(document, "action", "disk"))
-        return show_disks(call, memories_kit_json_get_string(memories_kit_json_get(document, "arguments"), "path"));
-    return memories_kit_plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, NULL, "the topology @NAME@ has no such action");
+    return memories_kit_plugin_result(call, failed ? NULL : memories_kit_answer_done(sizes));
 }
 
 /* ---- The plugin ---- */
@@ -260,7 +288,10 @@ static const struct memories_topology_ops ops = {
     .plan = plan,
     .converge = converge,
     .status = status,
+    .release = release,
+    .backup = backup,
+    .restore = restore,
     .act = act,
 };
 
-MEMORIES_PLUGIN(topology, @NAME@, "0.1.0", "Apache-2.0", NULL, MEMORIES_THREADS_CONCURRENT, 0, &ops, sizeof ops)
+MEMORIES_PLUGIN(topology, @NAME@, "0.1.0", "Apache-2.0", NULL, MEMORIES_THREADS_CONCURRENT, 3, &ops, sizeof ops)

@@ -2,9 +2,7 @@
 # check.sh - the plugin keeps the rules of memories/plugin.h; see memories-plugin(1)
 : "${MEMORIES_PLUGIN_TOOL:=memories-plugin}"
 command -v "$MEMORIES_PLUGIN_TOOL" >/dev/null || { echo "skipped: memories-plugin is not installed"; exit 77; }
-# What can't be tried with an empty configuration is tried with the example's.
-"$MEMORIES_PLUGIN_TOOL" check --skips-ok "$PLUGIN" &&
-    "$MEMORIES_PLUGIN_TOOL" check --config "${srcdir:-.}/example.yaml" "$PLUGIN"
+"$MEMORIES_PLUGIN_TOOL" check --config "${srcdir:-.}/example.yaml" "$PLUGIN"
 status=$?
 # 3: nothing is wrong, and some cases could not be tried. That makes it a skipped test.
 [ $status -ne 3 ] || status=77

@@ -1,5 +1,5 @@
-# @NAME@ on this machine:  memories deploy example.yaml
-topology: @NAME@
+# duo on this machine:  memories deploy example.yaml
+topology: duo
 provider: local
 config:
   command: [memories-server, --listen, "%a", --port, "8000", --node, "%n"]

@@ -1,0 +1,184 @@
+/* data.c - the live cases about data: their revision, backups, and their loss; see live.h */
+#include "sdk/check/live/live.h"
+
+#include <string.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/file.h"
+#include "core/base/json.h"
+#include "sdk/check/watch/probe.h"
+
+#define COPY_NAME "copy"
+
+static bool says(const struct live *live, const char *trait)
+{
+    return json_get_bool(live->check->plugin->description, trait, false);
+}
+
+static const char *revision_grows(struct live *live)
+{
+    return live_revision(live) > live->revision ? NULL : "no copy has a higher `revision`";
+}
+
+void live_mark(struct live *live)
+{
+    bool has_data = json_find_having(json_get(live->scene.spec, "nodes"), "data");
+    live->revision = live_revision(live);
+    if (!has_data && !live->write)
+        check_not_applicable(live->check, "its nodes have no `data`");
+    else if (!live->write || !live->read)
+        check_skip(live->check,
+                   "whether its data last is unknown: give --write and --read, or `live_check` in its description");
+    else if (!has_data)
+        check_fail(live->check, "plan", "or a node is replaced without a warning",
+                   "it keeps marks, so a node needs `data`");
+    else if (json_get(live_current_copy(live), "revision") && live_await(live, live_write, "at a later write"))
+        live_await(live, revision_grows, "after a write");
+}
+
+/* ---- Backups ----------------------------------------------------------------------------------------------------- */
+
+/* How many bytes the slot sends if it succeeds, and else SIZE_MAX. */
+static size_t bytes_of_backup(struct live *live)
+{
+    AUTO_ERROR memories_error *error = NULL;
+    probe_reset_counts();
+    AUTO_JSON json_object *answer = check_call(live->check, check_slot("backup"), NULL, live->scene.real, &error);
+    check_refusal(live->check, "backup", error);
+    return answer && !json_get(answer, "read") ? probe_counts().streamed_bytes : SIZE_MAX;
+}
+
+/* The requests fail from each round on in turn, and then those to each node. */
+static void disturb_backups(struct live *live)
+{
+    json_object *nodes = json_get(live->scene.real, "nodes");
+    size_t whole = bytes_of_backup(live), rounds = probe_counts().rounds;
+    for (size_t i = 0; whole != SIZE_MAX && i < rounds + json_count(nodes) && !live->check->failed; i++) {
+        probe.http = PROBE_HTTP_ERROR;
+        probe.good_rounds = i < rounds ? i : 0;
+        probe.only_node = i < rounds ? NULL : json_at(nodes, i - rounds);
+        size_t bytes = bytes_of_backup(live);
+        if (bytes < whole / 2)
+            check_fail(live->check, "backup", "look at each result: such a backup would replace a good one",
+                       "while %s, it succeeds with %zu of %zu bytes", probe_http_text(probe.http), bytes, whole);
+    }
+    probe = (struct probe){ .is_live = true };
+}
+
+/* The path of a new backup; NULL if there is none. */
+static char *make_backup(struct live *live)
+{
+    const struct memories_topology_ops *ops = &live->check->plugin->ops.topology;
+    if (!ops->backup && !ops->restore && !says(live, "data_are_files")) {
+        check_not_applicable(live->check, "it has no backups");
+        return NULL;
+    }
+    AUTO_FREE char *file = text_format("%s/%08x.backup", live->check->subject->state_dir, arc4random());
+    AUTO_JSON json_object *told =
+        live_result(live, "backup", memories_backup(live->context, live->id, file, NULL, &live->error));
+    if (*live->mark && (json_get_bool(told, "empty", false) || json_get_bool(told, "lost", false)))
+        check_fail(live->check, "backup", NULL, "the backup counts as `empty`, although marks were written");
+    return told ? STEAL(file) : NULL;
+}
+
+/* Backups have no tokens and no certificates, so those of the copy are new. */
+void live_backup(struct live *live)
+{
+    AUTO_FREE char *file = make_backup(live);
+    if (!file || !live_await(live, live_is_well, "after backup") || !live_await(live, live_read, "after backup"))
+        return;
+    if (live->check->plugin->ops.topology.backup && !says(live, "live_data")) {
+        disturb_backups(live);
+        live_expect_no_change(live, "backup", json_ref(live->scene.real));
+    }
+    memories_config *config =
+        live->check->failed ? NULL : memories_config_load_backup(live->context, file, &live->error);
+    bool is_named = config && !memories_config_set_name(config, COPY_NAME, &live->error);
+    live->id = COPY_NAME;
+    if (live_did(live, "deploy --from", is_named ? memories_deploy(live->context, config, 0, &live->error) : NULL) &&
+        live_works(live, "in a new deployment from the backup"))
+        live_delete(live);
+    memories_config_free(config);
+}
+
+void live_restore(struct live *live)
+{
+    char saved[MARK_BYTES], later[MARK_BYTES];
+    AUTO_FREE char *file = make_backup(live);
+    memcpy(saved, live->mark, MARK_BYTES);
+    if (!file || !live_works(live, "after backup"))
+        return;
+    memcpy(later, live->mark, MARK_BYTES);
+    memcpy(live->mark, saved, MARK_BYTES);
+    if (live_did(live, "restore", memories_restore(live->context, live->id, file, NULL, &live->error)) &&
+        live_works(live, "after restore") && live->marks && strstr(live->marks, later))
+        check_fail(live->check, "restore", NULL, "a mark that is newer than the backup is still there");
+}
+
+/* ---- Loss -------------------------------------------------------------------------------------------------------- */
+
+/* Removes what the spec names as the `data` of each stopped node. */
+static bool wipe(struct live *live)
+{
+    json_each(json_get(live->scene.real, "nodes"), node) {
+        const char *directory = json_get_string(json_get(node, "outputs"), "data_directory");
+        json_each_string(
+            json_get(json_find(json_get(live->scene.spec, "nodes"), "name", json_get_string(node, "name")), "data"),
+            place) {
+            AUTO_FREE char *path = directory && text_begins_with(place, "%d") && !strstr(place, "..")
+                                       ? text_format("%s%s", directory, place + strlen("%d"))
+                                       : NULL;
+            if (!path || directory_remove(path, NULL)) {
+                check_skip(live->check, "the check can't remove %s of %s", place, json_get_string(node, "name"));
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+static const char *loss_is_told(struct live *live)
+{
+    memories_cluster_status_free(memories_status(live->context, live->id, NULL)); /* puts the loss on record */
+    if (live_look(live))
+        return live->problem;
+    json_each_member(json_get(live->scene.real, "data"), name, set)
+        if (json_get_bool(set, "lost", false))
+            return NULL;
+    return "the loss is not noticed: `data` has to name the place of the data, and an empty copy has a `lineage` of "
+           "null";
+}
+
+/* Whether `start` succeeds is the topology's business: its programs may refuse to run without data. */
+static bool start_empty(struct live *live)
+{
+    memories_deployment_free(memories_start(live->context, live->id, 0, &live->error));
+    if (memories_error_code(live->error) != MEMORIES_INTERNAL && memories_error_code(live->error) != MEMORIES_TIMEOUT)
+        memories_error_free(STEAL(live->error));
+    if (live_did(live, "after all nodes have lost their data, start", NULL) &&
+        live_await(live, loss_is_told, "after all nodes have lost their data") &&
+        json_get(live_current_copy(live), "lineage"))
+        check_fail(live->check, "converge",
+                   "begin data only with `never_worked`, in a restore, or if they are `given_up`",
+                   "after all nodes have lost their data, new ones were begun");
+    return !live->check->failed;
+}
+
+void live_loss(struct live *live)
+{
+    AUTO_JSON json_object *former = json_ref(live_current_copy(live));
+    if (!former || says(live, "live_data")) {
+        check_not_applicable(live->check, "it tells of no data that can be removed from outside");
+        return;
+    }
+    if (!live_did(live, "stop", memories_stop(live->context, live->id, 0, &live->error)) || !wipe(live) ||
+        !start_empty(live))
+        return;
+    *live->mark = '\0';
+    if (live_did(live, "heal --allow-data-loss",
+                 memories_heal(live->context, live->id, NULL, MEMORIES_ALLOW_DATA_LOSS, &live->error)) &&
+        live_works(live, "after the lost data were given up") &&
+        json_says(live_current_copy(live), "lineage", json_get_string(former, "lineage")))
+        check_fail(live->check, "status", "make one at random when data begin",
+                   "new data have the lineage of the lost ones");
+}

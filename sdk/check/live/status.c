@@ -1,0 +1,155 @@
+/* status.c - what a status has to say of a deployment that works, see live.h */
+#include "sdk/check/live/live.h"
+
+#include <sys/param.h>
+
+#include "core/base/cleanup.h"
+#include "core/base/json.h"
+
+static const char *members_problem(struct live *live)
+{
+    json_object *members = json_get(live->status, "members"), *nodes = json_get(live->scene.real, "nodes");
+    const char *leader = json_get_string(live->status, "leader");
+    if (leader && !json_find(nodes, "name", leader))
+        return live_say(live, "the `leader` %s is no node", leader);
+    json_each(nodes, node) {
+        const char *name = json_get_string(node, "name");
+        json_object *member = json_find(members, "name", name);
+        if (!json_get_bool(member, "healthy", false))
+            return live_say(live, "%s is no healthy member: %s", name,
+                            json_get_string_or(member, "message", "it has no message"));
+        json_each(nodes, other)
+            if (other != node && json_says(json_get(other, "outputs"), "address", json_get_string(member, "address")))
+                return live_say(live, "the member %s has the address of %s", name, json_get_string(other, "name"));
+    }
+    return json_count(members) == json_count(nodes) ? NULL : "the status has more members than there are nodes";
+}
+
+/* Nodes of one role keep the same, unless the topology places services on them. */
+static const char *unlisted_problem(struct live *live, json_object *holder)
+{
+    json_each(json_get(live->scene.spec, "services") ? NULL : json_get(live->scene.spec, "nodes"), node) {
+        const char *name = json_get_string(node, "name");
+        bool is_listed = !json_says(node, "role", json_get_string(holder, "role"));
+        json_each_member(json_get(live->status, "data"), set_name, set)
+            is_listed |= json_find(json_get(set, "copies"), "node", name) != NULL;
+        if (!is_listed && json_count(json_get(node, "data")))
+            return live_say(live, "%s has `data`, and is not among the `copies`", name);
+    }
+    return NULL;
+}
+
+static const char *copies_problem(struct live *live, const char *set, json_object *copies)
+{
+    const char *lineage = json_get_string(json_find_true(copies, "current"), "lineage");
+    if (!lineage)
+        return live_say(live, "no copy of %s is `current` and has a `lineage`", set);
+    json_each(copies, copy) {
+        const char *name = json_get_string(copy, "node");
+        json_object *node = json_find(json_get(live->scene.spec, "nodes"), "name", name);
+        if (json_get_bool(copy, "backup_only", false) && !json_get_bool(copy, "current", false))
+            continue;
+        if (!json_count(json_get(node, "data")))
+            return live_say(live, "a copy of %s is on \"%s\", which is no node with `data` in the spec", set, name);
+        if (!json_says(copy, "lineage", lineage) || json_get_bool(copy, "damaged", false))
+            return live_say(live, "the copy of %s on %s is `damaged`, or lacks the lineage of the others", set, name);
+        if (unlisted_problem(live, node))
+            return live->problem;
+    }
+    return NULL;
+}
+
+static const char *data_problem(struct live *live)
+{
+    json_object *data = json_get(live->status, "data"), *description = live->check->plugin->description;
+    bool tells = json_get_bool(description, "tells_data", false);
+    if (data && !tells)
+        return "the status has `data`, which is ignored without `tells_data` in the description";
+    if (tells && *live->mark && !json_first_entry(data) && !json_get_bool(description, "data_are_files", false))
+        return "the description has `tells_data`, and the status no `data`";
+    json_each_member(data, name, set)
+        if (copies_problem(live, name, json_get(set, "copies")))
+            return live->problem;
+    return NULL;
+}
+
+const char *live_is_well(struct live *live)
+{
+    const char *problem = live_look(live);
+    if (problem || (problem = members_problem(live)) || (problem = data_problem(live)))
+        return problem;
+    AUTO_ERROR memories_error *error = NULL;
+    memories_cluster_status *status = memories_status(live->context, live->id, &error);
+    AUTO_JSON json_object *told =
+        status ? json_parse(memories_cluster_status_json(status), "the status", &error) : NULL;
+    memories_cluster_status_free(status);
+    if (json_says(told, "status", "running"))
+        return NULL;
+    return live_say(live, "the status is %s: %s", json_get_string_or(told, "status", "unknown"),
+                    error ? memories_error_message(error) : json_get_string_or(told, "message", "it has no message"));
+}
+
+static int64_t highest_revision(json_object *set)
+{
+    int64_t highest = 0;
+    json_each(json_get(set, "copies"), copy)
+        highest = MAX(highest, json_get_int(copy, "revision", 0));
+    return highest;
+}
+
+/* Copies may follow a write later. Until each has, the loss of a node may cost the mark. */
+static const char *is_copied(struct live *live)
+{
+    if (live_look(live))
+        return live->problem;
+    json_each_member(json_get(live->status, "data"), name, set) {
+        if (!json_get(live->written, name))
+            json_set_int(live->written, name, highest_revision(set));
+        json_each(json_get(set, "copies"), copy)
+            if (json_get_int(copy, "revision", INT64_MAX) < json_get_int(live->written, name, 0))
+                return live_say(live, "the `revision` of %s on %s stays behind", name, json_get_string(copy, "node"));
+    }
+    return NULL;
+}
+
+bool live_works(struct live *live, const char *when)
+{
+    json_replace(&live->written, json_object_new_object());
+    return live_await(live, live_is_well, when) && live_await(live, live_read, when) &&
+           live_await(live, live_write, when) && live_await(live, live_read, when) && live_await(live, is_copied, when);
+}
+
+json_object *live_current_copy(const struct live *live)
+{
+    json_each_member(json_get(live->status, "data"), name, set)
+        if (json_find_true(json_get(set, "copies"), "current"))
+            return json_find_true(json_get(set, "copies"), "current");
+    return NULL;
+}
+
+int64_t live_revision(struct live *live)
+{
+    int64_t sum = 0;
+    json_each_member(live_look(live) ? NULL : json_get(live->status, "data"), name, set)
+        sum += highest_revision(set);
+    return sum;
+}
+
+/* A revision may also grow by itself, but not with each call and at no other time. Even reading may raise it, as a
+ * checkpoint does, so that alone is no failure. */
+void live_expect_no_change(struct live *live, const char *slot, json_object *request)
+{
+    enum { ROUNDS = 4 };
+    AUTO_JSON json_object *owned = request;
+    live_read(live);
+    AUTO_FREE char *marks = STEAL(live->marks);
+    for (int round = 0; round < ROUNDS; round++) {
+        int64_t earlier = live_revision(live), before = live_revision(live);
+        check_try(live->check, check_slot(slot), NULL, owned);
+        if (earlier != before || live_revision(live) == before)
+            return;
+    }
+    bool is_harmless = !live_read(live) && text_is_same(marks, live->marks);
+    (is_harmless ? check_advise : check_fail)(
+        live->check, slot, NULL, "it is to change nothing here, and each call changes the data's revision");
+}
