@@ -50,7 +50,7 @@ class BuildReport:
                 lines.insert(0, f"({self.count - len(lines)} more lines are in the log of memories-receiver)")
             self.lines.clear()
             self.count = 0
-        report: Document = {"build_lines": lines} if lines else {}
+        report: dict[str, object] = {"build_lines": lines} if lines else {}
         if began := self.began:
             spent_s = time.monotonic() - began
             left_s = max(self.expected_s - spent_s, spent_s / 10)

@@ -1,4 +1,4 @@
-"""Holds the command's verbs and options, the library's functions and the package's methods together; words.sh runs it."""
+"""Holds the command's words, the library's functions and the package's methods together; words.sh runs it."""
 
 import ast
 import inspect

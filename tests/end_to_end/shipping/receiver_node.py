@@ -214,6 +214,7 @@ class Node:
                 for digest in answer["bundles"]:
                     self.send(unsent.pop(digest))
             elif answer.get("done") is not False:
+                answer.pop("build_lines", None)  # which answer has them depends on the time
                 return status, answer
 
     def lines(self, name):

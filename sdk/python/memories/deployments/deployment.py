@@ -1,4 +1,6 @@
 """One deployment: what the classes of all topologies have in common."""
+# Otherwise a method with **options could not be given to _with_own_id.
+# mypy: strict-concatenate=False
 
 import functools
 import inspect
