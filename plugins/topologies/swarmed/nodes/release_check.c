@@ -72,6 +72,13 @@ static int32_t check_managers(const struct check *check)
     struct swarm *swarm = check->swarm;
     struct managers managers = swarm_count_managers(swarm);
     const char *id = swarm->deployment;
+    bool one_stays = false;
+    for (size_t i = 0; i < swarm->count; i++)
+        one_stays |= !check->leaving[i] && swarm_wants_manager(&swarm->nodes[i]);
+    if (managers.answering >= managers.needed && !one_stays)
+        return plugin_fail(swarm->call, MEMORIES_UNSUPPORTED, "config.swarm.manager_nodes",
+                           "add managers first, or replace fewer of them at a time",
+                           "no manager would stay to keep the swarm");
     if (managers.answering >= managers.needed)
         return MEMORIES_OK;
     return plugin_fail(swarm->call, MEMORIES_CONFLICT, NULL,
