@@ -97,7 +97,7 @@ class Files:
             prefix = (parent + "/")[2:]
             directories[:] = [name for name in directories if prefix + name not in self.left_out]
             for name in directories + names:
-                with suppress(FileNotFoundError):
+                with suppress(FileNotFoundError, PermissionError):  # restic names what it can't read
                     info, path = os.lstat(name, dir_fd=descriptor), prefix + name
                     if stat.S_ISDIR(info.st_mode) or name.endswith("-shm"):
                         digest.update(f"{path!a} {info.st_mode} {info.st_uid}".encode())

@@ -215,7 +215,8 @@ static int report(const struct session *session, json_object *status, json_objec
             continue;
         const char *damage = json_get_string(json_get(json_get(status, "data"), name), "damage");
         failed |= damage && json_get(set, "damaged") ? json_set_string(set, "damage", damage) : 0;
-        AUTO_FREE char *message = words_of_trouble(session->id, name, set);
+        AUTO_FREE char *message =
+            words_of_trouble(session->id, name, set, json_get(record_spec(session->record), "archive"));
         if (!message)
             return MEMORIES_NO_MEMORY;
         failed |= json_set_string(set, "message", message) | blame_members(status, set);

@@ -41,6 +41,6 @@ json_object *marker_tell(struct session *session, json_object *resources, bool m
 /* ---- words.c: tells a person of data that are lost or damaged, and of the way back ---- */
 
 /* set: as in a status (data_check.h). New string; NULL without memory. */
-char *words_of_trouble(const char *deployment, const char *name, json_object *set);
+char *words_of_trouble(const char *deployment, const char *name, json_object *set, bool has_archive);
 
 #endif

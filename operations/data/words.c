@@ -78,8 +78,12 @@ static void add_commands(struct buffer *text, const char *id, json_object *set, 
     buffer_add(text, "`");
 }
 
-static void add_restore(struct buffer *text, const char *id, json_object *set)
+static void add_restore(struct buffer *text, const char *id, json_object *set, bool has_archive)
 {
+    if (has_archive) {
+        buffer_printf(text, "see `memories backups %s`, then `memories restore %s --at TIME`", id, id);
+        return;
+    }
     json_object *backup = json_get_object(set, "backup");
     int64_t revision = json_get_int(set, "revision", -1), saved = json_get_int(backup, "revision", revision);
     if (backup)
@@ -93,7 +97,7 @@ static void add_restore(struct buffer *text, const char *id, json_object *set)
 }
 
 /* A copy that is left is the way back, unless a backup has come further. */
-static void add_loss(struct buffer *text, const char *id, const char *name, json_object *set)
+static void add_loss(struct buffer *text, const char *id, const char *name, json_object *set, bool has_archive)
 {
     json_object *best = lineage_best(set, json_get_array(set, "copies")), *backup = json_get_object(set, "backup");
     int64_t revision = json_get_int(set, "revision", -1), left = json_get_int(best, "revision", -1);
@@ -114,11 +118,11 @@ static void add_loss(struct buffer *text, const char *id, const char *name, json
     }
     add_silent(text, id, set);
     buffer_add(text, "; ");
-    add_restore(text, id, set);
+    add_restore(text, id, set, has_archive);
     buffer_printf(text, "; or go on without them: `memories heal %s --allow-data-loss`", id);
 }
 
-static void add_damage(struct buffer *text, const char *id, const char *name, json_object *set)
+static void add_damage(struct buffer *text, const char *id, const char *name, json_object *set, bool has_archive)
 {
     json_object *damaged = json_get_array(set, "damaged"), *copies = json_get_array(set, "copies");
     buffer_printf(text, "the data (%s) on ", name);
@@ -135,15 +139,15 @@ static void add_damage(struct buffer *text, const char *id, const char *name, js
         return;
     }
     buffer_add(text, "; ");
-    add_restore(text, id, set);
+    add_restore(text, id, set, has_archive);
 }
 
-char *words_of_trouble(const char *deployment, const char *name, json_object *set)
+char *words_of_trouble(const char *deployment, const char *name, json_object *set, bool has_archive)
 {
     struct buffer text = { 0 };
     if (lineage_is_lost(set))
-        add_loss(&text, deployment, name, set);
+        add_loss(&text, deployment, name, set, has_archive);
     else
-        add_damage(&text, deployment, name, set);
+        add_damage(&text, deployment, name, set, has_archive);
     return buffer_take(&text);
 }

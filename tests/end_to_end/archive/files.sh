@@ -63,6 +63,7 @@ await_archive held
 among_data held 'rm file .memories-lineage'
 is_paused() { status_of held .archive.problem | finds 'was emptied'; }
 wait_until 30 is_paused
+status_of held .message | finds 'data are lost (files).*memories restore .* --at TIME'
 expect 0 memories delete held copy --yes
 
 deploy notes '' ''
