@@ -64,7 +64,9 @@ const char *suggest_name(const char *word, const char *const *names, size_t coun
 
 bool suggest_is_misspelt(const char *word, const char *name)
 {
-    size_t length = strlen(word), name_length = strlen(name), allowed = name_length < 6 ? 1 : 2;
+    size_t length = strlen(word), name_length = strlen(name), allowed = 1;
+    if (name_length >= 9 || (name_length >= 6 && length >= 3 && !strncmp(word, name, 3)))
+        allowed = 2;
     if (!strncmp(word, name, length) && !strcmp(name + length, "_ms"))
         return true;
     return name_length + allowed <= WORD_MAX && length <= name_length + allowed && name_length <= length + allowed &&

@@ -9,8 +9,8 @@
  * missing, wrong, or swapped with the next one. Upper and lower case are the same. */
 const char *suggest_name(const char *word, const char *const *names, size_t count);
 
-/* A stricter test, for where unknown words are allowed: one letter is wrong, or two in a longer name, or only the unit
- * at its end ("_ms") is missing. */
+/* A stricter test, for where unknown words are allowed: one letter is wrong, or two in a name that is long or begins
+ * alike, or only the unit at its end ("_ms") is missing. */
 bool suggest_is_misspelt(const char *word, const char *name);
 
 #endif

@@ -53,7 +53,7 @@ static void find_meant(struct review *review, json_object *properties, json_obje
 {
     json_each_member(text_begins_with(key, "x_") ? NULL : properties, known, schema)
         if (!json_object_object_get_ex(object, known, NULL) && suggest_is_misspelt(key, known))
-            add_problem(review, "%s is ignored: did you mean `%s`?", review->path.data, known);
+            add_problem(review, "%s is unknown: did you mean `%s`?", review->path.data, known);
 }
 
 static void find_misspelt(struct review *review, json_object *schema, json_object *value)
@@ -95,6 +95,17 @@ static void find_unknown_tokens(struct review *review, json_object *tokens, json
     }
 }
 
+static void find_unknown_nodes(struct review *review, json_object *nodes, json_object *variables)
+{
+    json_each_member(variables, variable, value) {
+        for (const char *at = json_get_string(variables, variable); at && (at = strchr(at, '%')) && at[1]; at += 2) {
+            AUTO_FREE char *name = at[1] == '{' ? strndup(at + 2, strcspn(at + 2, ":}")) : NULL;
+            if (name && !text_equals(name, "secret") && !json_find(nodes, "name", name))
+                add_problem(review, "status.environment.%.64s: there is no node %.64s", variable, name);
+        }
+    }
+}
+
 static void review_by_schema(struct review *review, const char *slot, json_object *answer)
 {
     LOCK_SCOPE(&lock);
@@ -122,8 +133,11 @@ json_object *answers_review(uint32_t kind, const char *slot, json_object *reques
     json_object *spec = json_get(request, "spec");
     buffer_add(&review.path, slot);
     review_by_schema(&review, text_equals(slot, "describe") ? plugin_kind_name(kind) : slot, answer);
-    if (spec && text_equals(slot, "status"))
+    if (spec && text_equals(slot, "status")) {
         find_unknown_tokens(&review, json_get(spec, "tokens"), json_get(answer, "environment"));
+        if (json_count(json_get(request, "nodes")) == json_count(json_get(spec, "nodes"))) /* none comes or goes */
+            find_unknown_nodes(&review, json_get(request, "nodes"), json_get(answer, "environment"));
+    }
     buffer_clear(&review.path);
     return review.problems;
 }
@@ -136,8 +150,8 @@ void answers_warn(const struct plugin *plugin, const struct call_environment *en
         return;
     AUTO_JSON json_object *problems = answers_review(plugin->kind, slot, request, answer);
     json_each_string(problems, problem) {
-        AUTO_FREE char *text = text_format("the %s %s has a defect, of which its author should be told: %s",
-                                           plugin_kind_name(plugin->kind), plugin->name, problem);
+        AUTO_FREE char *text =
+            text_format("the %s %s seems to have a defect: %s", plugin_kind_name(plugin->kind), plugin->name, problem);
         if (text)
             environment->on_log(plugin->name, MEMORIES_LOG_WARNING, text, environment->user_data);
     }

@@ -123,7 +123,7 @@ static int record_renewal(struct session *session, json_object *resources, memor
 {
     AUTO_JSON json_object *changes = json_object_new_object();
     if (session->reason != FOR_DEPLOY) /* its inputs only get the fingerprint of the first login key */
-        session_say(session, MEMORIES_EVENT_PHASE, "renew", "renewing the nodes' certificates");
+        session_say(session, MEMORIES_EVENT_PHASE, "renew", "renewing the nodes' certificates or passwords");
     return record_set_resources(changes, json_ref(resources)) ? error_no_memory(error)
                                                               : session_update(session, STEAL(changes), error);
 }

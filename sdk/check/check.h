@@ -22,6 +22,9 @@
 /* The value of secrets that the check itself puts into configurations and bootstraps. */
 #define CHECK_CANARY "zQ7xKv9RwT2mYp4HcJ8nLd5G"
 
+/* The value of other texts, which need quoting. */
+#define CHECK_AWKWARD_TEXT "it's a \"text\" with a \\"
+
 /* What is checked, and the data for it. */
 struct check_subject {
     const char *file;      /* absolute */
@@ -185,6 +188,9 @@ void case_logs(struct check *check);
 void check_step_answer(struct check *check, const char *slot, json_object *answer, const char *state);
 /* Each port in these variables of a status, as JSON, has to let other deployments in. */
 void check_client_ports(struct check *check, json_object *spec, const char *variables);
+void case_keys(struct check *check);
+/* `restore` of this file has to fail where its targets can't be written. */
+void check_restore_nowhere(struct scene *scene, const char *file);
 void case_restore(struct check *check);
 void case_plan(struct check *check);
 void case_converge(struct check *check);

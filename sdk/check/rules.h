@@ -13,6 +13,7 @@
 #define RULE_MESSAGES "Messages"
 #define RULE_SECRETS "Secrets"
 #define RULE_HTTP "HTTP"
+#define RULE_COMMANDS "Commands"
 #define RULE_DOCUMENTS "Documents"
 
 #define RULE_BATCHES "Batches"

@@ -1,5 +1,6 @@
 /* run.c - runs each case in a child process, and collects the outcomes */
 #include <errno.h>
+#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,7 +16,9 @@
 #include "sdk/check/run.h"
 #include "sdk/tool/child.h"
 
-/* How many times the time limit a live case gets, in which it holds for each step. */
+/* How many times the time limit a case gets: a live one, in which it holds for each step, and one of a program, which
+ * is started for each of hundreds of calls. */
+#define PROGRAM_SLOWNESS 5
 #define LIVE_STEPS_MAX 15
 
 /* One whole check. */
@@ -35,7 +38,9 @@ static int run_child(struct run *run, const struct check_case *check_case, child
                      json_object **plugin)
 {
     struct child_end end;
-    uint32_t timeout_ms = run->options->timeout_ms * (check_case->live ? LIVE_STEPS_MAX : 1);
+    uint32_t timeout_ms = run->options->timeout_ms * (check_case->live                       ? LIVE_STEPS_MAX
+                                                      : plugin_is_program(run->subject.file) ? PROGRAM_SLOWNESS
+                                                                                             : 1);
     int failed = child_fork(work, data, timeout_ms, &end, run->error);
     if (failed)
         return failed;
@@ -173,10 +178,19 @@ static int end_document(struct run *run)
     return failed ? error_no_memory(run->error) : 0;
 }
 
+/* A link to a program keeps its name, which makes it a plugin. New string; NULL with errno. */
+static char *locate(const char *file)
+{
+    AUTO_FREE char *here = plugin_is_program(file) && !access(file, F_OK) ? strdup(file) : NULL;
+    AUTO_FREE char *directory = here ? realpath(dirname(here), NULL) : NULL;
+    const char *slash = strrchr(file, '/');
+    return directory ? text_format("%s/%s", directory, slash ? slash + 1 : file) : realpath(file, NULL);
+}
+
 json_object *check_run(const char *file, const struct check_options *options, check_progress_fn *on_case,
                        void *user_data, memories_error **error)
 {
-    AUTO_FREE char *absolute = realpath(file, NULL);
+    AUTO_FREE char *absolute = locate(file);
     struct run run = { .subject = { .file = absolute ? absolute : file, .options = options },
                        .options = options,
                        .error = error };

@@ -38,7 +38,7 @@ json_object *sample_value(json_object *schema)
     if (known && !is_secret(schema))
         return json_copy(known);
     if (json_says(schema, "type", "string"))
-        return json_object_new_string(is_secret(schema) ? CHECK_CANARY : "it's a \"text\" with a \\");
+        return json_object_new_string(is_secret(schema) ? CHECK_CANARY : CHECK_AWKWARD_TEXT);
     if (json_says(schema, "type", "integer") || json_says(schema, "type", "number"))
         return json_object_new_int64(json_get_int(schema, "minimum", 1));
     if (json_says(schema, "type", "object") || json_get(schema, "properties"))
@@ -46,7 +46,7 @@ json_object *sample_value(json_object *schema)
     return json_copy(json_get(schema, "default"));
 }
 
-static bool plugin_takes(struct check *check, json_object *config, const char *key)
+bool sample_is_taken(struct check *check, json_object *config, const char *key)
 {
     AUTO_JSON json_object *request = check_request(check, CHECK_PLANNED_DEPLOYMENT);
     AUTO_ERROR memories_error *error = NULL;
@@ -83,7 +83,7 @@ json_object *sample_config(struct check *check, bool with_numbers)
         if (!value || !is_wanted || json_set(config, key, STEAL(value)))
             continue;
         AUTO_ERROR memories_error *misfit = NULL;
-        if (schema_require(schema, config, "config", &misfit) || !plugin_takes(check, config, key))
+        if (schema_require(schema, config, "config", &misfit) || !sample_is_taken(check, config, key))
             json_object_object_del(config, key);
     }
     schema_free(schema);

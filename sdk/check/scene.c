@@ -230,7 +230,14 @@ json_object *scene_action_request(struct scene *scene, const char *action, const
     AUTO_JSON json_object *request = scene_nodes_request(scene, state);
     if (!action)
         action = json_first_entry(actions) ? lh_entry_k(json_first_entry(actions)) : "none";
-    json_object *arguments = sample_value(json_get(json_get(actions, action), "schema"));
+    json_object *schema = json_get(json_get(actions, action), "schema"), *arguments = sample_value(schema);
+    json_each_member(json_get(schema, "properties"), name, property) {
+        bool is_free = json_says(property, "type", "string") && !json_get(property, "pattern") && !scene->real;
+        if (json_get(property, "default") && !json_get(arguments, name))
+            json_set(arguments, name,
+                     is_free && !json_get(property, "format") ? sample_value(property)
+                                                              : json_copy(json_get(property, "default")));
+    }
     if (json_set_new(request, "arguments", arguments ? arguments : json_object_new_object()) ||
         json_set_string(request, "action", action) || json_set_string(request, "reason", "action") ||
         json_set_string(request, "token", "0123456789abcdef0123456789abcdef"))

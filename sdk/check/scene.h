@@ -55,6 +55,9 @@ bool scene_cancel_life(struct scene *scene);
  * are reached. New reference; NULL if nothing could be added. */
 json_object *sample_config(struct check *check, bool with_numbers);
 
+/* Whether `plan` or `open` takes this configuration. key: the one that was set, for a finding. */
+bool sample_is_taken(struct check *check, json_object *config, const char *key);
+
 /* A value for this schema, which may not fit all its rules. New reference; NULL if none is known. */
 json_object *sample_value(json_object *schema);
 

@@ -315,8 +315,8 @@ static enum load_failure query(const struct plugin_file_name *file, memories_err
     if (child_run(&child, &result))
         return refuse(
             LOAD_LINK, plugin.path,
-            "it needs chmod +x, and a first line like #!/bin/sh that names an installed program and has no CR", error,
-            "it can't be started: %s", strerror(result.start_error));
+            "it needs chmod +x, and a first line like #!/bin/sh that names an installed program, with no CR or BOM",
+            error, "it can't be started: %s", strerror(result.start_error));
     if (result.end != CHILD_WELL || !output.length)
         return refuse(LOAD_NOT_A_PLUGIN, plugin.path, PROTOCOL_HINT, error, "it has not answered `query` (%s)%s%s",
                       result.end == CHILD_LATE ? "it hangs" : result.how, *result.words ? ": " : "",

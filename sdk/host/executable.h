@@ -15,6 +15,8 @@ const struct plugin *executable_map(const char *path, enum load_failure *failure
 /* services.c: serves one member of a message that fits messages.json. *answer: a new reference if the program waits
  * for one. A code other than 0 is reported already, and ends the call. */
 int32_t executable_serve(struct memories_call *call, const char *service, json_object *argument, json_object **answer);
+/* An array of strings as a list that ends with NULL, in the call's memory; NULL if there is none. */
+const char *const *executable_words(struct memories_call *call, json_object *array);
 
 /* outline.c: completes an outline with what the configuration says, and makes it the result of this `plan`. */
 int32_t executable_plan(struct memories_call *call, const char *request, const char *topology, json_object *outline);

@@ -5,6 +5,7 @@ import binascii
 import json
 import os
 import sys
+import threading
 import time
 from contextlib import suppress
 from typing import Any, Callable
@@ -13,8 +14,9 @@ Json = Any
 Slot = Callable[[Json], Json]
 
 _slots: dict[str, Slot] = {}
-# Only messages may reach memories. What the plugin and its children print goes to standard error.
-_messages = os.fdopen(os.dup(1), "w")
+# The plugin and its children must not disturb the protocol: they print to standard error, and read nothing.
+_answers, _messages, _lock = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "w"), threading.RLock()
+os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
 os.dup2(2, 1)
 
 
@@ -37,12 +39,14 @@ def _decode(value: Json) -> bytes:
 
 
 def _tell(service: str, argument: Json) -> None:
-    print(json.dumps({service: argument}, default=_encode), file=_messages, flush=True)
+    with _lock:
+        print(json.dumps({service: argument}, default=_encode), file=_messages, flush=True)
 
 
 def _ask(service: str, argument: Json) -> Json:
-    _tell(service, argument)
-    return json.loads(sys.stdin.buffer.readline())
+    with _lock:
+        _tell(service, argument)
+        return json.loads(_answers.readline())
 
 
 def log(text: str, level: str = "info") -> None:
@@ -104,8 +108,9 @@ def slot(function: Slot) -> Slot:
 def _enforce_rules(name: str) -> None:
     """Ends a slot that breaks a rule which `memories-plugin check` can't see from another process."""
     def refuse_input(event: str, arguments: tuple[object, ...]) -> None:
-        if event in ("open", "socket.connect", "subprocess.Popen", "os.system") and "/python3" not in str(arguments[0]):
-            sys.exit(f"it called {event}: a pure slot looks at nothing but its request")
+        is_import = event == "open" and str(arguments[0]).endswith((".pyc", ".py", sys.argv[0]))  # or a traceback
+        if event in ("open", "socket.connect", "subprocess.Popen", "os.system") and not is_import:
+            sys.exit(f"it called {event}({arguments[0]!r}): a pure slot looks at nothing but its request")
 
     def refuse_sleep(seconds: Any) -> None:
         if sys._getframe(1).f_globals["__name__"] != "subprocess":
@@ -119,7 +124,7 @@ def _enforce_rules(name: str) -> None:
 
 def main(description: Json, **identity: Json) -> None:
     """Runs the slot that memories asks for. `identity`: version, licence, and perhaps homepage and concurrent."""
-    name, request = sys.argv[1], json.loads(sys.stdin.buffer.readline())
+    name, request = sys.argv[1], json.loads(_answers.readline())
     _slots["describe"] = lambda request: {"version": 1, **description}
     if name == "query":
         return _tell("plugin", {"abi_minor": 4, "slots": list(_slots), **identity})

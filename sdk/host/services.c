@@ -27,8 +27,7 @@ static uint32_t index_of(const char *name, const char *const *names)
     return index;
 }
 
-/* A list that ends with NULL. */
-static const char *const *words_of(struct memories_call *call, json_object *array)
+const char *const *executable_words(struct memories_call *call, json_object *array)
 {
     const char **words = plugin_allocate(call, (json_count(array) + 1) * sizeof *words);
     for (size_t i = 0; words && i < json_count(array); i++)
@@ -168,7 +167,7 @@ static int32_t serve_http(struct memories_call *call, json_object *list, json_ob
                                             .max_response_bytes = number_of(asked, "max_response_bytes"),
                                             .method = json_get_string_or(asked, "method", body ? "POST" : "GET"),
                                             .url = json_get_string(asked, "url"),
-                                            .headers = words_of(call, json_get(asked, "headers")),
+                                            .headers = executable_words(call, json_get(asked, "headers")),
                                             .connect_to = json_get_string(asked, "connect_to"),
                                             .identity = json_get_string(asked, "identity"),
                                             .unix_socket = json_get_string(asked, "unix_socket") };
@@ -199,7 +198,8 @@ static int32_t serve_run(struct memories_call *call, json_object *list, json_obj
     int32_t code = commands && results && *answer ? MEMORIES_OK : plugin_no_memory(call);
     for (size_t i = 0; !code && i < count; i++) {
         json_object *asked = json_at(list, i);
-        commands[i] = plugin_command(json_get_string(asked, "node"), words_of(call, json_get(asked, "words")), NULL);
+        commands[i] =
+            plugin_command(json_get_string(asked, "node"), executable_words(call, json_get(asked, "words")), NULL);
         commands[i].timeout_ms = number_of(asked, "timeout_ms");
         commands[i].max_output_bytes = number_of(asked, "max_output_bytes");
         commands[i].service = json_get_string(asked, "service");

@@ -108,6 +108,8 @@ static void print_findings(json_object *cases)
             print_finding(json_get_string(one, "name"), finding);
         if (reason && !strcmp(json_get_string(one, "outcome"), "skipped"))
             text_format_line(stdout, "\n", "skipped %s: %s", json_get_string(one, "name"), reason);
+        else if (reason && text_begins_with(json_get_string(one, "name"), "live-"))
+            text_format_line(stdout, "\n", "n/a %s: %s", json_get_string(one, "name"), reason);
     }
 }
 

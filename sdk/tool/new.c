@@ -199,8 +199,8 @@ int tool_new(const struct tool_request *request)
         return tool_report_usage(
             request, "--language: \"%s\" is neither c nor python; for others see plugins-any-language.md", language);
     if (project.is_python && !text_equals(project.kind, "topology"))
-        return tool_report_usage(request, "for a provider in Python, copy %s/plugins/provider-sheet.exec",
-                                 installed_examples().path);
+        return tool_report_usage(
+            request, "for a provider in Python, copy examples/plugins/provider-sheet.exec, beside the manual");
     if (!plugin_name_is_valid(project.name))
         return tool_report_usage(request,
                                  "\"%s\" can't be a plugin's name: it takes lower-case letters, digits and _, up "

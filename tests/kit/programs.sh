@@ -28,7 +28,10 @@ expect 0 memories plan idle.yaml --spec --set network.cidr=10.5.0.0/16
 contains "$out" '"cidr": "10.5.0.0/16"'
 memories plugins | finds '^topology  *idle  *1\.0\.0 .* ok '
 expect 0 memories-plugin doctor idle
+mv $idle idle.sh
+ln -s ../idle.sh $idle
 expect 0 memories-plugin check --timeout 300 $idle
+rm $idle
 expect 0 memories-plugin check --timeout 300 plugins/provider-sheet.exec
 
 # refused CASE MESSAGE
@@ -52,7 +55,7 @@ refused "plan) echo '{\"secret\": \"secret:token/none\"}'; read -r value ;;" 'th
 variant
 sed -i 's/$/\r/' $idle
 expect 1 memories-plugin doctor idle
-contains "$out" 'has no CR'
+contains "$out" 'no CR'
 variant
 chmod o+w $idle
 expect 1 memories-plugin doctor idle
@@ -75,6 +78,8 @@ echo "any bytes, and more of them than a pipe holds; mistakes in answers are war
 cat >plugins/topology-echo.exec <<'END'
 #!/usr/bin/python3
 import random
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
 import memories_plugin as host
 
 @host.slot
@@ -84,12 +89,15 @@ def plan(request):
 
 @host.slot
 def status(request):
-    return {"status": "running", "members": [{"name": "node1", "healthy": True, "voting": "yes", "colour": "red"}],
+    return {"status": "running", "members": [{"name": "node1", "healthy": True, "voting": "yes", "colour": "red"}], "count": 1,
             "data": {"keys": {"copys": []}}, "environment": {"URL": "a://%{secret:token/pasword:url}@b"}}
 
 @host.slot
 def act(request):
     print("this is no message")
+    subprocess.run(["cat"], check=True)
+    echoes = ThreadPoolExecutor(8).map(lambda number: host.run([{"words": ["echo", str(number)]}])[0]["output"], range(40))
+    assert list(map(int, echoes)) == list(range(40))
     dice = random.Random(1)
     samples = [b"", b"a\0b\n", "grüß 🌍\"\\".encode(), *(dice.randbytes(size) for size in (1, 2, 3, 900000))]
     results = host.run([{"words": ["cat"], "input": sample} for sample in samples] + [{"words": ["/nowhere"]}])
@@ -100,13 +108,39 @@ host.main({"actions": {"echo": {"changes": False}}, "tell_data": True}, version=
 END
 chmod 755 plugins/topology-echo.exec
 expect 0 memories deploy idle.yaml --topology echo
-contains "$err" 'plan.rollout.max_unavailble is ignored: did you mean `max_unavailable`?'
+contains "$err" 'plan.rollout.max_unavailble is unknown: did you mean `max_unavailable`?'
 expect 0 memories action one echo --json
 contains "$out" '"same":true,"missing":"not-found","padding":300000'
 expect 0 memories status one
-contains "$err" 'describe.tell_data is ignored: did you mean `tells_data`?'
-contains "$err" 'status.data.keys.copys is ignored: did you mean `copies`?'
+contains "$err" 'describe.tell_data is unknown: did you mean `tells_data`?'
+contains "$err" 'status.data.keys.copys is unknown: did you mean `copies`?'
 contains "$err" 'status.members[0].voting: expected'
 contains "$err" "status.environment.URL: the spec's \`tokens\` have no pasword"
-printf '%s\n' "$err" | lacks -e colour -e x_network
+printf '%s\n' "$err" | lacks -e colour -e count -e x_network
+expect 0 memories delete one
+
+echo "a balancer before the primary of an outline"
+command -v haproxy >/dev/null || skip "the rest: haproxy is not installed"
+cat >plugins/topology-echo.exec <<'END'
+#!/usr/bin/python3
+import memories_plugin as host
+
+@host.slot
+def plan(request):
+    serve = ["sh", "-c", "echo %n >index.html && exec python3 -m http.server --bind %a 8080"]
+    bootstrap = {"services": [{"name": "web", "command": serve}], "ports": [8080]}
+    primary = {"targets": ["%{left}:8080", "%{right}:8080"], "check_port": 8080, "direct_port": 8081,
+               "check_steps": [{"send": "GET / HTTP/1.0\r\n\r\n"}, {"expect": "right"}]}
+    host.spec(nodes=[{"name": name, "role": "web", "bootstrap": bootstrap} for name in ("left", "right")],
+              openings=[{"name": "web", "source": "network", "ports": [8080]}], offers=[{"port": 8080, "primary": primary}])
+
+@host.slot
+def converge(request):
+    url = "http://%s:8080/" % request["load_balancer"]["address"]
+    answers = [response["body"].decode().strip() for response in host.http([{"url": url}] * 4)]
+    return {"done": answers == ["right"] * 4, "message": str(answers), "poll_after_ms": 200}
+
+host.main({}, version="1", licence="MIT")
+END
+expect 0 memories deploy idle.yaml --topology echo --provider local --set network.load_balancer=true --timeout 200
 expect 0 memories delete one

@@ -1,6 +1,7 @@
 """An application's life from Python and C; embedding.sh runs it."""
 
 import json
+import os
 import subprocess
 import unittest
 from pathlib import Path
@@ -95,10 +96,11 @@ class ApplicationTest(unittest.TestCase):
         subprocess.run(["./running"], input=b"typed", check=True)
 
     def test_no_argument_is_ignored(self) -> None:
-        keywords: dict[str, Any] = {"env": {}, "cwd": "/", "user": 0, "shell": True}
+        keywords: dict[str, Any] = {"env": {"DEBUG": "1"}, "cwd": "/", "user": 0, "shell": True}
         for name, value in keywords.items():
             with self.assertRaisesRegex(TypeError, f"`{name}` would not reach"):
                 self.manager.run_in_release("shop", ["true"], **{name: value})
+        self.manager.run_in_release("shop", ["true"], env={**os.environ, "SSH_AUTH_SOCK": "/none"}, check=True)
         with self.assertRaisesRegex(TypeError, "reads no input"):
             self.manager.run_job("shop", "clean", input=b"a")
         with self.assertRaisesRegex(Invalid, "only archive-keys"):

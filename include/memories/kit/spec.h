@@ -79,7 +79,8 @@ json_object *memories_kit_spec_add_secret_file(struct memories_kit_spec *spec, c
 json_object *memories_kit_spec_add_service(struct memories_kit_spec *spec, const char *name, const char *const *words);
 
 /* At file scope: defines the string `name` with the content of a file, such as a script. The assembler looks for `path`
- * in the working directory and along -I. Tell make that the object depends on it. */
+ * in the working directory and along -I. Tell make that the object depends on it, and compile without link-time
+ * optimization. */
 #define MEMORIES_KIT_EMBED(name, path) MEMORIES_KIT_EMBED_IN(".rodata", "", name, path)
 /* The same in place of MEMORIES_PLUGIN_DESCRIPTION, for a description that is a file. */
 #define MEMORIES_KIT_EMBED_DESCRIPTION(name, path) \

@@ -36,9 +36,9 @@ static int32_t answer_waiting(const struct cluster *cluster, const char *message
     if (json_get_int(cluster->request, "elapsed_ms", 0) > TIMEOUT_MS)
         return refuse(cluster, MEMORIES_FAILED, message);
     AUTO_JSON json_object *answer =
-        json_build(JSON_BOOL("done", false), JSON_TEXT("message", message), JSON_INT("poll_after_ms", POLL_MS),
-                   JSON_OBJECT("progress", JSON_OPTIONAL_TEXT("to", chosen)));
-    return plugin_result(cluster->call, !answer ? NULL : STEAL(answer));
+        json_build(JSON_BOOL("done", false), JSON_TEXT("message", message), JSON_INT("poll_after_ms", POLL_MS));
+    bool failed = chosen && json_fill(answer, JSON_OBJECT("progress", JSON_TEXT("to", chosen)));
+    return plugin_result(cluster->call, failed ? NULL : STEAL(answer));
 }
 
 static int32_t move_to(struct cluster *cluster, const struct member *successor)

@@ -177,6 +177,8 @@ void health_with_failing_requests(struct scene *scene)
         !json_has_string(json_get(scene->spec, "needs"), "enter"))
         check_break(scene->check, RULE_DOCUMENTS, "converge", "then `plan` refuses a provider without it",
                     "it depends on commands on nodes, and `needs` lacks \"enter\"");
+    if (habits.asks)
+        judge(scene, habits, (struct situation){ .node = ALL, .state = "ready", .http = PROBE_HTTP_ERROR });
     for (size_t node = 0; habits.asks && node < json_count(nodes_of(scene)); node++)
         for (size_t i = 0; i < ARRAY_COUNT(failing_ways); i++)
             judge(scene, habits, (struct situation){ .node = node, .state = "ready", .http = failing_ways[i] });

@@ -1,12 +1,18 @@
 /* topology.c - cases for topologies */
+#include <ftw.h>
 #include <string.h>
 #include <sys/stat.h>
+
+#include <memories/kit/spec.h>
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/loader/name.h"
 #include "sdk/check/scene.h"
 #include "sdk/check/watch/probe.h"
+
+#define SSH_PORT 22
 
 /* ---- plan -------------------------------------------------------------------------------------------------------- */
 
@@ -47,7 +53,7 @@ static void check_port(struct check *check, json_object *spec, int port, const c
             json_get_int(json_get(bootstrap, "shipment"), "port", 0) == port)
             return;
     }
-    if (port != 22 && !json_get(spec, "load_balancer"))
+    if (port != SSH_PORT && port != MEMORIES_KIT_SPEC_RECEIVER_PORT && !json_get(spec, "load_balancer"))
         check_break(check, RULE_PORTS, "plan", NULL, "port %d is open to %s, and in the `ports` of no bootstrap", port,
                     whom);
 }
@@ -84,6 +90,25 @@ void check_client_ports(struct check *check, json_object *spec, const char *vari
     }
 }
 
+static void check_rotated(struct check *check, json_object *spec, const char *token)
+{
+    AUTO_FREE char *reference = token ? text_format("secret:token/%s", token) : NULL;
+    json_each(json_get(spec, "nodes"), node)
+        if (!reference || json_find(json_get(json_get(node, "bootstrap"), "files"), "secret", reference))
+            return;
+    check_fail(check, "plan", NULL, "`rotation` names the token %s, and no node has a file with it", token);
+}
+
+static void check_promises(struct check *check, json_object *spec)
+{
+    json_each_member(json_get(spec, "rotation"), token, spare) {
+        check_rotated(check, spec, token);
+        check_rotated(check, spec, json_object_get_string(spare));
+    }
+    if (json_get(spec, "scaling") && !check->plugin->ops.topology.release)
+        check_fail(check, "plan", "it may be done at once", "`scaling` needs the slot release, also to add nodes");
+}
+
 static void plan_for(struct check *check, const char *name)
 {
     struct scene scene;
@@ -94,6 +119,7 @@ static void plan_for(struct check *check, const char *name)
                        check->plugin->name);
         check_nodes(check, scene.spec);
         check_ports(check, scene.spec);
+        check_promises(check, scene.spec);
     }
     scene_end(&scene);
 }
@@ -193,6 +219,46 @@ void case_status(struct check *check)
     scene_end(&scene);
 }
 
+/* ---- keys -------------------------------------------------------------------------------------------------------- */
+
+/* The spec with this value for a key, or without the key for NULL. NULL if the configuration is refused. */
+static json_object *spec_with(struct check *check, const char *key, json_object *value)
+{
+    const struct check_subject *own = check->subject;
+    struct check_subject changed = *own;
+    AUTO_JSON json_object *config = changed.config = json_copy(own->config);
+    struct scene scene = { .check = check };
+    json_object_object_del(config, key);
+    check->subject = &changed;
+    if (!json_set_optional_ref(config, key, value) && sample_is_taken(check, config, key) &&
+        scene_begin(&scene, check, "keys")) {
+        check_nodes(check, scene.spec);
+        if (check->plugin->ops.topology.status)
+            for_each_state(check, &scene, "status", judge_status);
+    }
+    json_object *spec = json_ref(scene.spec);
+    scene_end(&scene);
+    check->subject = own;
+    return spec;
+}
+
+void case_keys(struct check *check)
+{
+    enum { NUMBER_MAX = 100 }; /* it may be a number of nodes */
+    json_each_member(json_get(json_get(check->plugin->description, "schema"), "properties"), key, property) {
+        json_object *usual = json_get(property, "default");
+        AUTO_JSON json_object *with = usual ? spec_with(check, key, usual) : NULL;
+        AUTO_JSON json_object *without = with ? spec_with(check, key, NULL) : NULL;
+        if (without && !json_equal(json_get(with, "nodes"), json_get(without, "nodes")))
+            check_fail(check, "plan", "the core fills in no default",
+                       "without %s it plans other nodes than with its default", key);
+        if (json_get(property, "minimum"))
+            json_object_put(spec_with(check, key, json_get(property, "minimum")));
+        if (json_get_int(property, "maximum", INT64_MAX) <= NUMBER_MAX)
+            json_object_put(spec_with(check, key, json_get(property, "maximum")));
+    }
+}
+
 /* ---- release ----------------------------------------------------------------------------------------------------- */
 
 void case_release(struct check *check)
@@ -220,25 +286,53 @@ void case_release(struct check *check)
 
 /* ---- restore ----------------------------------------------------------------------------------------------------- */
 
-/* The file is the plugin's own. */
+/* Whether the slot succeeds with this file, and with targets in this directory. */
+static bool restores(struct scene *scene, const char *file, const char *directory)
+{
+    struct check *check = scene->check;
+    AUTO_JSON json_object *request = scene_nodes_request(scene, "ready");
+    AUTO_ERROR memories_error *error = NULL;
+    json_object *targets = json_set_new_object(request, "targets");
+    json_each(json_get(scene->spec, "nodes"), node)
+        json_each_string(json_get(node, "data"), place)
+            json_set_format(json_ensure_object(targets, json_get_string(node, "name")), place, "%s/%08x", directory,
+                            arc4random());
+    json_fill(request, JSON_TEXT("file", file), JSON_TEXT("token", "0123456789abcdef"));
+    call_document(check->plugin, &check->environment, "restore", check->plugin->ops.topology.restore, request, NULL,
+                  &error);
+    if (!plugin_is_program(check->plugin->path) || !access(directory, F_OK)) /* an exception does refuse the rest */
+        check_refusal(check, "restore", error);
+    return !error && json_first_entry(targets) && !json_get_bool(check->plugin->description, "live_data", false);
+}
+
+void check_restore_nowhere(struct scene *scene, const char *file)
+{
+    if (restores(scene, file, "/proc/nowhere"))
+        check_fail(scene->check, "restore", "look at each result", "it succeeds although no target can be written");
+}
+
+static off_t target_bytes;
+
+static int count_bytes(const char *path, const struct stat *info, int kind)
+{
+    target_bytes += kind == FTW_F ? info->st_size : 0;
+    return 0;
+}
+
+/* The file is the plugin's own. To pass it on unread is right too: the nodes then refuse it. */
 void case_restore(struct check *check)
 {
     struct scene scene;
-    AUTO_JSON json_object *request =
-        scene_begin(&scene, check, "restore") ? scene_nodes_request(&scene, "ready") : NULL;
-    AUTO_ERROR memories_error *error = NULL;
-    json_object *targets = json_set_new_object(request, "targets");
-    json_each(json_get(scene.spec, "nodes"), node) {
-        json_each_string(json_get(node, "data"), place) {
-            AUTO_FREE char *path = text_format("%s/target-%08x", check->subject->state_dir, arc4random());
-            json_set_string(json_ensure_object(targets, json_get_string(node, "name")), place, path);
-        }
+    struct stat info;
+    AUTO_FREE char *directory = text_format("%s/targets-XXXXXX", check->subject->state_dir);
+    if (scene_begin(&scene, check, "restore") && directory && mkdtemp(directory) &&
+        !stat(check->subject->file, &info)) {
+        if (restores(&scene, check->subject->file, directory) && !ftw(directory, count_bytes, 8) &&
+            target_bytes < info.st_size / 8)
+            check_fail(check, "restore", "fail, or empty data take the place of good ones",
+                       "it succeeds with a file that it can't read");
+        check_restore_nowhere(&scene, check->subject->file);
     }
-    if (!json_set_string(request, "file", check->subject->file) &&
-        !json_set_string(request, "token", "0123456789abcdef"))
-        call_document(check->plugin, &check->environment, "restore", check->plugin->ops.topology.restore, request, NULL,
-                      &error);
-    check_refusal(check, "restore", error);
     scene_end(&scene);
 }
 

@@ -31,6 +31,22 @@ static void reach_endpoints(struct live *live, const memories_deployment *deploy
     }
 }
 
+/* Nodes of `local` see this machine's programs, and so work without the packages that a new machine would lack. */
+static void expect_packages(struct live *live, json_object *bootstrap)
+{
+    static const char *const of_every_node[] = {
+        "sh", "bash", "env", "sleep", "tail", "setpriv", "flock", "nice", NULL
+    };
+    const char *config = json_object_to_json_string(record_config(live->session->record));
+    bool installs = json_count(json_get(bootstrap, "packages")) || json_count(json_get(bootstrap, "commands"));
+    json_each(installs ? NULL : json_get(bootstrap, "services"), service) {
+        const char *program = json_string_at(json_get(service, "command"), 0);
+        if (!strchr(program, '/') && !text_is_listed(program, of_every_node) && !strstr(config, program))
+            check_fail(live->check, "plan", "see nodes.md", "a service runs %s, and the bootstrap has no `packages`",
+                       program);
+    }
+}
+
 void live_deploy(struct live *live)
 {
     struct check *check = live->check;
@@ -45,13 +61,14 @@ void live_deploy(struct live *live)
     memories_config *config = live_config(live, check->plugin->name, LIVE_NAME, text);
     memories_deployment *deployment = config ? memories_deploy(live->context, config, 0, &live->error) : NULL;
     memories_config_free(config);
-    const char *problem = deployment ? live_write(live) : NULL;
+    reach_endpoints(live, deployment);
+    const char *problem = live_did(live, "deploy", deployment) ? live_write(live) : NULL;
     if (problem)
         check_fail(check, "converge", "be done only when clients are served; or mend the command, or the `environment`",
                    "deploy has ended, and %s", problem);
-    reach_endpoints(live, deployment);
-    if (live_did(live, "deploy", deployment))
-        live_works(live, "after deploy");
+    if (live_works(live, "after deploy"))
+        json_each(json_get(live->scene.spec, "nodes"), node)
+            expect_packages(live, json_get(node, "bootstrap"));
 }
 
 /* Whether an update would do anything. assignment: as for --set, or NULL. If `applies`, the update is done. */
@@ -89,8 +106,15 @@ void live_update(struct live *live)
 {
     size_t nodes = json_count(json_get(live->scene.spec, "nodes"));
     int64_t at_once = json_get_int(json_get(live->scene.spec, "rollout"), "max_unavailable", 0);
+    bool is_replicated =
+        live_current_copy(live) && live_has_other_copies(live, json_get_string(live_current_copy(live), "node"));
     if (nodes > 1 && (!at_once || (size_t)at_once >= nodes))
-        check_advise(live->check, "plan", "set rollout.max_unavailable", "an update takes all nodes down at once");
+        (is_replicated ? check_fail : check_advise)(live->check, "plan", "set rollout.max_unavailable",
+                                                    "an update takes all nodes down at once");
+    const struct memories_rotate_options passwords = { sizeof passwords, MEMORIES_ROTATE_PASSWORDS };
+    if (json_get(live->scene.spec, "rotation") &&
+        live_did(live, "rotate --passwords", memories_rotate(live->context, live->id, &passwords, 0, &live->error)))
+        live_works(live, "after rotate --passwords");
     if (!update(live, live->change ? live->change : "hardware.cpu.vcpus=3", true) && live->change &&
         !live->check->failed)
         check_fail(live->check, "plan", NULL, "the change %s has no effect", live->change);
@@ -116,7 +140,8 @@ static void expect_size(struct live *live, const struct memories_group_size *siz
 static bool scale(struct live *live, struct memories_group_size size, bool may_refuse)
 {
     memories_deployment *scaled = memories_scale(live->context, live->id, &size, 1, 0, &live->error);
-    if (may_refuse && memories_error_code(live->error) == MEMORIES_INVALID) {
+    if (may_refuse && (memories_error_code(live->error) == MEMORIES_INVALID ||
+                       memories_error_code(live->error) == MEMORIES_CONFLICT)) {
         memories_error_free(STEAL(live->error));
         return false;
     }
@@ -137,6 +162,8 @@ void live_scale(struct live *live)
         /* Some clusters take only odd numbers. */
         for (int steps = 1; steps <= 2 && !live->check->failed; steps++) {
             if (scale(live, (struct memories_group_size){ name, (uint32_t)((int)count + steps * step) }, steps == 1)) {
+                if (count > 1 && !json_get(group, "min") && !json_get(group, "fewest") && live_current_copy(live))
+                    scale(live, (struct memories_group_size){ name, 1 }, true);
                 scale(live, (struct memories_group_size){ name, count }, false);
                 break;
             }

@@ -1,14 +1,19 @@
 /* data.c - the live cases about data: their revision, backups, and their loss; see live.h */
 #include "sdk/check/live/live.h"
 
+#include <fcntl.h>
 #include <string.h>
+#include <sys/stat.h>
 
+#include "common/base/io.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
 #include "sdk/check/watch/probe.h"
 
 #define COPY_NAME "copy"
+
+enum { LONG_MARK_BYTES = 70000, QUICK_LOOKS = 5 };
 
 static bool says(const struct live *live, const char *trait)
 {
@@ -20,10 +25,40 @@ static const char *revision_grows(struct live *live)
     return live_revision(live) > live->revision ? NULL : "no copy has a higher `revision`";
 }
 
+/* A look right after a write may find copies that lack it. */
+static void judge_revisions(struct live *live)
+{
+    for (int i = 0; i < QUICK_LOOKS && live_works(live, "before a write"); i++) {
+        live->revision = live_revision(live);
+        if (!live_await(live, live_write, "at a later write") || !live_await(live, revision_grows, "after a write"))
+            return;
+        json_object *data = json_get(live->status, "data");
+        json_each_member(json_object_object_length(data) == 1 ? data : NULL, name, set)
+            json_each(json_get(set, "copies"), copy)
+                if (json_get_bool(copy, "current", false) &&
+                    json_get_int(copy, "revision", INT64_MAX) <= live->revision)
+                    check_fail(live->check, "status", "a current copy with a lower revision counts as a loss of data",
+                               "a copy is `current`, and lacks a write that was acknowledged");
+    }
+}
+
+/* A node may refuse writes, as a standby does. */
+static void write_at_each_node(struct live *live)
+{
+    AUTO_JSON json_object *nodes = json_ref(json_get(live->scene.real, "nodes"));
+    json_each_while(nodes, node, !live->check->failed) {
+        AUTO_FREE char *when = text_format("after a write at %s", json_get_string(node, "name"));
+        live->via = json_get_string(json_get(node, "outputs"), "address");
+        bool is_written = when && live_has_other_copies(live, json_get_string(node, "name")) && !live_write(live);
+        live->via = NULL;
+        if (is_written)
+            live_works(live, when);
+    }
+}
+
 void live_mark(struct live *live)
 {
     bool has_data = json_find_having(json_get(live->scene.spec, "nodes"), "data");
-    live->revision = live_revision(live);
     if (!has_data && !live->write)
         check_not_applicable(live->check, "its nodes have no `data`");
     else if (!live->write || !live->read)
@@ -32,8 +67,10 @@ void live_mark(struct live *live)
     else if (!has_data)
         check_fail(live->check, "plan", "or a node is replaced without a warning",
                    "it keeps marks, so a node needs `data`");
-    else if (json_get(live_current_copy(live), "revision") && live_await(live, live_write, "at a later write"))
-        live_await(live, revision_grows, "after a write");
+    else if (json_get(live_current_copy(live), "revision"))
+        judge_revisions(live);
+    if (live->write && live->read)
+        write_at_each_node(live);
 }
 
 /* ---- Backups ----------------------------------------------------------------------------------------------------- */
@@ -58,11 +95,34 @@ static void disturb_backups(struct live *live)
         probe.good_rounds = i < rounds ? i : 0;
         probe.only_node = i < rounds ? NULL : json_at(nodes, i - rounds);
         size_t bytes = bytes_of_backup(live);
+        const char *name = json_get_string(probe.only_node, "name");
+        if (bytes == SIZE_MAX && name && json_count(nodes) > 2 && live->write && live_has_other_copies(live, name) &&
+            !json_says(live->status, "leader", name))
+            check_fail(live->check, "backup", "take it from another copy", "it fails while only %s does not answer",
+                       name);
         if (bytes < whole / 2)
             check_fail(live->check, "backup", "look at each result: such a backup would replace a good one",
                        "while %s, it succeeds with %zu of %zu bytes", probe_http_text(probe.http), bytes, whole);
     }
     probe = (struct probe){ .is_live = true };
+}
+
+static int write_stream(const char *node, const char *bytes, size_t count, void *fd)
+{
+    return write_all(*(int *)fd, bytes, count);
+}
+
+static void restore_nowhere(struct live *live)
+{
+    struct call_environment *environment = &live->check->environment, usual = *environment;
+    AUTO_FREE char *file = text_format("%s/data-XXXXXX", live->check->subject->state_dir);
+    AUTO_FD int fd = file ? mkostemp(file, O_CLOEXEC) : -1;
+    environment->on_log = NULL;
+    environment->on_stream = write_stream;
+    environment->user_data = &fd;
+    if (bytes_of_backup(live) != SIZE_MAX)
+        check_restore_nowhere(&live->scene, file);
+    *environment = usual;
 }
 
 /* The path of a new backup; NULL if there is none. */
@@ -73,6 +133,12 @@ static char *make_backup(struct live *live)
         check_not_applicable(live->check, "it has no backups");
         return NULL;
     }
+    /* More than fits a usual buffer, if the service takes that. It is the newest write, which some copies lack. */
+    live->padding = LONG_MARK_BYTES;
+    live_write(live);
+    live->padding = 0;
+    if (!live_current_copy(live) && !live_await(live, live_read, "before backup"))
+        return NULL;
     AUTO_FREE char *file = text_format("%s/%08x.backup", live->check->subject->state_dir, arc4random());
     AUTO_JSON json_object *told =
         live_result(live, "backup", memories_backup(live->context, live->id, file, NULL, &live->error));
@@ -89,13 +155,14 @@ void live_backup(struct live *live)
         return;
     if (live->check->plugin->ops.topology.backup && !says(live, "live_data")) {
         disturb_backups(live);
+        restore_nowhere(live);
         live_expect_no_change(live, "backup", json_ref(live->scene.real));
     }
     memories_config *config =
         live->check->failed ? NULL : memories_config_load_backup(live->context, file, &live->error);
     bool is_named = config && !memories_config_set_name(config, COPY_NAME, &live->error);
     live->id = COPY_NAME;
-    if (live_did(live, "deploy --from", is_named ? memories_deploy(live->context, config, 0, &live->error) : NULL) &&
+    if (live_did(live, "with new tokens and certificates, deploy --from", is_named ? memories_deploy(live->context, config, 0, &live->error) : NULL) &&
         live_works(live, "in a new deployment from the backup"))
         live_delete(live);
     memories_config_free(config);
@@ -128,7 +195,7 @@ static bool wipe(struct live *live)
             AUTO_FREE char *path = directory && text_begins_with(place, "%d") && !strstr(place, "..")
                                        ? text_format("%s%s", directory, place + strlen("%d"))
                                        : NULL;
-            if (!path || directory_remove(path, NULL)) {
+            if (!path || directory_remove(path, NULL) || (text_equals(place, "%d") && mkdir(path, 0755))) {
                 check_skip(live->check, "the check can't remove %s of %s", place, json_get_string(node, "name"));
                 return false;
             }
@@ -161,6 +228,8 @@ static bool start_empty(struct live *live)
         check_fail(live->check, "converge",
                    "begin data only with `never_worked`, in a restore, or if they are `given_up`",
                    "after all nodes have lost their data, new ones were begun");
+    else if (json_says(live->status, "status", "running") && live_write(live))
+        check_fail(live->check, "status", NULL, "without data no mark can be written, and its status is \"running\"");
     return !live->check->failed;
 }
 
@@ -175,7 +244,7 @@ void live_loss(struct live *live)
         !start_empty(live))
         return;
     *live->mark = '\0';
-    if (live_did(live, "heal --allow-data-loss",
+    if (live_did(live, "heal --allow-data-loss, in which converge gets `given_up`,",
                  memories_heal(live->context, live->id, NULL, MEMORIES_ALLOW_DATA_LOSS, &live->error)) &&
         live_works(live, "after the lost data were given up") &&
         json_says(live_current_copy(live), "lineage", json_get_string(former, "lineage")))

@@ -76,7 +76,15 @@ static bool succeeded(struct live *live, const char *what)
 
 bool live_did(struct live *live, const char *what, memories_deployment *result)
 {
+    bool is_running = text_equals(memories_deployment_status(result), "running");
     memories_deployment_free(result);
+    json_each_member(is_running && !live_look(live) ? json_get(live->status, "data") : NULL, name, set) {
+        json_each(json_get(set, "copies"), copy)
+            if (json_object_object_get_ex(copy, "lineage", NULL) && !json_get(copy, "lineage") &&
+                !json_get(copy, "backup_only"))
+                check_fail(live->check, "converge", "or the next batch of a change may take the last copy",
+                           "%s has ended, and %s has no copy of %s yet", what, json_get_string(copy, "node"), name);
+    }
     return succeeded(live, what);
 }
 
@@ -156,6 +164,19 @@ const char *live_look(struct live *live)
 
 /* ---- Marks ------------------------------------------------------------------------------------------------------- */
 
+static int export_variable(struct live *live, const char *name, const char *value)
+{
+    json_each(live->via ? json_get(live->scene.real, "nodes") : NULL, node) {
+        const char *address = json_get_string(json_get(node, "outputs"), "address");
+        const char *at = address ? strstr(value, address) : NULL;
+        AUTO_FREE char *changed =
+            at ? text_format("%.*s%s%s", (int)(at - value), value, live->via, at + strlen(address)) : NULL;
+        if (changed)
+            return setenv(name, changed, 1);
+    }
+    return setenv(name, value, 1);
+}
+
 /* Gives this process the variables of `memories env`. */
 static const char *export_variables(struct live *live)
 {
@@ -163,7 +184,7 @@ static const char *export_variables(struct live *live)
     AUTO_FREE char *text = memories_environment(live->context, live->id, &error);
     AUTO_JSON json_object *environment = text ? json_parse(text, "the variables", &error) : NULL;
     json_each_member(json_get(environment, "variables"), name, value)
-        if (value ? setenv(name, json_object_get_string(value), 1) : unsetenv(name))
+        if (value ? export_variable(live, name, json_object_get_string(value)) : unsetenv(name))
             return live_say(live, "the variable \"%s\" can't be set", name);
     return error ? live_say(live, "`memories env` fails: %s", memories_error_message(error)) : NULL;
 }
@@ -193,11 +214,11 @@ static const char *run_command(struct live *live, const char *verb, const char *
 
 const char *live_write(struct live *live)
 {
-    char mark[MARK_BYTES], assignment[sizeof "MARK=" + MARK_BYTES];
+    char mark[MARK_BYTES];
     snprintf(mark, sizeof mark, "mark%08x%08x", arc4random(), arc4random());
-    snprintf(assignment, sizeof assignment, "MARK=%s", mark);
-    if (!live->write)
-        return NULL;
+    AUTO_FREE char *assignment = text_format("MARK=%.*d%s", (int)live->padding, 0, mark);
+    if (!live->write || !assignment)
+        return assignment ? NULL : "the check is out of memory";
     if (run_command(live, "writes", (const char *const[]){ "env", assignment, "sh", "-c", live->write, NULL }))
         return live->problem;
     memcpy(live->mark, mark, sizeof mark);

@@ -116,34 +116,45 @@ static const char *is_noticed_off(struct live *live)
     return json_says(node, "state", "ready") ? "its processes have not ended" : problem;
 }
 
-void live_kill(struct live *live)
+static bool kill_node(struct live *live, const char *name)
 {
-    AUTO_JSON json_object *names = victims(live);
-    live->node = json_string_at(names, 0);
+    live->node = name;
     pid_t supervisor = find_supervisor(live);
     if (!supervisor)
-        return;
+        return false;
     kill(supervisor, SIGSTOP); /* so that it restarts nothing */
     signal_descendants(supervisor, SIGKILL);
     kill(supervisor, SIGKILL);
-    if (live_await(live, is_noticed_off, "after a node was killed") &&
+    return live_await(live, is_noticed_off, "after a node was killed");
+}
+
+void live_kill(struct live *live)
+{
+    AUTO_JSON json_object *names = victims(live);
+    if (kill_node(live, json_string_at(names, 0)) &&
         live_did(live, "heal", memories_heal(live->context, live->id, NULL, 0, &live->error)))
         live_works(live, "after a node was killed and healed");
 }
 
-/* Whether the status promises that the mark outlives this node. */
-static bool has_other_copies(struct live *live, const char *node)
+/* The node is replaced next, so it does no harm if this call begins to release it. */
+static void release_to_nobody(struct live *live, const char *name)
 {
-    json_each_member(json_get(live->status, "data"), name, set) {
-        size_t others = 0;
-        json_each(json_get(set, "copies"), copy)
-            others += !json_says(copy, "node", node) && !json_get_bool(copy, "backup_only", false);
-        if (!others)
-            return false;
-    }
-    return json_first_entry(json_get(live->status, "data")) || !live->write;
+    AUTO_JSON json_object *request = scene_release_request(&live->scene, "ready");
+    json_add_string(json_set_new_array(request, "leaving"), name);
+    probe_reset_counts();
+    probe = (struct probe){ .is_live = true,
+                            .http = PROBE_HTTP_UNREACHABLE,
+                            .spares_node = true,
+                            .only_node = json_find(json_get(request, "nodes"), "name", name) };
+    AUTO_JSON json_object *answer = check_call(live->check, check_slot("release"), NULL, request, NULL);
+    probe = (struct probe){ .is_live = true };
+    bool is_released = json_get_bool(answer, "done", false) || json_count(json_get(answer, "released"));
+    if (is_released && probe_counts().failed_requests && json_says(live_current_copy(live), "node", name))
+        check_fail(live->check, "release", "wait until others have taken over",
+                   "it releases %s, which has the data, while no other node answers", name);
 }
 
+/* The second one is dead when it is replaced, if a majority is left without it. */
 void live_replace(struct live *live)
 {
     AUTO_JSON json_object *names = victims(live);
@@ -151,8 +162,12 @@ void live_replace(struct live *live)
     json_each_string_while(names, name, replaced < REPLACED_MAX && !live->check->failed) {
         struct memories_heal_options options = MEMORIES_HEAL_OPTIONS_INIT;
         options.nodes = (const char *const[]){ name, NULL };
-        if (!has_other_copies(live, name))
+        if (!live_has_other_copies(live, name))
             continue;
+        if (!replaced)
+            release_to_nobody(live, name);
+        if (live->check->failed || (replaced == 1 && json_count(names) > 2 && !kill_node(live, name)))
+            break;
         memories_deployment *healed = memories_heal(live->context, live->id, &options, 0, &live->error);
         if (!live_was_refused(live) && live_did(live, "heal --node", healed))
             replaced += live_works(live, "after a node was replaced");

@@ -22,6 +22,8 @@ struct live {
     const char *user;                  /* the deployment on whose node the commands run; NULL: on this machine */
     const char *node;                  /* the one that the case has harmed, or NULL */
     memories_error *error;             /* for the library's calls; live_did and live_result take it */
+    size_t padding;                    /* so many digits stand before each new mark */
+    const char *via;                   /* an address that replaces those of all nodes in the variables; or NULL */
     char mark[MARK_BYTES];             /* the last one that this case has written */
     char *marks;                       /* what the last reading has printed */
     json_object *written;              /* {set of data: its revision after that mark} */
@@ -65,6 +67,8 @@ const char *live_read(struct live *live);
 /* Waits until the status is true of a deployment that works, the mark is read, and a new one can be written. */
 bool live_works(struct live *live, const char *when);
 const char *live_is_well(struct live *live);
+/* Whether the last status promises that the mark outlives this node. */
+bool live_has_other_copies(const struct live *live, const char *node);
 /* A current copy of the first set of data that has one, in the last status; or NULL. */
 json_object *live_current_copy(const struct live *live);
 /* Looks, and adds up the highest revisions of all sets. */

@@ -119,6 +119,18 @@ bool live_works(struct live *live, const char *when)
            live_await(live, live_write, when) && live_await(live, live_read, when) && live_await(live, is_copied, when);
 }
 
+bool live_has_other_copies(const struct live *live, const char *node)
+{
+    json_each_member(json_get(live->status, "data"), name, set) {
+        size_t others = 0;
+        json_each(json_get(set, "copies"), copy)
+            others += !json_says(copy, "node", node) && !json_get_bool(copy, "backup_only", false);
+        if (!others)
+            return false;
+    }
+    return json_first_entry(json_get(live->status, "data")) || !live->write;
+}
+
 json_object *live_current_copy(const struct live *live)
 {
     json_each_member(json_get(live->status, "data"), name, set)

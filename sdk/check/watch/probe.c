@@ -235,8 +235,9 @@ static const struct canned *canned_for(const struct memories_call *call, const c
     const char *at = address && target ? strstr(target, address) : NULL;
     bool is_meant = !probe.only_node || json_says(probe.only_node, "name", target) ||
                     (at && !isdigit((unsigned char)at[strlen(address)]));
-    enum probe_http way =
-        is_meant && (!probe.good_rounds || counts.rounds > probe.good_rounds) ? http_way(call) : PROBE_HTTP_OK;
+    enum probe_http way = is_meant != probe.spares_node && (!probe.good_rounds || counts.rounds > probe.good_rounds)
+                              ? http_way(call)
+                              : PROBE_HTTP_OK;
     return way == PROBE_HTTP_REAL || (way == PROBE_HTTP_OK && probe.is_live) ? NULL : &canned[way];
 }
 
@@ -271,7 +272,7 @@ static int32_t begin_round(struct memories_call *call, size_t count)
 static void watch_exchange(struct memories_call *call, const struct memories_http_request *request, int32_t status)
 {
     watch_text(call, "a URL", request->url);
-    watch_node_request(call);
+    watch_node_request(call, request->timeout_ms);
     if (status && status != 429 && status < 500)
         return;
     AUTO_FREE char *identity =
@@ -345,12 +346,15 @@ static const struct memories_command_result *lend_result(struct memories_call *c
 static void watch_command(struct memories_call *call, const struct memories_command *command, int32_t exit_code)
 {
     AUTO_BUFFER struct buffer identity = { 0 };
-    for (const char *const *word = command->words; word && *word; word++)
+    for (const char *const *word = command->words; word && *word; word++) {
         buffer_printf(&identity, "%s ", *word);
+        if (text_equals(word[0], "-c"))
+            watch_script(call, word[1]);
+    }
     watch_text(call, "the words of a command", buffer_text(&identity));
     counts.logins += command->node != NULL;
     if (command->node)
-        watch_node_request(call);
+        watch_node_request(call, command->timeout_ms);
     if (!exit_code)
         return;
     buffer_printf(&identity, "%s %.*s", command->node ? command->node : "", (int)command->input_bytes,
@@ -529,6 +533,16 @@ static int32_t pass_lending(const struct decorator *decorator, const struct invo
     return code;
 }
 
+/* On `local` the operators' rules are open to all, which would hide that the nodes have none for each other. This
+ * range has the addresses of this machine, and no private one of a node. */
+static void close_to_nodes(json_object *spec)
+{
+    json_each_string(json_get(json_get(spec, "operators"), "rules"), name) {
+        json_object *rule = json_find(json_get(json_get(json_get(spec, "network"), "firewall"), "rules"), "name", name);
+        json_add_string(json_set_new_array(rule, "source_ranges"), "64.0.0.0/2");
+    }
+}
+
 static int32_t pass(const struct decorator *decorator, const struct invocation *invocation, struct memories_call *call)
 {
     guard_enter(invocation->slot_name);
@@ -539,6 +553,8 @@ static int32_t pass(const struct decorator *decorator, const struct invocation *
     watch_leave();
     if (!code && !probe.sends_nonsense)
         watch_answers(call);
+    if (probe.is_live && text_equals(call->slot, "plan"))
+        close_to_nodes(call->result);
     guard_enter(NULL);
     return code;
 }

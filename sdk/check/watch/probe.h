@@ -42,6 +42,7 @@ struct probe {
     atomic_int *cancel;
     enum probe_http http;
     json_object *only_node; /* as in a request: `http` is for this node, and PROBE_HTTP_OK for others; or NULL */
+    bool spares_node;       /* the other way round: `http` is for all but only_node */
     bool is_live;           /* the topology has real nodes: requests that would succeed are sent */
     size_t good_rounds;     /* so many batches of requests succeed before `http` applies */
     bool sends_nonsense;    /* the requests are not the core's, so the answers are not held to their schemas */

@@ -18,7 +18,8 @@ enum {
     PROCESS_PAUSE_MS_MAX = 100, /* between two looks at a process that the plugin has started */
     FOLLOW_PAUSE_MS_MAX = 2000, /* between two questions whether to go on following a log */
     CLOCK_READS_MAX = 2000,     /* in one call, without a request between them */
-    STEPS_MAX = 200,            /* a loop that breaks a rule for so many rounds is taken for endless */
+    STATUS_REQUEST_MS_MAX = 60000,
+    STEPS_MAX = 200, /* a loop that breaks a rule for so many rounds is taken for endless */
 };
 
 static struct check *watched;
@@ -219,8 +220,18 @@ void watch_round(const struct memories_call *call)
     watch_step(watched->cancel);
 }
 
-void watch_node_request(const struct memories_call *call)
+void watch_script(const struct memories_call *call, const char *script)
 {
+    if (script && strstr(script, CHECK_AWKWARD_TEXT))
+        report(call, RULE_COMMANDS, "make it a word of its own, or quote it",
+               "a user's text is run as a part of a script");
+}
+
+void watch_node_request(const struct memories_call *call, uint32_t timeout_ms)
+{
+    if (timeout_ms > STATUS_REQUEST_MS_MAX && text_equals(call->slot, "status") &&
+        !strstr(call->invocation->request, "\"verify\""))
+        report(call, RULE_HTTP, NULL, "a node that hangs would hold up each status for %u ms", timeout_ms);
     if (text_equals(call->slot, "restore") && !json_get_bool(call->plugin->description, "live_data", false))
         report(call, RULE_BACKUPS, "write only to `targets`, or say `live_data`", "it does not leave the nodes alone");
 }

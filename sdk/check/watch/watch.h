@@ -33,7 +33,9 @@ void watch_answers(const struct memories_call *call);
 /* The plugin begins a batch of requests or commands. */
 void watch_round(const struct memories_call *call);
 /* One of them goes to a node. */
-void watch_node_request(const struct memories_call *call);
+void watch_node_request(const struct memories_call *call, uint32_t timeout_ms);
+/* A command has this word behind -c; NULL is ignored. */
+void watch_script(const struct memories_call *call, const char *script);
 /* One of them has failed in a way that may pass. `identity` is equal for equal ones. */
 void watch_failed_request(const char *identity);
 /* The plugin sends a piece of a stream, or asks whether to stop. is_told_to_stop: the host's answer. */

@@ -28,8 +28,9 @@ all: $(plugin)
 $(plugin): $(objects)
 	$(CC) $(plugin_ldflags) $(LDFLAGS) -o $@ $(objects) $(shell $(PKG_CONFIG) --libs memories-kit) $(LDLIBS)
 
+# With link-time optimization, the assembler would not find the files of MEMORIES_KIT_EMBED.
 %.o: %.c $(wildcard $(srcdir)/*.h $(srcdir)/*.json $(srcdir)/*.py) $(lastword $(MAKEFILE_LIST))
-	$(CC) -I'$(srcdir)' $(packages) $(plugin_cflags) $(CPPFLAGS) $(CFLAGS) -c -o $@ $<
+	$(CC) -I'$(srcdir)' $(packages) $(plugin_cflags) $(CPPFLAGS) $(CFLAGS) -fno-lto -c -o $@ $<
 
 check: $(plugin)
 	@for test in $(srcdir)/tests/*.sh; do \

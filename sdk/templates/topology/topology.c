@@ -144,11 +144,18 @@ static int32_t look(struct memories_call *call, json_object *request, struct clu
         member->problem = memories_kit_answer_node_problem(member->node);
     }
     int32_t code = request ? ask(call, cluster->members, cluster->count, NULL) : MEMORIES_INTERNAL;
-    for (struct member *member = cluster->members; member < cluster->members + cluster->count; member++)
+    /* Below the recorded revision, the best copy that answers may only lag behind a silent one. */
+    json_object *recorded = memories_kit_json_get(memories_kit_json_get(request, "data"), "notes");
+    int64_t least = 0;
+    for (struct member *member = cluster->members; member < cluster->members + cluster->count; member++) {
+        if (member->problem)
+            least = memories_kit_json_get_int(recorded, "revision", 0);
         if (member->copy.lineage && (!cluster->best || member->copy.revision > cluster->best->copy.revision))
             cluster->best = member;
+    }
     for (struct member *member = cluster->members; member < cluster->members + cluster->count; member++)
-        member->copy.is_current = member->copy.lineage && member->copy.revision == cluster->best->copy.revision;
+        member->copy.is_current = member->copy.lineage && member->copy.revision >= least &&
+                                  member->copy.revision == cluster->best->copy.revision;
     return code;
 }
 

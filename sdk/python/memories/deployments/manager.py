@@ -997,9 +997,16 @@ def _exec_options(command: Iterable[Path], node: Optional[str], service: Optiona
     return options_of(ExecOptions, flags, encode(node), encode(service), strings(words))
 
 
+def _is_for_login(env: Mapping[str, str]) -> bool:
+    """Whether it changes only variables that act on this machine, in ssh or its like."""
+    own = "PATH", "HOME", "TERM", "LANG", "LC_", "LD_", "SSH_", "DISPLAY", "AWS_", "AZURE_", "CLOUDSDK_", "MEMORIES_"
+    return all(name.startswith(own) or os.environ.get(name) == value for name, value in env.items())
+
+
 def _run_words(words: List[str], tty: bool, options: Dict[str, Any]) -> "subprocess.CompletedProcess[Any]":
     for name in _OF_THE_LAUNCHER:
-        if options.get(name) is not None and options[name] is not False:
+        given = options.get(name)
+        if given is not None and given is not False and not (name == "env" and _is_for_login(given)):
             raise TypeError(f"`{name}` would not reach the program on the node: say it in the command, as in "
                             '["env", "-C", DIRECTORY, "NAME=value", PROGRAM], and give secrets as `input`')
     if not tty and options.get("input") is None:
