@@ -109,7 +109,9 @@ static char *last_words(const char *output)
 static int add_ending(struct outcome *outcome, const struct child_end *end, uint32_t timeout_ms)
 {
     AUTO_FREE char *ending = child_end_text(end, timeout_ms);
-    AUTO_FREE char *words = end->timed_out && !*end->output ? strdup("the limit is for all calls of the case: on a busy machine, raise --timeout") : last_words(end->output);
+    AUTO_FREE char *words = end->timed_out && !*end->output
+                                ? strdup("the limit is for all calls of the case: on a busy machine, raise --timeout")
+                                : last_words(end->output);
     AUTO_FREE char *pending =
         end->timed_out && outcome->waits ? text_format("%s: %s was still pending", ending, outcome->waits) : NULL;
     const char *message = outcome->crash && !end->timed_out ? outcome->crash : pending ? pending : ending;

@@ -162,7 +162,8 @@ void live_backup(struct live *live)
         live->check->failed ? NULL : memories_config_load_backup(live->context, file, &live->error);
     bool is_named = config && !memories_config_set_name(config, COPY_NAME, &live->error);
     live->id = COPY_NAME;
-    if (live_did(live, "with new tokens and certificates, deploy --from", is_named ? memories_deploy(live->context, config, 0, &live->error) : NULL) &&
+    if (live_did(live, "with new tokens and certificates, deploy --from",
+                 is_named ? memories_deploy(live->context, config, 0, &live->error) : NULL) &&
         live_works(live, "in a new deployment from the backup"))
         live_delete(live);
     memories_config_free(config);

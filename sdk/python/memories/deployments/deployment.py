@@ -5,6 +5,7 @@
 import functools
 import inspect
 import os
+import warnings
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Callable, Dict, Optional, Type, TypeVar
 
@@ -76,6 +77,9 @@ class Deployment:
         record = self.manager._find_record(deployment_id) if deployment_id else None
         if record:
             self._take_topology(record["type"], record["id"])
+            for key, value in ("provider", provider), ("name", name):
+                if value and value != record.get(key):
+                    warnings.warn(f"the {key} of {record['id']} is {record.get(key)}, not {value}", stacklevel=2)
         self.provider: str = provider or (record or said)["provider"] or "local"
         self.name: Optional[str] = name or said["name"]
         # What was taken from the configuration follows it, until the program sets something else.

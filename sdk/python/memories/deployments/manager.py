@@ -434,6 +434,7 @@ class DeploymentManager:
         **options: Any,
     ) -> "subprocess.CompletedProcess[Any]":
         """Runs the words of get_exec_command. options: those of subprocess.run for input, output, check and timeout.
+        Only that timeout ends the program; the manager's is for finding the way to it.
         Without `input`, `stdin` or `tty` the program reads nothing."""
         words = self.get_exec_command(deployment, command, node=node, service=service, tty=tty)
         return _run_words(words, tty, options)
