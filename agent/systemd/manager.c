@@ -10,6 +10,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/io.h"
 #include "common/base/spawn.h"
+#include "common/base/text.h"
 
 #define OUTPUT_BYTES_MAX 600
 #define WORD_BYTES 32
@@ -77,9 +78,8 @@ bool manager_try(const struct unit *unit, const char *verb, const char *argument
 /* The journal may not learn the unit of a process that ends at once, so this asks by the program's name. */
 static bool find_last_error(time_t since, struct output *output)
 {
-    char start[WORD_BYTES], user[WORD_BYTES];
-    snprintf(start, sizeof start, "--since=@%lld", (long long)since);
-    snprintf(user, sizeof user, "_UID=%u", geteuid());
+    const char *start = SHORT_TEXT(WORD_BYTES, "--since=@%lld", (long long)since);
+    const char *user = SHORT_TEXT(WORD_BYTES, "_UID=%u", geteuid());
     const char *const arguments[] = {
         "journalctl", "--quiet", "--output=cat", "--lines=1", "--priority=err", "--identifier=memories-agent",
         start,        user,      NULL,
@@ -97,8 +97,7 @@ bool manager_restart(const struct unit *unit)
 
 static bool loginctl(const char *verb, const char *option, struct output *output)
 {
-    char user[WORD_BYTES];
-    snprintf(user, sizeof user, "%u", geteuid());
+    const char *user = SHORT_TEXT(WORD_BYTES, "%u", geteuid());
     return run((const char *const[]){ "loginctl", option, verb, user, NULL }, output);
 }
 

@@ -106,9 +106,8 @@ static int on_line(const struct memories_log_line *given, void *user_data)
     struct printer *printer = user_data;
     interrupt_repeat();
     bool has_node = !printer->node, has_log = *given->log && !text_equals(printer->service, given->log);
-    char origin[512];
-    snprintf(origin, sizeof origin, "%s%s%s", has_node ? given->node : "", has_node && has_log ? "/" : "",
-             has_log ? given->log : "");
+    const char *origin = SHORT_TEXT(512, "%s%s%s", has_node ? given->node : "", has_node && has_log ? "/" : "",
+                                    has_log ? given->log : "");
     unsigned sum = 0;
     for (const char *at = origin; *at; at++)
         sum = sum * 31 + (unsigned char)*at;

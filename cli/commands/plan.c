@@ -326,8 +326,7 @@ int run_plan(struct program *program)
         return report_usage(program, "plan takes an ID or --deployment, not both");
     int code = EXIT_OK;
     if (!id && !names_file(file)) {
-        id = file;
-        file = NULL;
+        id = STEAL(file);
         code = require_deployment(program, id);
     }
     if (code == EXIT_OK)

@@ -7,6 +7,7 @@
 #include "cli/report.h"
 #include "cli/work.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 /* Prints a line such as "New Worker Count: 8" for each number on the command line, and the status. */
 static int print_scaling(struct program *program, json_object *deployment)
@@ -14,10 +15,8 @@ static int print_scaling(struct program *program, json_object *deployment)
     const struct settings *settings = &program->settings;
     for (size_t i = 0; i < settings->size_count; i++) {
         const char *group = settings->sizes[i].group;
-        char key[80];
         json_object *count;
-        snprintf(key, sizeof key, "%s_count", group);
-        if (json_object_object_get_ex(deployment, key, &count))
+        if (json_object_object_get_ex(deployment, SHORT_TEXT(80, "%s_count", group), &count))
             printf("New %c%s Count: %s\n", toupper((unsigned char)*group), group + 1, json_object_get_string(count));
     }
     print_field("Scaling Status", json_get_string(deployment, "status"));

@@ -11,6 +11,7 @@
 #include "cli/passphrase.h"
 #include "cli/report.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 /* Then the cache of shared state has to do: somebody waits at the keyboard. */
 #define LIST_TIMEOUT_S 2
@@ -41,11 +42,8 @@ static void offer_each(const char *prefix, const char *typed, const char *const 
 /* Offers "status=running" and its like. */
 static void offer_conditions(const char *prefix, const char *typed)
 {
-    for (const char *const *status = awaited_statuses; *status; status++) {
-        char condition[32];
-        snprintf(condition, sizeof condition, "status=%s", *status);
-        offer(prefix, typed, condition, NULL);
-    }
+    for (const char *const *status = awaited_statuses; *status; status++)
+        offer(prefix, typed, SHORT_TEXT(32, "status=%s", *status), NULL);
 }
 
 static void offer_commands(const char *typed)
@@ -322,8 +320,7 @@ static void offer_at_value(struct program *program, struct place place, const ch
 
 static void offer_value(struct program *program, int option, const char *value)
 {
-    char prefix[64];
-    snprintf(prefix, sizeof prefix, "--%s=", option_descriptions[option].name);
+    const char *prefix = SHORT_TEXT(64, "--%s=", option_descriptions[option].name);
     offer_words(program, (enum words)option_descriptions[option].words, prefix, value);
 }
 

@@ -39,6 +39,12 @@ const char *text_after(const char *text, const char *beginning)
     return text_begins_with(text, beginning) ? text + strlen(beginning) : NULL;
 }
 
+char *text_write(char *text, size_t bytes, const char *format, ...)
+{
+    VARIADIC_WRITE(text, bytes, format);
+    return text;
+}
+
 const char *text_or_null(const char *text)
 {
     return text && *text ? text : NULL;

@@ -14,6 +14,10 @@
 char *text_format(const char *format, ...) PRINTF_LIKE(1, 2);
 char *text_vformat(const char *format, va_list arguments) PRINTF_LIKE(1, 0);
 
+/* As snprintf, into so many bytes that last to the end of the enclosing block. */
+#define SHORT_TEXT(bytes, ...) text_write((char[bytes]){ 0 }, bytes, __VA_ARGS__)
+char *text_write(char *text, size_t bytes, const char *format, ...) PRINTF_LIKE(3, 4);
+
 /* NULL in place of an empty text. */
 const char *text_or_null(const char *text);
 /* As text_equals, but two that are NULL are the same too. */

@@ -73,7 +73,5 @@ char *user_acting(memories_error **error)
     if (!account)
         account = text_format("%u", (unsigned)geteuid());
     char *acting = account && actor && *actor ? text_format("%s as %s", actor, account) : STEAL(account);
-    if (!acting)
-        error_no_memory(error);
-    return acting;
+    return acting ? acting : error_null(error);
 }

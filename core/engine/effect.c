@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/json.h"
 
 /* Members that lie deeper are judged with the object that has them. */
@@ -72,11 +73,8 @@ struct effect effect_of_change(json_object *type, const char *input, json_object
 
 json_object *effect_holder_of(json_object *inputs, const char *path, const char **name)
 {
-    for (const char *dot; (dot = strchr(path, '.')); path = dot + 1) {
-        char outer[PATH_BYTES];
-        snprintf(outer, sizeof outer, "%.*s", (int)(dot - path), path);
-        inputs = json_get(inputs, outer);
-    }
+    for (const char *dot; (dot = strchr(path, '.')); path = dot + 1)
+        inputs = json_get(inputs, SHORT_TEXT(PATH_BYTES, "%.*s", (int)(dot - path), path));
     *name = path;
     return inputs;
 }

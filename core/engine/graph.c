@@ -81,8 +81,7 @@ int graph_check(json_object *resources, json_object *resource_types, memories_er
         return error_no_memory(error);
     struct graph_walk walk = { resources, index, state, { 0 }, error };
     int failed = 0;
-    for (size_t i = 0; !failed && i < json_count(resources); i++) {
-        json_object *resource = json_object_array_get_idx(resources, i);
+    json_each_while(resources, resource, !failed) {
         const char *key = json_get_string(resource, "key"), *type = json_get_string(resource, "type");
         if (json_get(resource_types, type))
             failed = visit(key, &walk);

@@ -127,8 +127,7 @@ static void finish_cancelled(struct http_client *client)
 static void take_queued(struct http_client *client)
 {
     pthread_mutex_lock(&client->lock);
-    struct transfer *queued = client->queued;
-    client->queued = NULL;
+    struct transfer *queued = STEAL(client->queued);
     pthread_mutex_unlock(&client->lock);
     while (queued) {
         struct transfer *transfer = queued;

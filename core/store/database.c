@@ -178,8 +178,7 @@ static int migrate_tables(struct store *store, int version, memories_error **err
         failed = clean_prepare(store, error);
     for (int at = version; !failed && at < FORMAT_SEALED; at++)
         failed = database_execute(store, migrations[at], "bring the store up to date", error);
-    char pragma[48];
-    snprintf(pragma, sizeof pragma, "PRAGMA user_version = %d", version ? FORMAT_SEALED : FORMAT_NEWEST);
+    const char *pragma = SHORT_TEXT(48, "PRAGMA user_version = %d", version ? FORMAT_SEALED : FORMAT_NEWEST);
     return failed ? failed : database_execute(store, pragma, "bring the store up to date", error);
 }
 

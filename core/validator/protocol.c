@@ -62,10 +62,8 @@ char *protocol_advise(const char *text)
 json_object *protocol_resolve(const char *text)
 {
     int number = number_of(text);
-    char digits[16];
     for (size_t i = 0; i < NAMED_COUNT; i++)
         if (protocols[i].number == number)
             return json_object_new_string(protocols[i].name);
-    snprintf(digits, sizeof digits, "%d", number);
-    return json_object_new_string(digits);
+    return json_object_new_string(SHORT_TEXT(16, "%d", number));
 }

@@ -181,9 +181,8 @@ static int compile_list(struct compiler *compiler, struct node *node, json_objec
     if (!list->items)
         return error_no_memory(compiler->error);
     for (size_t i = 0; i < count; i++) {
-        char index[24];
-        snprintf(index, sizeof index, "%zu", i);
-        int failed = compiler_compile_at(compiler, index, json_object_array_get_idx(value, i), &list->items[i]);
+        int failed = compiler_compile_at(compiler, SHORT_TEXT(24, "%zu", i), json_object_array_get_idx(value, i),
+                                         &list->items[i]);
         if (failed)
             return failed;
         list->count++;

@@ -9,6 +9,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
+#include "common/base/text.h"
 
 #define RECORD_FORMAT 1
 #define NUMBER_MAX (INT64_C(1) << 53) /* leaves room for sums */
@@ -63,9 +64,7 @@ bool order_state_set_chain(struct order_state *orders, const char *chain, const 
 
 bool order_state_serves(const struct order_state *orders, const char *name)
 {
-    char word[NS_MAXDNAME];
-    snprintf(word, sizeof word, " %s ", name);
-    return orders->chain && (!*orders->names || strcasestr(orders->names, word));
+    return orders->chain && (!*orders->names || strcasestr(orders->names, SHORT_TEXT(NS_MAXDNAME, " %s ", name)));
 }
 
 int64_t order_state_renewal(const struct order_state *orders, int64_t now)

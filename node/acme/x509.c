@@ -76,15 +76,14 @@ static bool take(struct der *der, uint8_t tag, struct der *content)
 static bool take_time(struct der *der, int64_t *seconds)
 {
     struct der time;
-    char text[CLOCK_TEXT_BYTES];
     int64_t ms;
     bool has_century = take(der, GENERALIZED_TIME, &time);
     if ((!has_century && !take(der, UTC_TIME, &time)) || time.left != strlen("YYMMDDhhmmssZ") + (has_century ? 2 : 0))
         return false;
     const char *at = (const char *)time.at + (has_century ? 2 : 0);
     const char *century = has_century ? at - 2 : *at < '5' ? "20" : "19";
-    snprintf(text, sizeof text, "%.2s%.2s-%.2s-%.2sT%.2s:%.2s:%.3s", century, at, at + 2, at + 4, at + 6, at + 8,
-             at + 10);
+    const char *text = SHORT_TEXT(CLOCK_TEXT_BYTES, "%.2s%.2s-%.2s-%.2sT%.2s:%.2s:%.3s", century, at, at + 2, at + 4,
+                                  at + 6, at + 8, at + 10);
     if (clock_parse(text, &ms))
         return false;
     *seconds = ms / 1000;

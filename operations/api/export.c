@@ -217,7 +217,5 @@ json_object *export_settle(memories_context *context, const memories_config *con
         packing_replace_paths(context, settled, topology, provider, record, error))
         return NULL;
     json_object *wanted = settled->config ? json_ref(settled->config) : json_object_new_object();
-    if (!wanted)
-        error_no_memory(error);
-    return wanted;
+    return wanted ? wanted : error_null(error);
 }

@@ -86,10 +86,8 @@ int backup_bundles_list(json_object *header, const char *state_dir, const char *
     uint64_t manifest_bytes = manifest_text_bytes(&manifest);
     json_object *list =
         json_get(header, "bundles") ? json_get(header, "bundles") : json_set_new_array(header, "bundles");
-    json_object *bundle = json_object_new_object();
-    return json_add(list, bundle) || json_set_string(bundle, "digest", digest) ||
-                   json_set_int(bundle, "manifest_bytes", (int64_t)manifest_bytes) ||
-                   json_set_int(bundle, "bytes", (int64_t)(manifest_bytes + counting.bytes))
+    return json_add_object(list, JSON_TEXT("digest", digest), JSON_INT("manifest_bytes", (int64_t)manifest_bytes),
+                           JSON_INT("bytes", (int64_t)(manifest_bytes + counting.bytes)))
                ? error_no_memory(error)
                : 0;
 }

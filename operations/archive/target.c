@@ -186,10 +186,9 @@ void backup_target_close(struct backup_target *target)
 /* Gives the file a temporary name, because a link can't replace the file at `path`. Returns 0, or -1 with errno. */
 static int give_name(struct backup_target *target)
 {
-    char own[32];
     if (target->temporary)
         return 0;
-    snprintf(own, sizeof own, "/proc/self/fd/%d", target->fd);
+    const char *own = SHORT_TEXT(32, "/proc/self/fd/%d", target->fd);
     target->temporary = text_format("%s.%d-%d", target->path, (int)getpid(), target->fd);
     if (!target->temporary)
         return -1;

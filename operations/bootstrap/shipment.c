@@ -112,8 +112,7 @@ static int add_files(json_object *files, const char *node)
 static int set_receiver_command(json_object *receiver, json_object *shipment, const char *address,
                                 const char *advertised)
 {
-    char port[24];
-    snprintf(port, sizeof port, "%lld", (long long)json_get_int(shipment, "port", 0));
+    const char *port = SHORT_TEXT(24, "%lld", (long long)json_get_int(shipment, "port", 0));
     return set_command(receiver,
                        (const char *const[]){ SCRIPT, "serve", "%c", "%d", "%l", address, port, advertised, NULL });
 }

@@ -137,10 +137,7 @@ const struct schema *config_schema(const struct plugin *topology, const struct p
 /* {"description": …, "const": value} */
 static json_object *fixed(const char *description, const char *value)
 {
-    AUTO_JSON json_object *schema = json_object_new_object();
-    if (!schema || json_set_string(schema, "description", description) || json_set_string(schema, "const", value))
-        return NULL;
-    return STEAL(schema);
+    return json_build(JSON_TEXT("description", description), JSON_TEXT("const", value));
 }
 
 static json_object *name_schema(void)

@@ -154,8 +154,7 @@ int units_ask_node(struct session *session, json_object *resources, const char *
         AUTO_FREE char *copy = strdup(probed);
         return !copy || units_parse(copy, node, programs) ? error_no_memory(error) : 0;
     }
-    char count[16];
-    snprintf(count, sizeof count, "%u", lines);
+    const char *count = SHORT_TEXT(16, "%u", lines);
     const char *logs = units_log_directory(session);
     AUTO_FREE char *script = script_of(session);
     const char *const words[] = { "sh", "-c", script, "sh", logs, units_prefix(session), count, NULL };

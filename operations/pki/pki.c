@@ -188,10 +188,8 @@ static int obtain_pair(const struct secrets *secrets, const char *name, const st
         return 0;
     if (!can_sign)
         return no_authority(secrets, name, error);
-    if (renews) {
-        EVP_PKEY_free(pair->key);
-        pair->key = NULL;
-    }
+    if (renews)
+        EVP_PKEY_free(STEAL(pair->key));
     bool is_remembered = profile->is_revocable && pair->certificate;
     int failed = is_remembered ? revocation_remember(secrets->directory, name, pair->certificate, error) : 0;
     return failed ? failed : make_pair(secrets, name, profile, issuer, pair, error);

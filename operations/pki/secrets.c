@@ -51,7 +51,7 @@ struct secrets *secrets_open(const char *directory, const char *deployment, memo
 
 void secrets_forget(struct secrets *secrets)
 {
-    pthread_mutex_lock(&secrets->lock);
+    LOCK_SCOPE(&secrets->lock);
     while (secrets->known) {
         struct secret *secret = secrets->known;
         secrets->known = secret->next;
@@ -60,7 +60,6 @@ void secrets_forget(struct secrets *secrets)
         free(secret->reference);
         free(secret);
     }
-    pthread_mutex_unlock(&secrets->lock);
 }
 
 void secrets_free(struct secrets *secrets)

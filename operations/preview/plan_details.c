@@ -74,11 +74,9 @@ static json_object *restarts_of(const struct plan *plan, json_object *spec)
     array_each(plan->operations, plan->count, operation) {
         if (!operation->unit || operation->kind == OPERATION_DELETE)
             continue;
-        json_object *restart = json_object_new_object();
-        if (json_add(restarts, restart) || json_set_string(restart, "node", operation->node) ||
-            json_set_string(restart, "key", operation->key) ||
-            json_set_int(restart, "turn", together ? (operation->unit - 1) / together + 1 : 1) ||
-            json_set_bool(restart, "replaced", operation->kind == OPERATION_CREATE))
+        if (json_add_object(restarts, JSON_TEXT("node", operation->node), JSON_TEXT("key", operation->key),
+                            JSON_INT("turn", together ? (operation->unit - 1) / together + 1 : 1),
+                            JSON_BOOL("replaced", operation->kind == OPERATION_CREATE)))
             return NULL;
     }
     return STEAL(restarts);

@@ -82,7 +82,5 @@ char *session_plan_text(struct session *session, const struct blueprint *bluepri
         (!shown.resources || !json_set(answer, "resources", json_ref(shown.resources))))
         text = json_text(answer);
     blueprint_clear(&shown);
-    if (!text)
-        error_no_memory(error);
-    return text;
+    return text ? text : error_null(error);
 }

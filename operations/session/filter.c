@@ -40,9 +40,8 @@ int filter_learn_former(struct session *session, memories_error **error)
 
 size_t filter_bytes(const struct session *session, char *bytes, size_t count)
 {
-    pthread_mutex_lock(&session->context->event_lock);
+    LOCK_SCOPE(&session->context->event_lock);
     count = bytes && json_count(session->mask) ? mask_apply(session->mask, bytes, count) : count;
-    pthread_mutex_unlock(&session->context->event_lock);
     return count;
 }
 

@@ -85,9 +85,8 @@ static int ask_slot(struct session *session, const char *name, instance_document
         return failed;
     if (!json_get_array(*answer, "command"))
         return error_set(error, MEMORIES_INTERNAL, "provider %s: %s gave no command", session->provider->name, name);
-    pthread_mutex_lock(&schema_lock);
+    LOCK_SCOPE(&schema_lock);
     failed = document_check(schema_enter, *answer, session->provider, name, error);
-    pthread_mutex_unlock(&schema_lock);
     return failed;
 }
 

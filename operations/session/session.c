@@ -31,13 +31,12 @@
 /* A plugin that is polled has no memory of what it has said. Plugins log from any thread. */
 static bool is_new_warning(struct session *session, const char *text)
 {
-    pthread_mutex_lock(&session->context->event_lock);
+    LOCK_SCOPE(&session->context->event_lock);
     if (!session->warned)
         session->warned = json_object_new_object();
     bool is_new = !json_get(session->warned, text);
     if (is_new && session->warned && json_object_object_length(session->warned) < WARNINGS_MAX)
         json_set_bool(session->warned, text, true);
-    pthread_mutex_unlock(&session->context->event_lock);
     return is_new;
 }
 

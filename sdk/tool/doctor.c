@@ -451,14 +451,10 @@ static void print_diagnosis(const struct diagnosis *diagnosis)
 static json_object *diagnosis_json(const struct diagnosis *diagnosis)
 {
     const struct plugin_file_name *wanted = &diagnosis->wanted;
-    AUTO_JSON json_object *document = json_object_new_object();
-    if (!document || json_set_string(document, "kind", wanted->kind ? plugin_kind_name(wanted->kind) : NULL) ||
-        json_set_string(document, "name", wanted->kind ? wanted->name : NULL) ||
-        json_set_string(document, "file", diagnosis->file) || json_set_bool(document, "loads", diagnosis->loads) ||
-        json_set(document, "directories", json_ref(diagnosis->directories)) ||
-        json_set(document, "problems", json_ref(diagnosis->problems)))
-        return NULL;
-    return STEAL(document);
+    return json_build(JSON_TEXT("kind", wanted->kind ? plugin_kind_name(wanted->kind) : NULL),
+                      JSON_TEXT("name", wanted->kind ? wanted->name : NULL), JSON_TEXT("file", diagnosis->file),
+                      JSON_BOOL("loads", diagnosis->loads), JSON_REF("directories", diagnosis->directories),
+                      JSON_REF("problems", diagnosis->problems));
 }
 
 /* ---- The command ------------------------------------------------------------------------------------------------- */

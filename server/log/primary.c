@@ -193,9 +193,8 @@ static int pass_on(struct follower *follower, struct change *changes, size_t cou
 static int ask_for_latest(struct follower *follower, const struct checkpoint *known, int64_t *latest,
                           struct problem *problem)
 {
-    char path[128 + HISTORY_BYTES];
-    snprintf(path, sizeof path, "/v1/changes?after=%" PRId64 "&limit=1&wait=0&history=%s", known->revision,
-             known->history);
+    const char *path = SHORT_TEXT(128 + HISTORY_BYTES, "/v1/changes?after=%" PRId64 "&limit=1&wait=0&history=%s",
+                                  known->revision, known->history);
     AUTO_CALL struct call call = { path, .deadline_ms = clock_monotonic_ms() + CATCH_UP_TIMEOUT_MS,
                                    .reply_bytes_max = WIRE_BYTES_MAX, .is_repeatable = true };
     if (call_primary(follower, &call, problem))

@@ -10,6 +10,7 @@
 #include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
+#include "common/base/text.h"
 #include "common/service/support/problem.h"
 
 #define NAME_BYTES 64
@@ -19,8 +20,7 @@ static int write_errors(const char *directory, struct problem *problem)
 {
     for (size_t i = 0; policy_error_status(i); i++) {
         AUTO_BUFFER struct buffer answer = { 0 };
-        char name[NAME_BYTES];
-        snprintf(name, sizeof name, ERROR_FILE, policy_error_status(i));
+        const char *name = SHORT_TEXT(NAME_BYTES, ERROR_FILE, policy_error_status(i));
         policy_write_error(&answer, i);
         if (haproxy_write_file(directory, name, &answer, problem))
             return problem->status;
@@ -60,8 +60,7 @@ static int append_pem(int joined, const char *path, struct problem *problem)
 
 static int link_apart(int directory, const char *name, struct gateway_identity identity, struct problem *problem)
 {
-    char key_name[NAME_BYTES + sizeof KEY_SUFFIX];
-    snprintf(key_name, sizeof key_name, "%s" KEY_SUFFIX, name);
+    const char *key_name = SHORT_TEXT(NAME_BYTES + sizeof KEY_SUFFIX, "%s" KEY_SUFFIX, name);
     if (link_file(directory, name, identity.certificate, problem))
         return problem->status;
     return link_file(directory, key_name, identity.key, problem);
@@ -72,7 +71,6 @@ static int link_apart(int directory, const char *name, struct gateway_identity i
 static int link_identity(int directory, const char *name, struct gateway_identity identity, int *joined,
                          struct problem *problem)
 {
-    char target[sizeof "/proc/self/fd/-2147483648"];
     if (!identity.certificate || !identity.key || !strcmp(identity.certificate, identity.key) ||
         access("/proc/self/fd", F_OK))
         return link_apart(directory, name, identity, problem);
@@ -80,7 +78,7 @@ static int link_identity(int directory, const char *name, struct gateway_identit
         return FAIL(problem, "can't pass %s to the gateway: %m", identity.key);
     if (append_pem(*joined, identity.certificate, problem) || append_pem(*joined, identity.key, problem))
         return problem->status;
-    snprintf(target, sizeof target, "/proc/self/fd/%d", *joined);
+    const char *target = SHORT_TEXT(sizeof "/proc/self/fd/-2147483648", "/proc/self/fd/%d", *joined);
     return replace_link(directory, name, target, problem);
 }
 
@@ -90,10 +88,9 @@ static int link_files(int directory, const struct gateway_settings *settings, in
         link_identity(directory, SITE_CERTIFICATE_FILE, settings->site, joined++, problem))
         return problem->status;
     for (size_t i = 0; i < GATEWAY_TUNNELS_MAX; i++) {
-        char client[NAME_BYTES], authority[NAME_BYTES];
-        snprintf(client, sizeof client, CLIENT_CERTIFICATE_FILE, i);
-        snprintf(authority, sizeof authority, AUTHORITY_FILE, i);
-        if (link_identity(directory, client, settings->tunnels[i].client, joined++, problem) ||
+        const char *authority = SHORT_TEXT(NAME_BYTES, AUTHORITY_FILE, i);
+        if (link_identity(directory, SHORT_TEXT(NAME_BYTES, CLIENT_CERTIFICATE_FILE, i), settings->tunnels[i].client,
+                          joined++, problem) ||
             link_file(directory, authority, settings->tunnels[i].authority, problem))
             return problem->status;
     }

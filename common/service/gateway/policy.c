@@ -6,6 +6,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
+#include "common/base/text.h"
 #include "common/product/gateway.h"
 #include "common/service/gateway/configuration.h"
 #include "common/service/gateway/haproxy.h"
@@ -199,10 +200,9 @@ static void write_authorization(struct buffer *text)
     buffer_add(text, "    http-request set-var(txn.right) var(txn.grant),field(1,:)\n"
                      "    http-request set-var(txn.space) var(txn.grant),field(3,:)\n");
     for (enum right right = RIGHT_WRITE; right <= RIGHT_REPLICATE; right++) {
-        char condition[96], message[64];
-        snprintf(condition, sizeof condition, "{ var(txn.needed) -m int eq %d } { var(txn.right) -m int lt %d }", right,
-                 right);
-        snprintf(message, sizeof message, "this needs a token with the right %s", right_name(right));
+        const char *condition =
+            SHORT_TEXT(96, "{ var(txn.needed) -m int eq %d } { var(txn.right) -m int lt %d }", right, right);
+        const char *message = SHORT_TEXT(64, "this needs a token with the right %s", right_name(right));
         refuse_if(text, condition, (struct refusal){ 403, "insufficient_right", message, NO_HEADER });
     }
     refuse_if(text,
@@ -213,11 +213,10 @@ static void write_authorization(struct buffer *text)
 
 static void refuse_rate(struct buffer *text, const char *condition, long rate, const char *what)
 {
-    char whole[96], message[128];
-    snprintf(whole, sizeof whole, "%s ge %ld }", condition, rate);
-    snprintf(message, sizeof message, "more than %ld %s in %d seconds: wait, or raise the rate of the gateway", rate,
-             what, GATEWAY_RATE_PERIOD_S);
-    refuse_if(text, whole, (struct refusal){ 429, "rate_limit_exceeded", message, RETRY_AFTER(GATEWAY_RATE_PERIOD_S) });
+    const char *message = SHORT_TEXT(128, "more than %ld %s in %d seconds: wait, or raise the rate of the gateway",
+                                     rate, what, GATEWAY_RATE_PERIOD_S);
+    refuse_if(text, SHORT_TEXT(96, "%s ge %ld }", condition, rate),
+              (struct refusal){ 429, "rate_limit_exceeded", message, RETRY_AFTER(GATEWAY_RATE_PERIOD_S) });
 }
 
 /* Refused requests are not counted, so a client that keeps trying gets its share. One key leaves a quarter of the
@@ -278,11 +277,10 @@ static void refuse_sizes(struct buffer *text, const struct gateway_settings *set
             first++;
         if (first != rule)
             continue;
-        char condition[128], message[96];
-        snprintf(condition, sizeof condition, "{ var(txn.bytes_max) -m int eq %" PRId64 " } { %s gt %" PRId64 " }",
-                 rule->body_bytes_max, size, rule->body_bytes_max);
-        snprintf(message, sizeof message, "the body has more than %" PRId64 " bytes: send less at a time",
-                 rule->body_bytes_max);
+        const char *condition = SHORT_TEXT(128, "{ var(txn.bytes_max) -m int eq %" PRId64 " } { %s gt %" PRId64 " }",
+                                           rule->body_bytes_max, size, rule->body_bytes_max);
+        const char *message =
+            SHORT_TEXT(96, "the body has more than %" PRId64 " bytes: send less at a time", rule->body_bytes_max);
         refuse_if(text, condition, (struct refusal){ 413, "too_large", message, NO_HEADER });
     }
 }

@@ -171,9 +171,7 @@ static void decide(struct decision *decision)
 /* A percentage with one decimal. */
 static json_object *percent(double value)
 {
-    char text[32];
-    snprintf(text, sizeof text, "%.1f", value);
-    return json_object_new_double_s(value, text);
+    return json_object_new_double_s(value, SHORT_TEXT(32, "%.1f", value));
 }
 
 static json_object *decision_json(const struct decision *decision, bool dry_run)

@@ -96,11 +96,9 @@ static json_object *known_losses(struct session *session, json_object *names, co
     AUTO_JSON json_object *holders = survivor ? json_ref(names) : replacement_holders(session, names);
     const char *reason = survivor ? "a new cluster begins without what only this node knows"
                                   : "a new node begins without its data, of which there is no other copy";
-    json_each(holders, holder) {
-        json_object *loss = json_object_new_object();
-        if (json_add(losses, loss) || json_fill(loss, JSON_REF("node", holder), JSON_TEXT("reason", reason)))
+    json_each(holders, holder)
+        if (json_add_object(losses, JSON_REF("node", holder), JSON_TEXT("reason", reason)))
             return NULL;
-    }
     return holders ? STEAL(losses) : NULL;
 }
 

@@ -120,8 +120,7 @@ struct listening {
  * time of the end. */
 static json_object *news_of(struct listening *listening, json_object *line, bool *failed)
 {
-    char number[24];
-    snprintf(number, sizeof number, "%lld", (long long)json_get_int(line, "sequence", 0));
+    const char *number = SHORT_TEXT(24, "%lld", (long long)json_get_int(line, "sequence", 0));
     const char *state = json_get_string(line, "state"), *before = json_get_string(listening->told, number);
     if (before && !strcmp(before, state))
         return NULL;
@@ -151,9 +150,7 @@ static int forget(struct listening *listening, json_object *journal)
         if (!found)
             from = sequence + 1;
         else {
-            char number[24];
-            snprintf(number, sizeof number, "%lld", (long long)sequence);
-            failed = json_set_string(told, number, json_get_string(line, "state"));
+            failed = json_set_string(told, SHORT_TEXT(24, "%lld", (long long)sequence), json_get_string(line, "state"));
         }
     }
     if (failed)

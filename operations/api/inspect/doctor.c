@@ -10,9 +10,8 @@
 
 static int add_check(json_object *checks, const char *name, const char *status, const char *text, const char *hint)
 {
-    json_object *check = json_object_new_object();
-    return json_add(checks, check) || json_fill(check, JSON_TEXT("name", name), JSON_TEXT("status", status),
-                                                JSON_TEXT("text", text), JSON_OPTIONAL_TEXT("hint", hint));
+    return json_add_object(checks, JSON_TEXT("name", name), JSON_TEXT("status", status), JSON_TEXT("text", text),
+                           JSON_OPTIONAL_TEXT("hint", hint));
 }
 
 /* An error that ended the checks becomes the last of them. */

@@ -51,8 +51,7 @@ static int judge(json_object *service, bool is_stopped)
     long long replicas = json_get_int(service, "replicas", 0), running = json_get_int(service, "running", 0);
     AUTO_FREE char *degraded = text_format("degraded (%lld of %lld)", running, replicas);
     const char *status = is_stopped || !replicas ? "stopped" : running == replicas ? "running" : degraded;
-    return !degraded || json_set_string(service, "status", status) ||
-           json_set(service, "addresses", json_object_new_array());
+    return !degraded || json_fill(service, JSON_TEXT("status", status), JSON_NEW("addresses", json_object_new_array()));
 }
 
 /* The services of the nodes' bootstraps, in the form of a topology's. status: the topology's. New reference. */

@@ -233,19 +233,15 @@ static const char *trace_secret(struct memories_call *call, const char *referenc
 static int add_request(json_object *list, const struct memories_http_request *request)
 {
     AUTO_FREE char *url = request->url ? redact_url(request->url) : NULL;
-    json_object *entry = json_object_new_object();
-    return json_add(list, entry) || json_set_string(entry, "method", request->method) ||
-           json_set_string(entry, "url", url && holds_a_secret(url) ? REDACTED : url) ||
-           json_set_string(entry, "identity", request->identity) ||
-           json_set_int(entry, "body_bytes", request->body_bytes);
+    return json_add_object(list, JSON_TEXT("method", request->method),
+                           JSON_TEXT("url", url && holds_a_secret(url) ? REDACTED : url),
+                           JSON_TEXT("identity", request->identity), JSON_INT("body_bytes", request->body_bytes));
 }
 
 static int add_response(json_object *list, const struct memories_http_response *response)
 {
-    json_object *entry = json_object_new_object();
-    return json_add(list, entry) ||
-           json_fill(entry, JSON_INT("status", response->status), JSON_INT("body_bytes", response->body_bytes),
-                     JSON_TEXT("error", response->error), JSON_TEXT("request_id", response->request_id));
+    return json_add_object(list, JSON_INT("status", response->status), JSON_INT("body_bytes", response->body_bytes),
+                           JSON_TEXT("error", response->error), JSON_TEXT("request_id", response->request_id));
 }
 
 static int fill_http(json_object *line, const struct memories_http_request *const *requests, size_t count,
@@ -352,11 +348,10 @@ static const struct memories_host *traced_host(struct trace *trace, const struct
 
 static int add_operation(json_object *list, const struct memories_operation *operation)
 {
-    json_object *entry = json_object_new_object();
-    return json_add(list, entry) || json_set_string(entry, "key", operation->key) ||
-           json_set_string(entry, "type", operation->type) || json_set_string(entry, "token", operation->token) ||
-           json_set_int(entry, "generation", operation->generation) ||
-           json_set_int(entry, "attempt", operation->attempt) || json_set_int(entry, "power_on", operation->power_on) ||
+    json_object *entry = json_add_new_object(list);
+    return json_fill(entry, JSON_TEXT("key", operation->key), JSON_TEXT("type", operation->type),
+                     JSON_TEXT("token", operation->token), JSON_INT("generation", operation->generation),
+                     JSON_INT("attempt", operation->attempt), JSON_INT("power_on", operation->power_on)) ||
            set_text(entry, "inputs", operation->inputs) || set_text(entry, "outputs", operation->outputs);
 }
 
@@ -385,11 +380,10 @@ static int set_error(json_object *line, const memories_error *error)
 
 static int add_answer(json_object *list, const char *key, const struct operation_answer *answer)
 {
-    json_object *entry = json_object_new_object();
+    json_object *entry = json_add_new_object(list);
     bool has_state = answer->answered && !answer->error;
-    return json_add(list, entry) || json_set_string(entry, "key", key) ||
-           json_set_string(entry, "state", has_state ? state_name(answer->state) : NULL) ||
-           json_set_int(entry, "poll_after_ms", answer->poll_after_ms) ||
+    return json_fill(entry, JSON_TEXT("key", key), JSON_TEXT("state", has_state ? state_name(answer->state) : NULL),
+                     JSON_INT("poll_after_ms", answer->poll_after_ms)) ||
            set_redacted(entry, "outputs", answer->outputs) || set_error(entry, answer->error);
 }
 

@@ -14,6 +14,7 @@
 #include "common/base/buffer.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "common/base/utf8.h"
 
 /* With so many on record, each new word is replaced, whoever uses it, and all new addresses share one substitute. */
@@ -118,8 +119,7 @@ static void add_scrambled(struct rewriting *rewriting, const char *text, size_t 
 /* Counts from 1 in the order of appearance; 0 for all behind the last. */
 static int number_of(struct rewriting *rewriting, json_object *numbers, const char *text, size_t length, int last)
 {
-    char name[64];
-    snprintf(name, sizeof name, "%.*s", (int)length, text);
+    const char *name = SHORT_TEXT(64, "%.*s", (int)length, text);
     int count = json_object_object_length(numbers);
     if (!json_get(numbers, name) && count < last && json_set_int(numbers, name, count + 1))
         rewriting->result.failed = true;
@@ -325,11 +325,10 @@ static size_t take_path(struct rewriting *rewriting, const char *text, enum anon
 /* "&sig=…" in a URL. */
 static size_t take_secret_parameter(struct rewriting *rewriting, const char *text)
 {
-    char name[WORD_BYTES_MAX];
     size_t equals = *text == '?' || *text == '&' ? 1 + strcspn(text + 1, "=& ") : 0;
     if (!equals || text[equals] != '=')
         return 0;
-    snprintf(name, sizeof name, "%.*s", (int)equals - 1, text + 1);
+    const char *name = SHORT_TEXT(WORD_BYTES_MAX, "%.*s", (int)equals - 1, text + 1);
     if (!form_names_secret(name))
         return 0;
     size_t length = strcspn(text + equals + 1, "& \"'\n");

@@ -93,11 +93,10 @@ static int note_step(struct trial *trial, const struct trial_step *step, const c
                      int64_t began_ms, const memories_error *problem)
 {
     AUTO_JSON json_object *phases = phases_take(&trial->phases);
-    json_object *entry = json_object_new_object();
-    return json_add(trial->steps, entry) || json_set_string(entry, "name", step->name) ||
-           json_set_string(entry, "status", status) || (text && json_set_string(entry, "text", text)) ||
-           json_set_int(entry, "ms", clock_monotonic_ms() - began_ms) ||
-           (phases && json_set(entry, "phases", json_ref(phases))) ||
+    json_object *entry = json_add_new_object(trial->steps);
+    return json_fill(entry, JSON_TEXT("name", step->name), JSON_TEXT("status", status),
+                     JSON_OPTIONAL_TEXT("text", text), JSON_INT("ms", clock_monotonic_ms() - began_ms),
+                     JSON_OPTIONAL_REF("phases", phases)) ||
            (problem && json_set(entry, "error", error_to_json(problem)));
 }
 

@@ -75,8 +75,7 @@ static int check_program(json_object *checks, const char *search_path, const cha
                          const char *user)
 {
     AUTO_FREE char *path = local_program_find(program, search_path);
-    char hint[128];
-    snprintf(hint, sizeof hint, "install it: apt-get install %s", package);
+    const char *hint = SHORT_TEXT(128, "install it: apt-get install %s", package);
     return path ? add(checks, program, "ok", NULL, "%s", path)
                 : add(checks, program, "warning", hint, "is not installed, which %s needs", user);
 }

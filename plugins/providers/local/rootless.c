@@ -65,8 +65,7 @@ static int32_t check_range(const char *root, const char *file, const char *optio
     bool found = subid_read(path, name, uid, &range);
     if (range.count >= SUBID_COUNT)
         return 0;
-    char number[16];
-    snprintf(number, sizeof number, "%u", uid);
+    const char *number = SHORT_TEXT(16, "%u", uid);
     problem_set(problem, MEMORIES_UNSUPPORTED,
                 "namespaces without root need a range of %d subordinate ids for %s in %s", SUBID_COUNT,
                 name ? name : number, file);

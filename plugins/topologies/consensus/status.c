@@ -23,9 +23,7 @@ static const char *role_of(const struct cluster *cluster, const struct member *m
 /* Ids are written in hexadecimal, as in etcd's logs, metrics and tools. */
 static int set_id(json_object *object, const char *key, uint64_t id)
 {
-    char text[17];
-    snprintf(text, sizeof text, "%" PRIx64, id);
-    return json_set_string(object, key, text);
+    return json_set_format(object, key, "%" PRIx64, id);
 }
 
 static int add_member(json_object *list, const struct cluster *cluster, const struct member *member)

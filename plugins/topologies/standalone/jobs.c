@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "common/base/json.h"
+#include "common/base/text.h"
 
 #define TIMEOUT_S 3600
 #define CATCH_UP_S 3600
@@ -17,10 +18,8 @@ static const char *key_of(struct spec *spec, const char *job, const char *member
 
 static bool has_zone(const char *name)
 {
-    char path[PATH_MAX];
     struct stat info;
-    snprintf(path, sizeof path, "/usr/share/zoneinfo/%s", name);
-    return !stat(path, &info) && S_ISREG(info.st_mode);
+    return !stat(SHORT_TEXT(PATH_MAX, "/usr/share/zoneinfo/%s", name), &info) && S_ISREG(info.st_mode);
 }
 
 static int32_t read_job(struct spec *spec, const char *name, json_object *asked, json_object *services,

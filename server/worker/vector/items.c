@@ -155,8 +155,7 @@ static void add_links(const struct page *page)
         buffer_add(answer, ",\"links\":[]");
         return;
     }
-    char after[ID_BYTES];
-    snprintf(after, sizeof after, "%" PRId64, page->last_id);
+    const char *after = SHORT_TEXT(ID_BYTES, "%" PRId64, page->last_id);
     buffer_printf(
         answer, ",\"after\":\"%s\",\"links\":[{\"rel\":\"next\",\"type\":\"" GEOJSON_MEDIA_TYPE "\",\"href\":", after);
     api_add_link(answer, page->request, "after", after);

@@ -18,8 +18,7 @@ static json_object *former_image(const struct preparation *preparation, const st
 
 const char *image_name(const struct preparation *preparation, json_object *image)
 {
-    json_object *name = json_get(image, preparation->terms->image_key);
-    return name ? json_object_get_string(name) : NULL;
+    return json_object_get_string(json_get(image, preparation->terms->image_key));
 }
 
 /* Whether a node exists, or can be created from the same image again. */

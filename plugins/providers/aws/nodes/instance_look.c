@@ -69,8 +69,7 @@ static const char *member_of(json_object *instance, size_t *length)
         const char *member = member_at(members, &index, wanted, length);
         if (member)
             return member;
-        char name[sizeof TAG_MEMBERS + 12];
-        snprintf(name, sizeof name, TAG_MEMBERS "-%d", number);
+        const char *name = SHORT_TEXT(sizeof TAG_MEMBERS + 12, TAG_MEMBERS "-%d", number);
         members = tag_of(tags, name);
     }
     return NULL;

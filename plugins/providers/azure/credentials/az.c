@@ -25,8 +25,7 @@ static const char *write_line(const struct azure_search *search)
 /* Reads "expires_on", seconds since 1970. "expiresOn" is not used, because its time zone is not known. */
 static int64_t end_of(json_object *document)
 {
-    json_object *value = json_get(document, "expires_on");
-    return value ? json_object_get_int64(value) * 1000 : 0;
+    return json_object_get_int64(json_get(document, "expires_on")) * 1000;
 }
 
 /* Other programs get az's token by this command; its files are private to az. */

@@ -83,8 +83,7 @@ static const char *compose(const struct azure_search *search, const char **heade
 /* A number, or the text of one. */
 static int64_t end_of(json_object *document)
 {
-    json_object *value = json_get(document, "expires_on");
-    return value ? json_object_get_int64(value) * 1000 : 0;
+    return json_object_get_int64(json_get(document, "expires_on")) * 1000;
 }
 
 static int32_t refuse(struct memories_call *call, const struct memories_http_response *response, json_object *document)

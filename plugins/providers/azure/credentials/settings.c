@@ -58,8 +58,7 @@ void azure_settings_clear(struct azure_settings *settings)
 
 const char *azure_option(const struct azure_settings *settings, const char *section, const char *name)
 {
-    char variable[128];
-    snprintf(variable, sizeof variable, "AZURE_%s_%s", section, name);
+    char *variable = SHORT_TEXT(128, "AZURE_%s_%s", section, name);
     for (char *at = variable; *at; at++)
         *at = (char)toupper((unsigned char)*at);
     const char *value = text_of_variable(variable);

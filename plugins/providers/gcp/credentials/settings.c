@@ -63,8 +63,7 @@ void gcp_settings_clear(struct gcp_settings *settings)
 /* As gcloud has it: a variable counts also when it is empty, which unsets the property. */
 const char *gcp_setting(const struct gcp_settings *settings, const char *section, const char *name)
 {
-    char variable[128];
-    snprintf(variable, sizeof variable, "CLOUDSDK_%s_%s", section, name);
+    char *variable = SHORT_TEXT(128, "CLOUDSDK_%s_%s", section, name);
     for (char *at = variable; *at; at++)
         *at = (char)toupper((unsigned char)*at);
     const char *value = secure_getenv(variable);

@@ -5,6 +5,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "sdk/kit/machine/cloud_config.h"
 
@@ -78,11 +79,8 @@ static int add_metrics(json_object *document, bool memory)
     json_object *patterns = json_set_new_array(processor, "metrics_pattern");
     int failed = json_set_string(processor, "type", "exclude_metrics") | json_add_string(receivers, "hostmetrics") |
                  json_add_string(json_set_new_array(pipeline, "processors"), "others");
-    for (size_t i = 0; i < ARRAY_COUNT(others); i++) {
-        char pattern[64];
-        snprintf(pattern, sizeof pattern, "agent.googleapis.com/%s/*", others[i]);
-        failed |= json_add_string(patterns, pattern);
-    }
+    for (size_t i = 0; i < ARRAY_COUNT(others); i++)
+        failed |= json_add_string(patterns, SHORT_TEXT(64, "agent.googleapis.com/%s/*", others[i]));
     return failed;
 }
 

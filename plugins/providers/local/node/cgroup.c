@@ -15,6 +15,7 @@
 #include "common/base/clock.h"
 #include "common/base/entries.h"
 #include "common/base/fs.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/record.h"
 
@@ -182,8 +183,7 @@ static void delegate_controllers(const struct cgroup_hierarchy *hierarchy, const
 /* The directory of the cgroup `path`. */
 static void locate(const struct cgroup_hierarchy *hierarchy, const char *path, bool is_flat, char directory[PATH_MAX])
 {
-    char name[NODE_CGROUP_LENGTH_MAX + 1];
-    snprintf(name, sizeof name, "%s", path);
+    char *name = SHORT_TEXT(NODE_CGROUP_LENGTH_MAX + 1, "%s", path);
     for (char *slash; is_flat && (slash = strchr(name, '/'));)
         *slash = '.';
     snprintf(directory, PATH_MAX, "%s/%s", hierarchy->mount, name);
@@ -213,10 +213,9 @@ static int make_levels(const struct cgroup_hierarchy *hierarchy, const char *dir
     for (int attempt = 0;; attempt++) {
         int result = 0;
         for (size_t length = strlen(hierarchy->mount); directory[length] && !result;) {
-            char parent[PATH_MAX], level[PATH_MAX];
-            snprintf(parent, sizeof parent, "%.*s", (int)length, directory);
+            const char *parent = SHORT_TEXT(PATH_MAX, "%.*s", (int)length, directory);
             length += 1 + strcspn(directory + length + 1, "/");
-            snprintf(level, sizeof level, "%.*s", (int)length, directory);
+            const char *level = SHORT_TEXT(PATH_MAX, "%.*s", (int)length, directory);
             delegate_controllers(hierarchy, parent);
             result = mkdir(level, 0755) && errno != EEXIST ? -1 : 0;
             if (!result)
@@ -233,9 +232,8 @@ static int set_weight(const struct cgroup_hierarchy *hierarchy, const char *dire
 {
     if (!has_word(hierarchy->controllers, "cpu"))
         return 0;
-    char value[16];
-    snprintf(value, sizeof value, "%u",
-             MIN(programs, PROGRAMS_MAX) * (hierarchy->unified ? PROGRAM_WEIGHT : PROGRAM_SHARES));
+    const char *value =
+        SHORT_TEXT(16, "%u", MIN(programs, PROGRAMS_MAX) * (hierarchy->unified ? PROGRAM_WEIGHT : PROGRAM_SHARES));
     return write_value(directory, hierarchy->unified ? "cpu.weight" : "cpu.shares", value) && errno != ENOENT ? -1 : 0;
 }
 
@@ -244,8 +242,7 @@ static int limit_processors(const struct cgroup_hierarchy *hierarchy, const char
     long present = sysconf(_SC_NPROCESSORS_ONLN);
     if (!vcpus || (present > 0 && vcpus >= (unsigned long)present) || !has_word(hierarchy->controllers, "cpu"))
         return 0;
-    char value[64];
-    snprintf(value, sizeof value, hierarchy->unified ? "%u00000 100000" : "%u00000", vcpus);
+    const char *value = SHORT_TEXT(64, hierarchy->unified ? "%u00000 100000" : "%u00000", vcpus);
     return write_value(directory, hierarchy->unified ? "cpu.max" : "cpu.cfs_quota_us", value);
 }
 

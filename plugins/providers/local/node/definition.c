@@ -66,9 +66,7 @@ static int64_t read_number(struct reader *reader, json_object *from, const char 
     int64_t number = json_object_get_int64(value);
     if (json_object_is_type(value, json_type_int) && number >= 0 && number <= maximum)
         return number;
-    char expected[64];
-    snprintf(expected, sizeof expected, "a number from 0 to %" PRId64, maximum);
-    wrong(reader, where, key, expected);
+    wrong(reader, where, key, SHORT_TEXT(64, "a number from 0 to %" PRId64, maximum));
     return otherwise;
 }
 
@@ -184,17 +182,15 @@ static void read_stop_order(struct reader *reader, json_object *from, size_t ind
     const struct service_definition *later = service->stops_before;
     while (later && later != service)
         later = later->stops_before;
-    char where[64];
-    snprintf(where, sizeof where, "bootstrap.services[%zu]", index);
     if (name && (!service->stops_before || later))
-        wrong(reader, where, "stops_before", "the name of another service, which does not stop before this one");
+        wrong(reader, SHORT_TEXT(64, "bootstrap.services[%zu]", index), "stops_before",
+              "the name of another service, which does not stop before this one");
 }
 
 static void read_service(struct reader *reader, json_object *from, size_t index, struct node_definition *definition)
 {
     struct service_definition *service = &definition->services[index];
-    char where[64];
-    snprintf(where, sizeof where, "bootstrap.services[%zu]", index);
+    const char *where = SHORT_TEXT(64, "bootstrap.services[%zu]", index);
     service->name = read_text(reader, from, where, "name");
     if (!service->name || !service_name_valid(service->name))
         wrong(reader, where, "name", "a name of letters, digits, '.', '_' and '-'");
@@ -237,11 +233,9 @@ static void read_commands(struct reader *reader, json_object *bootstrap, struct 
     definition->commands = keep(reader, calloc(count + 1, sizeof *definition->commands));
     definition->command_count = definition->commands ? count : 0;
     definition->command_list = list;
-    for (size_t i = 0; i < count && !reader->failed; i++) {
-        char key[32];
-        snprintf(key, sizeof key, "commands[%zu]", i);
-        definition->commands[i] = read_command(reader, json_object_array_get_idx(list, i), "bootstrap", key);
-    }
+    for (size_t i = 0; i < count && !reader->failed; i++)
+        definition->commands[i] =
+            read_command(reader, json_object_array_get_idx(list, i), "bootstrap", SHORT_TEXT(32, "commands[%zu]", i));
 }
 
 static void read_hosts(struct reader *reader, json_object *from, struct node_definition *definition)

@@ -7,6 +7,7 @@
 #include <sys/mount.h>
 #include <sys/stat.h>
 
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 
 /* Directories of the node, and where the machine has them: as sdk/kit/machine/cloud_config.h says, and for
@@ -26,10 +27,9 @@ static int32_t mount_root(const struct node_definition *definition, int director
     AUTO_FD int root = open(definition->machine_root, O_PATH | O_DIRECTORY | O_CLOEXEC);
     char options[256];
     if (root < 0) {
-        int32_t code =
-            problem_set_errno(error, errno, "can't use the machine's root file system %s", definition->machine_root);
-        problem_hint(error, "what the machine has written needs that very tree: put it back, or replace the node");
-        return code;
+        problem_set_errno(error, errno, "can't use the machine's root file system %s", definition->machine_root);
+        return problem_hint(error,
+                            "what the machine has written needs that very tree: put it back, or replace the node");
     }
     if ((mkdirat(directory, "machine", 0700) && errno != EEXIST) ||
         (mkdirat(directory, "machine/work", 0700) && errno != EEXIST) ||
@@ -42,11 +42,9 @@ static int32_t mount_root(const struct node_definition *definition, int director
         root, directory, directory);
     if (!mount("overlay", NODE_MACHINE_ROOT, "overlay", 0, options))
         return MEMORIES_OK;
-    int32_t code = problem_set_errno(error, errno, "can't lay the machine's own files in %s over %s", path,
-                                     definition->machine_root);
-    problem_hint(
+    problem_set_errno(error, errno, "can't lay the machine's own files in %s over %s", path, definition->machine_root);
+    return problem_hint(
         error, "the state directory must be on a disk whose file system an overlay can write to, such as ext4 or xfs");
-    return code;
 }
 
 int32_t machine_furnish(const struct node_definition *definition, int directory, const char *path,
@@ -54,8 +52,7 @@ int32_t machine_furnish(const struct node_definition *definition, int directory,
 {
     int32_t failed = mount_root(definition, directory, path, error);
     for (size_t i = 0; i < ARRAY_COUNT(shares) && !failed; i++) {
-        char source[64];
-        snprintf(source, sizeof source, "/proc/self/fd/%d/%s", directory, shares[i].directory);
+        const char *source = SHORT_TEXT(64, "/proc/self/fd/%d/%s", directory, shares[i].directory);
         if (namespace_make_directories(shares[i].place) || chmod(source, shares[i].mode) ||
             mount(source, shares[i].place, "none", MS_BIND, NULL))
             failed = problem_set_errno(error, errno, "can't give the machine the directory %s/%s", path,

@@ -14,6 +14,7 @@
 #include "common/base/entries.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/hosts.h"
 #include "plugins/providers/local/rootless/holder.h"
@@ -23,8 +24,7 @@
 
 static void add_note(json_object *notes, int number, const char *what, const char *where)
 {
-    char text[PATH_MAX + 256];
-    snprintf(text, sizeof text, "%s %s: %s", what, where, strerror(number));
+    const char *text = SHORT_TEXT(PATH_MAX + 256, "%s %s: %s", what, where, strerror(number));
     json_add_string(notes, text);
 }
 
@@ -34,23 +34,21 @@ int32_t namespaces_enter(const struct node_definition *definition, struct proble
     if (failed)
         return failed;
     if (definition->network_namespace) {
-        char path[PATH_MAX];
-        snprintf(path, sizeof path, "/run/netns/%s", definition->network_namespace);
+        const char *path = SHORT_TEXT(PATH_MAX, "/run/netns/%s", definition->network_namespace);
         AUTO_FD int network = open(path, O_RDONLY | O_CLOEXEC);
         if (network < 0 || setns(network, CLONE_NEWNET))
             return problem_set_errno(error, errno, "can't enter the network namespace %s", path);
     }
     if (!unshare(CLONE_NEWNS | CLONE_NEWUTS | CLONE_NEWIPC | CLONE_NEWPID | CLONE_NEWCGROUP))
         return MEMORIES_OK;
-    int32_t code = problem_set_errno(error, errno, "can't make the node's namespaces");
-    problem_hint(error, "namespace isolation needs root, or a holder's user namespace; process isolation does not");
-    return code;
+    problem_set_errno(error, errno, "can't make the node's namespaces");
+    return problem_hint(error,
+                        "namespace isolation needs root, or a holder's user namespace; process isolation does not");
 }
 
 int namespace_make_directories(const char *path)
 {
-    char partial[PATH_MAX];
-    snprintf(partial, sizeof partial, "%s", path);
+    char *partial = SHORT_TEXT(PATH_MAX, "%s", path);
     for (char *slash = partial; (slash = strchr(slash + 1, '/'));) {
         *slash = '\0';
         if (mkdir(partial, 0755) && errno != EEXIST)
@@ -66,8 +64,7 @@ int32_t namespace_mount_run(int directory, const char *path, struct problem *err
         return problem_set_errno(error, errno, "can't mount the node's /run");
     if (strncmp(path, "/run/", 5))
         return MEMORIES_OK;
-    char source[64];
-    snprintf(source, sizeof source, "/proc/self/fd/%d", directory);
+    const char *source = SHORT_TEXT(64, "/proc/self/fd/%d", directory);
     if (namespace_make_directories(path) || mount(source, path, "none", MS_BIND, NULL))
         return problem_set_errno(error, errno, "can't keep %s in the node's /run", path);
     return MEMORIES_OK;
@@ -99,16 +96,15 @@ static void make_link_target(const char *path)
 static void mount_etc(int directory, json_object *notes)
 {
     static const char *const parts[] = { "run/etc", "run/etc/changes", "run/etc/work" };
-    char options[256];
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++)
         /* /etc gets this mode, so it must not depend on the umask. */
         if ((mkdirat(directory, parts[i], 0755) && errno != EEXIST) || fchmodat(directory, parts[i], 0755, 0)) {
             add_note(notes, errno, "the node has no /etc of its own: can't make", parts[i]);
             return;
         }
-    snprintf(options, sizeof options,
-             "lowerdir=/etc,upperdir=/proc/self/fd/%d/run/etc/changes,workdir=/proc/self/fd/%d/run/etc/work", directory,
-             directory);
+    const char *options =
+        SHORT_TEXT(256, "lowerdir=/etc,upperdir=/proc/self/fd/%d/run/etc/changes,workdir=/proc/self/fd/%d/run/etc/work",
+                   directory, directory);
     if (mount("overlay", "/etc", "overlay", MS_NOSUID | MS_NODEV, options))
         add_note(notes, errno, "the node has no", "/etc of its own");
 }
@@ -158,8 +154,7 @@ static int32_t mount_private(char *const *paths, int directory, const char *node
     if (paths && add_mount_points(paths, directory, node_path))
         return problem_set_errno(error, errno, "can't make the places of the node's own directories");
     for (; paths && *paths; paths++) {
-        char source[PATH_MAX + 64];
-        snprintf(source, sizeof source, "/proc/self/fd/%d/run/private%s", directory, *paths);
+        const char *source = SHORT_TEXT(PATH_MAX + 64, "/proc/self/fd/%d/run/private%s", directory, *paths);
         if (namespace_make_directories(source) || mount(source, *paths, "none", MS_BIND, NULL))
             return problem_set_errno(error, errno, "can't give the node a %s of its own", *paths);
     }
@@ -189,8 +184,7 @@ static int32_t replace_file(int directory, const char *name, const char *target,
 static int32_t replace_files(const struct node_definition *definition, int directory, json_object *notes,
                              struct problem *error)
 {
-    char hostname[80];
-    snprintf(hostname, sizeof hostname, "%s\n", definition->hostname);
+    const char *hostname = SHORT_TEXT(80, "%s\n", definition->hostname);
     AUTO_FREE char *hosts =
         hosts_text(definition->hosts, definition->host_count, definition->hostname, definition->address);
     if (!hosts)
@@ -206,9 +200,8 @@ static int32_t replace_files(const struct node_definition *definition, int direc
 /* Mounts one cgroup hierarchy at its place on the machine. In the cgroup namespace, its root is the node's cgroup. */
 static void mount_hierarchy(const struct cgroup_hierarchy *hierarchy, json_object *notes)
 {
-    char options[1100];
     const char *named = strncmp(hierarchy->controllers, "name=", 5) ? "" : "none,";
-    snprintf(options, sizeof options, "%s%s", named, hierarchy->controllers);
+    const char *options = SHORT_TEXT(1100, "%s%s", named, hierarchy->controllers);
     const char *type = hierarchy->unified ? "cgroup2" : "cgroup";
     if (namespace_make_directories(hierarchy->mount) ||
         mount(type, hierarchy->mount, type, PLAIN_MOUNT, hierarchy->unified ? NULL : options))
@@ -235,9 +228,7 @@ static void copy_links(DIR *from)
  * hierarchies are mounted again. */
 static void keep_cgroups(int former, json_object *notes)
 {
-    char path[64];
-    snprintf(path, sizeof path, "/proc/self/fd/%d", former);
-    if (mount(path, CGROUP_ROOT, "none", MS_BIND | MS_REC, NULL))
+    if (mount(SHORT_TEXT(64, "/proc/self/fd/%d", former), CGROUP_ROOT, "none", MS_BIND | MS_REC, NULL))
         add_note(notes, errno, "the node has no", CGROUP_ROOT);
 }
 

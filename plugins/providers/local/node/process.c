@@ -12,13 +12,12 @@
 #include "common/base/clock.h"
 #include "common/base/entries.h"
 #include "common/base/fs.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 
 char *process_read(pid_t pid, const char *name, size_t *bytes)
 {
-    char path[64];
-    snprintf(path, sizeof path, "/proc/%d/%s", pid, name);
-    return fs_read(AT_FDCWD, path, SIZE_MAX, bytes);
+    return fs_read(AT_FDCWD, SHORT_TEXT(64, "/proc/%d/%s", pid, name), SIZE_MAX, bytes);
 }
 
 /* The second field is the name, in brackets, and may hold anything; the third is the state. */

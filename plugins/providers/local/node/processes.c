@@ -7,6 +7,7 @@
 
 #include "common/base/array.h"
 #include "common/base/entries.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/process.h"
 
@@ -21,9 +22,7 @@ static int append(struct process_list *list, pid_t pid)
 /* A child is listed with the thread that forked it. */
 static int append_children_of_thread(struct process_list *list, pid_t pid, const char *thread)
 {
-    char name[40];
-    snprintf(name, sizeof name, "task/%.20s/children", thread);
-    AUTO_FREE char *children = process_read(pid, name, NULL);
+    AUTO_FREE char *children = process_read(pid, SHORT_TEXT(40, "task/%.20s/children", thread), NULL);
     int failed = 0;
     for (char *at = children, *end; at && !failed; at = end) {
         long child = strtol(at, &end, 10);
@@ -36,9 +35,7 @@ static int append_children_of_thread(struct process_list *list, pid_t pid, const
 
 static int append_children(struct process_list *list, pid_t pid)
 {
-    char path[32];
-    snprintf(path, sizeof path, "/proc/%d/task", pid);
-    AUTO_DIR DIR *threads = opendir(path);
+    AUTO_DIR DIR *threads = opendir(SHORT_TEXT(32, "/proc/%d/task", pid));
     int failed = 0;
     for (struct dirent *entry; !failed && (entry = entries_next(threads));)
         if (isdigit((unsigned char)entry->d_name[0]))

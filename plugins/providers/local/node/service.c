@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 
 #include "common/base/clock.h"
+#include "common/base/text.h"
 #include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/process.h"
 #include "plugins/providers/local/node/processes.h"
@@ -26,9 +27,8 @@ int32_t output_open(struct output *output, int directory, const char *name, cons
     output->read_end = ends[0];
     output->write_end = ends[1];
     fcntl(output->read_end, F_SETFL, O_NONBLOCK);
-    char file[128];
-    snprintf(file, sizeof file, "%s.log", name);
-    log_file_open(&output->log, directory, file, definition->log_bytes_max, definition->log_files, NULL);
+    log_file_open(&output->log, directory, SHORT_TEXT(128, "%s.log", name), definition->log_bytes_max,
+                  definition->log_files, NULL);
     log_file_keep_times(&output->log);
     return MEMORIES_OK;
 }
@@ -90,13 +90,11 @@ static void next_try(struct service *service, bool ended_well)
 int32_t service_start(struct service *service, const struct child_setup *setup, struct problem *error)
 {
     const struct service_definition *definition = service->definition;
-    char what[160];
-    snprintf(what, sizeof what, "service %s", definition->name);
     service->restarts += service->started_before;
     service->started_before = true;
-    service->pid =
-        child_start(setup, definition->command, definition->environment,
-                    definition->starts_as_root ? NULL : definition->user, service->output.write_end, what, error);
+    service->pid = child_start(setup, definition->command, definition->environment,
+                               definition->starts_as_root ? NULL : definition->user, service->output.write_end,
+                               SHORT_TEXT(160, "service %s", definition->name), error);
     if (service->pid < 0) {
         service->pid = 0;
         snprintf(service->exit, sizeof service->exit, "can't execute %.120s: %.100s", definition->command[0],

@@ -229,8 +229,7 @@ static int32_t check_programs(struct supervisor *supervisor, struct problem *err
 {
     for (size_t i = 0; i < supervisor->service_count; i++) {
         const struct service_definition *service = supervisor->services[i].definition;
-        char what[160];
-        snprintf(what, sizeof what, "service %s", service->name);
+        const char *what = SHORT_TEXT(160, "service %s", service->name);
         AUTO_FREE char *search_path = node_search_path();
         AUTO_FREE char *program = child_find_program(search_path, service->command[0], what, error);
         if (!program)

@@ -99,8 +99,7 @@ static void add_extension(struct tar_stream *stream, const struct tar_entry *ent
 {
     const size_t room = sizeof((struct header){ 0 }.name);
     struct buffer records = plugin_buffer(stream->call);
-    char size[sizeof "18446744073709551615"];
-    snprintf(size, sizeof size, "%" PRIu64, bytes);
+    const char *size = SHORT_TEXT(sizeof "18446744073709551615", "%" PRIu64, bytes);
     if (strlen(entry->name) > room)
         add_record(&records, "path", entry->name);
     if (entry->link && strlen(entry->link) > room)

@@ -111,9 +111,8 @@ static int32_t lose_volume(const struct check *check, const char *node, const ch
         return plugin_fail(swarm->call, MEMORIES_CONFLICT, node,
                            "to keep the data, keep the node; to lose it, add --allow-data-loss",
                            "%s would go, and with it the volume %s", node, volume);
-    json_object *loss = json_object_new_object();
-    if (json_add(check->losses, loss) || json_set_string(loss, "node", node) ||
-        json_set_string(loss, "reason", plugin_format(swarm->call, "the volume %s is on this node only", volume)))
+    if (json_add_object(check->losses, JSON_TEXT("node", node),
+                        JSON_TEXT("reason", plugin_format(swarm->call, "the volume %s is on this node only", volume))))
         return plugin_no_memory(swarm->call);
     return MEMORIES_OK;
 }

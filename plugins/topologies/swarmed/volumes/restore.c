@@ -212,9 +212,7 @@ static int64_t next_body(void *user_data, char *bytes, size_t room)
     }
     off_t left = part->end - part->at;
     ssize_t got;
-    do
-        got = pread(part->file, bytes, left < (off_t)room ? (size_t)left : room, part->at);
-    while (got < 0 && errno == EINTR);
+    got = TEMP_FAILURE_RETRY(pread(part->file, bytes, left < (off_t)room ? (size_t)left : room, part->at));
     part->at += got > 0 ? got : 0;
     return got > 0 ? got : -1; /* it has become shorter */
 }
