@@ -38,11 +38,9 @@ static int start(pid_t *pid, char *const *arguments)
     for (int fd = STDIN_FILENO; !failed && fd <= STDERR_FILENO; fd++)
         failed = posix_spawn_file_actions_addopen(&files, fd, "/dev/null", O_RDWR, 0);
     if (!failed)
-        failed = posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-    if (!failed)
-        failed = posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID);
-    if (!failed)
-        failed = posix_spawn(pid, "/proc/self/exe", &files, &attributes, arguments, environment);
+        failed = FIRST_FAILURE(posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1),
+                               posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID),
+                               posix_spawn(pid, "/proc/self/exe", &files, &attributes, arguments, environment));
     posix_spawnattr_destroy(&attributes);
     posix_spawn_file_actions_destroy(&files);
     return failed;

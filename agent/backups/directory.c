@@ -28,9 +28,7 @@ static int mark(const char *directory)
 
 bool directory_claim(const char *directory, char **why)
 {
-    int failed = fs_make_directory(directory, 0700, FS_SYNC_NAME, NULL);
-    if (!failed)
-        failed = mark(directory);
+    int failed = FIRST_FAILURE(fs_make_directory(directory, 0700, FS_SYNC_NAME, NULL), mark(directory));
     if (failed)
         *why = text_format("can't write into %s: %s (let the agent's user do that, or change backup.to)", directory,
                            strerror(failed));

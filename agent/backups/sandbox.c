@@ -9,6 +9,7 @@
 #include <memories/state.h>
 
 #include "agent/visit/visit.h"
+#include "common/base/cleanup.h"
 #include "common/base/fs.h"
 #include "common/product/own_files.h"
 
@@ -173,9 +174,7 @@ struct sandbox *sandbox_open(const struct settings *settings, const atomic_bool 
     }
     sandbox->settings = settings;
     sandbox->is_ending = is_ending;
-    int failed = make_directory(settings, directory);
-    if (!failed)
-        failed = begin(sandbox, directory);
+    int failed = FIRST_FAILURE(make_directory(settings, directory), begin(sandbox, directory));
     if (!failed)
         return STEAL(sandbox);
     fs_remove_tree(directory, NULL);

@@ -55,6 +55,11 @@ static inline int steal_fd(int *fd)
     return stolen;
 }
 
+/* Runs up to nine steps in their order until one returns non-zero, which is then the result. More do not compile. */
+#define FIRST_FAILURE(...) FIRST_FAILURE_OF(__VA_ARGS__, 0, 0, 0, 0, 0, 0, 0, 0, 0)
+#define FIRST_FAILURE_OF(a, b, c, d, e, f, g, h, i, end, ...) \
+    __extension__((a) ?: (b) ?: (c) ?: (d) ?: (e) ?: (f) ?: (g) ?: (h) ?: (i) ?: 0##end)
+
 #define ARRAY_COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 #endif

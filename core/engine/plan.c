@@ -408,14 +408,9 @@ static int order_removal(const char *key, void *user_data)
 static int order(struct planner *planner, const struct item *item)
 {
     struct edge_search search = { planner, item };
-    int failed = add_edge(planner, item->remove, item->create);
-    if (!failed)
-        failed = add_edge(planner, item->update, item->power);
-    if (!failed)
-        failed = graph_each_key(item->depends_on, order_after, &search);
-    if (!failed)
-        failed = graph_each_key(json_get_array(item->recorded, "depends_on"), order_removal, &search);
-    return failed;
+    return FIRST_FAILURE(add_edge(planner, item->remove, item->create), add_edge(planner, item->update, item->power),
+                         graph_each_key(item->depends_on, order_after, &search),
+                         graph_each_key(json_get_array(item->recorded, "depends_on"), order_removal, &search));
 }
 
 /* The positions of the operations, each after those that it waits for. *ordered: how many could be ordered; the rest

@@ -343,11 +343,8 @@ json_object *engine_refresh_awaiting(struct engine *engine, json_object *wanted,
         failed = error_no_memory(error);
     for (size_t i = 0; !failed && i < count; i++) {
         prepare_read(&refresh, i);
-        failed = share_desired_inputs(&refresh, refresh.executor.tasks[i].key);
-        if (!failed)
-            failed = pass_over_forgotten(&refresh, i);
-        if (!failed)
-            failed = add_probe(&refresh, &refresh.executor.tasks[i]);
+        failed = FIRST_FAILURE(share_desired_inputs(&refresh, refresh.executor.tasks[i].key),
+                               pass_over_forgotten(&refresh, i), add_probe(&refresh, &refresh.executor.tasks[i]));
     }
     if (!failed)
         failed = read_all(&refresh);

@@ -290,9 +290,8 @@ static int run_batch(const struct sending *sending, const struct memories_http_r
         transfers[i].batch = &batch;
         transfers[i].response = &responses[i];
         transfers[i].only_connects = sending->only_connects;
-        failed = route_choose(&transfers[i].route, requests[i], sending->router, error);
-        if (!failed)
-            failed = transfer_set_up(&transfers[i], requests[i], sending->identity, error);
+        failed = FIRST_FAILURE(route_choose(&transfers[i].route, requests[i], sending->router, error),
+                               transfer_set_up(&transfers[i], requests[i], sending->identity, error));
     }
     if (!failed) {
         start_all(sending->client, sending->router, transfers, count, sending->cancel);

@@ -48,9 +48,8 @@ static int copy_table(struct store *from, struct store *to, const struct table *
 
 static int copy(struct store *from, struct store *to, json_object *record, json_object *files, memories_error **error)
 {
-    int failed = database_execute(to, CREATE_RELEASES CREATE_LINEAGES, DOING, error);
-    if (!failed)
-        failed = deployment_insert(to, record, error);
+    int failed = FIRST_FAILURE(database_execute(to, CREATE_RELEASES CREATE_LINEAGES, DOING, error),
+                               deployment_insert(to, record, error));
     pthread_mutex_lock(&from->lock);
     for (size_t i = 0; !failed && i < ARRAY_COUNT(tables); i++)
         failed = copy_table(from, to, &tables[i], record_id(record), error);

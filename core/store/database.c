@@ -233,12 +233,9 @@ static bool is_unsealed(struct store *store, int version)
 static int bring_up_to_date(struct store *store, const char *directory, memories_error **error)
 {
     int version = 0;
-    int failed = read_version(store, &version, error);
-    if (!failed && version > FORMAT_NEWEST)
-        failed = too_new(store, version, error);
-    if (!failed)
-        failed = seal_open(store, directory, is_unsealed(store, version), error);
-    return failed ? failed : migrate(store, version, error);
+    return FIRST_FAILURE(
+        read_version(store, &version, error), version > FORMAT_NEWEST ? too_new(store, version, error) : 0,
+        seal_open(store, directory, is_unsealed(store, version), error), migrate(store, version, error));
 }
 
 /* Only one thread of one process opens the store at a time: two can't switch a new file to WAL mode at once. */
@@ -278,9 +275,7 @@ static int create_private(const char *path, memories_error **error)
 static int open_database(struct store *store, const char *directory, memories_error **error)
 {
     AUTO_FD int guard = -1;
-    int failed = lock_directory(directory, &guard, error);
-    if (!failed)
-        failed = create_private(store->path, error);
+    int failed = FIRST_FAILURE(lock_directory(directory, &guard, error), create_private(store->path, error));
     if (failed)
         return failed;
     store->room_lent = room_prepare(store->path);

@@ -118,11 +118,9 @@ int store_deployment_adopt(struct store *store, json_object *record, json_object
     int failed = database_begin(store, error);
     if (failed)
         return failed;
-    failed = deployment_insert(store, record, error);
-    if (!failed)
-        failed = resources_insert(store, json_get_string(record, "id"), resources, error);
-    if (!failed)
-        failed = files_change(store, record_id(record), STORE_WITHOUT_LEASE, files, error);
+    failed = FIRST_FAILURE(deployment_insert(store, record, error),
+                           resources_insert(store, json_get_string(record, "id"), resources, error),
+                           files_change(store, record_id(record), STORE_WITHOUT_LEASE, files, error));
     return database_end(store, failed, error);
 }
 

@@ -230,11 +230,9 @@ static int write_intents(struct store *store, const char *deployment, int64_t fe
                          size_t count, memories_error **error)
 {
     int failed = lease_check(store, deployment, fence, error);
-    for (size_t i = 0; !failed && i < count; i++) {
-        failed = write_line(store, deployment, &entries[i], error);
-        if (!failed)
-            failed = mark_resource(store, deployment, &entries[i], error);
-    }
+    for (size_t i = 0; !failed && i < count; i++)
+        failed = FIRST_FAILURE(write_line(store, deployment, &entries[i], error),
+                               mark_resource(store, deployment, &entries[i], error));
     return failed;
 }
 

@@ -206,11 +206,9 @@ static int check_revision(const struct lease *lease, int64_t revision, memories_
 static int take(struct store *store, json_object *record, struct lease *lease, int64_t revision, const char *owner,
                 int64_t ttl_ms, memories_error **error)
 {
-    int failed = record ? deployment_insert(store, record, error) : 0;
-    if (!failed)
-        failed = check_free(store, lease->deployment, &lease->fence, error);
-    if (!failed)
-        failed = check_revision(lease, revision, error);
+    int failed = FIRST_FAILURE(record ? deployment_insert(store, record, error) : 0,
+                               check_free(store, lease->deployment, &lease->fence, error),
+                               check_revision(lease, revision, error));
     lease->fence++;
     return failed ? failed : write_lease(store, lease->deployment, owner, ttl_ms, lease->fence, error);
 }

@@ -75,12 +75,8 @@ static int prune(struct store *store, const char *deployment, int64_t spared, me
 static int keep(struct store *store, const char *deployment, int64_t fence, json_object *release, int64_t spared,
                 memories_error **error)
 {
-    int failed = lease_check(store, deployment, fence, error);
-    if (!failed)
-        failed = make_ready(store, deployment, error);
-    if (!failed)
-        failed = insert(store, deployment, release, error);
-    return failed ? failed : prune(store, deployment, spared, error);
+    return FIRST_FAILURE(lease_check(store, deployment, fence, error), make_ready(store, deployment, error),
+                         insert(store, deployment, release, error), prune(store, deployment, spared, error));
 }
 
 int store_release_keep(struct store *store, const char *deployment, int64_t fence, json_object *release, int64_t spared,

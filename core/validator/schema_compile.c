@@ -161,11 +161,8 @@ struct schema *schema_compile(json_object *document, const char *name, memories_
         return NULL;
     }
     schema->document = json_ref(document);
-    int failed = compiler_compile(&compiler, document, &schema->root);
-    if (!failed)
-        failed = resolve_references(&compiler);
-    if (!failed)
-        failed = check_chains(&compiler);
+    int failed = FIRST_FAILURE(compiler_compile(&compiler, document, &schema->root), resolve_references(&compiler),
+                               check_chains(&compiler));
     lh_table_free(compiler.by_text);
     free(compiler.waiting);
     buffer_clear(&compiler.path);

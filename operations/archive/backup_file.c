@@ -113,13 +113,8 @@ int backup_file_open(struct backup_file *file, const char *path, const char *nam
     if (!failed && !S_ISREG(info.st_mode))
         failed = backup_refuse(name, "is not a file", error);
     if (!failed)
-        failed = read_first_line(file, error);
-    if (!failed)
-        failed = read_header(file, error);
-    if (!failed)
-        failed = check_length(file, error);
-    if (!failed)
-        failed = skip_bundles(file, error);
+        failed = FIRST_FAILURE(read_first_line(file, error), read_header(file, error), check_length(file, error),
+                               skip_bundles(file, error));
     if (failed)
         backup_file_close(file);
     return failed;

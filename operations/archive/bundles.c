@@ -78,9 +78,8 @@ int backup_bundles_list(json_object *header, const char *state_dir, const char *
 {
     AUTO_MANIFEST struct manifest manifest = { 0 };
     struct counting counting = { state_dir, 0 };
-    int failed = manifest_load(state_dir, digest, &manifest, error);
-    if (!failed)
-        failed = each_object(&manifest, count_object, &counting, error);
+    int failed = FIRST_FAILURE(manifest_load(state_dir, digest, &manifest, error),
+                               each_object(&manifest, count_object, &counting, error));
     if (failed)
         return failed;
     uint64_t manifest_bytes = manifest_text_bytes(&manifest);
@@ -123,10 +122,9 @@ static int write_bundle(struct writing *writing, const char *digest, memories_er
 {
     AUTO_MANIFEST struct manifest manifest = { 0 };
     AUTO_FREE char *path = bundle_manifest_path(writing->state_dir, digest);
-    int failed = manifest_load(writing->state_dir, digest, &manifest, error);
-    if (!failed)
-        failed = write_file(writing, path, manifest_text_bytes(&manifest), digest, error);
-    return failed ? failed : each_object(&manifest, write_object, writing, error);
+    return FIRST_FAILURE(manifest_load(writing->state_dir, digest, &manifest, error),
+                         write_file(writing, path, manifest_text_bytes(&manifest), digest, error),
+                         each_object(&manifest, write_object, writing, error));
 }
 
 int backup_bundles_write(struct backup_writer *writer, json_object *header, const char *state_dir,

@@ -163,9 +163,7 @@ int backup_data_read(struct session *session, struct way_back *way, struct backu
 {
     bool are_files = restore_has_files(session->topology) && !restore_is_live(session->topology);
     int failed = are_files ? archive(session, false, output, error) : write_data(session, output, error);
-    if (!failed)
-        failed = way_back_confirm(way, error);
-    return failed ? failed : backup_output_complete(output, error);
+    return FIRST_FAILURE(failed, way_back_confirm(way, error), backup_output_complete(output, error));
 }
 
 /* A node that was never set up to its end may lack the workload's commands. */
@@ -189,11 +187,8 @@ int backup_data_read_held(struct session *session, struct backup_output *output,
     if (failed)
         return failed;
     struct way_back *way = NULL;
-    failed = begin_holding(session, status, &way, error);
-    if (!failed)
-        failed = archive(session, true, output, error);
-    if (!failed)
-        failed = way_back_confirm(way, error);
+    failed = FIRST_FAILURE(begin_holding(session, status, &way, error), archive(session, true, output, error),
+                           way_back_confirm(way, error));
     /* the workload must go on, even if the caller has cancelled the backup */
     if (!atomic_load(&session->lease_lost))
         context_hold_cancel(session->context);

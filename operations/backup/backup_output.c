@@ -247,11 +247,8 @@ static int judge(struct backup_output *output, memories_error **error)
 int backup_output_complete(struct backup_output *output, memories_error **error)
 {
     uint64_t data_bytes;
-    int failed = backup_writer_finish(output->writer, &data_bytes, error);
-    if (!failed)
-        failed = judge(output, error);
-    if (!failed && output->target.path)
-        failed = backup_target_commit(&output->target, error);
+    int failed = FIRST_FAILURE(backup_writer_finish(output->writer, &data_bytes, error), judge(output, error),
+                               output->target.path ? backup_target_commit(&output->target, error) : 0);
     output->is_complete = !failed;
     if (!failed && output->lineage.loss)
         backup_output_warn(output, "this backup may lack data that %s has had: %s", output->session->id,

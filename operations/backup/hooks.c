@@ -160,10 +160,8 @@ int hooks_begin(struct session *session, struct way_back **way, memories_error *
 {
     bool has_ended;
     json_object *yes = json_object_new_boolean(true);
-    int failed = yes ? session_set_pending(session, PENDING_HELD, yes, error) : error_no_memory(error);
-    if (!failed)
-        failed = open_way_back(session, way, error);
-    return failed ? failed : run(session, "before", &has_ended, error);
+    return FIRST_FAILURE(yes ? session_set_pending(session, PENDING_HELD, yes, error) : error_no_memory(error),
+                         open_way_back(session, way, error), run(session, "before", &has_ended, error));
 }
 
 /* By the way back, and by a new login if that is lost. */

@@ -148,9 +148,7 @@ static int refuse_unable(const struct plugin *topology, const struct plugin *pro
 int restore_open(const struct plugin *topology, const struct plugin *provider, const memories_backup_file *source,
                  struct backup_file *file, memories_error **error)
 {
-    int failed = refuse_unable(topology, provider, error);
-    if (!failed)
-        failed = backup_source_read(source, file, error);
+    int failed = FIRST_FAILURE(refuse_unable(topology, provider, error), backup_source_read(source, file, error));
     const char *made_of = json_get_string(file->header, "topology");
     if (failed || (made_of && !strcmp(made_of, topology->name)))
         return failed;

@@ -93,11 +93,8 @@ static int send_directory(struct session *session, json_object *node, const char
     AUTO_FREE char *archive = own ? text_format("%s.tar", own) : NULL;
     if (!archive)
         return error_no_memory(error);
-    int failed = archive_write(own, archive, &session->context->cancel, error);
-    if (!failed)
-        failed = directory_remove(own, error);
-    if (!failed)
-        failed = send_file(session, node, archive, error);
+    int failed = FIRST_FAILURE(archive_write(own, archive, &session->context->cancel, error),
+                               directory_remove(own, error), send_file(session, node, archive, error));
     unlink(archive);
     return failed;
 }
@@ -221,12 +218,9 @@ static int prepare_wanted(struct session *session, memories_error **error)
 {
     json_object *state = pending_get(session->record, PENDING_RESTORING);
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
-    int failed = await_nodes(session, error);
-    if (!failed)
-        failed = restore_open_wanted(session, &file, error);
-    if (!failed)
-        failed = prepare(session, &file, json_get_string(state, "token"), error);
-    return failed ? failed : restore_enter(session, "put", error);
+    return FIRST_FAILURE(await_nodes(session, error), restore_open_wanted(session, &file, error),
+                         prepare(session, &file, json_get_string(state, "token"), error),
+                         restore_enter(session, "put", error));
 }
 
 static int put(struct session *session, memories_error **error)
@@ -236,9 +230,7 @@ static int put(struct session *session, memories_error **error)
         failed = switch_off(session, false, error);
     else
         session_say(session, MEMORIES_EVENT_PHASE, "restore", "stopping the services, to replace their data");
-    if (!failed)
-        failed = node_data_insist(session, "put", NULL, error);
-    return failed ? failed : restore_enter(session, "check", error);
+    return FIRST_FAILURE(failed, node_data_insist(session, "put", NULL, error), restore_enter(session, "check", error));
 }
 
 /* If the data are plain files, only a start of the services shows whether the programs can use them. */
@@ -261,10 +253,8 @@ static int start_as_before(struct session *session, json_object *lost, memories_
 /* lost: the machines that can't be reached any more, as {node: true}; or NULL. */
 static int take_back(struct session *session, json_object *lost, memories_error **error)
 {
-    int failed = is_here(session) ? switch_off(session, true, error) : 0;
-    if (!failed)
-        failed = node_data_insist(session, "back", lost, error);
-    return failed ? failed : start_as_before(session, lost, error);
+    return FIRST_FAILURE(is_here(session) ? switch_off(session, true, error) : 0,
+                         node_data_insist(session, "back", lost, error), start_as_before(session, lost, error));
 }
 
 static int take_phases(struct session *session, memories_error **error)
@@ -319,8 +309,7 @@ static int end(struct session *session, memories_error **error)
 
 static int undo(struct session *session, memories_error **error)
 {
-    int failed = restore_enter(session, "undo", error);
-    return failed ? failed : begin(session, error);
+    return FIRST_FAILURE(restore_enter(session, "undo", error), begin(session, error));
 }
 
 /* The machines of a new deployment get their data by a login, which must be possible. */

@@ -145,17 +145,14 @@ static int prepare(struct session *session, const struct backup_file *file, cons
 static int stage_wanted(struct session *session, memories_error **error)
 {
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
-    int failed = restore_open_wanted(session, &file, error);
-    return failed ? failed : prepare(session, &file, NULL, error);
+    return FIRST_FAILURE(restore_open_wanted(session, &file, error), prepare(session, &file, NULL, error));
 }
 
 static int put_back(struct session *session, const char *staged, memories_error **error)
 {
     AUTO_FREE char *former = restore_former_path(session);
-    int failed = former ? fill(session, former, staged, error) : error_no_memory(error);
-    if (!failed)
-        failed = lineages_forget(session, false, NULL, error);
-    return failed ? failed : restore_finish(session, error);
+    return FIRST_FAILURE(former ? fill(session, former, staged, error) : error_no_memory(error),
+                         lineages_forget(session, false, NULL, error), restore_finish(session, error));
 }
 
 static int take_phases(struct session *session, memories_error **error)
@@ -170,14 +167,9 @@ static int take_phases(struct session *session, memories_error **error)
         failed = session_quiesce(session, error);
     if (failed || pending_is_restoring(session->record, "undo"))
         return failed ? failed : put_back(session, staged, error);
-    if (pending_is_restoring(session->record, "save")) {
-        failed = save_former(session, error);
-        if (!failed)
-            failed = restore_enter(session, "fill", error);
-    }
-    if (!failed)
-        failed = fill(session, staged, NULL, error);
-    return failed ? failed : restore_enter(session, "check", error);
+    if (pending_is_restoring(session->record, "save"))
+        failed = FIRST_FAILURE(save_former(session, error), restore_enter(session, "fill", error));
+    return FIRST_FAILURE(failed, fill(session, staged, NULL, error), restore_enter(session, "check", error));
 }
 
 /* Removes the files of a process that ended before the restore was on record. */

@@ -106,12 +106,10 @@ static int ask_topology(const struct plugin *topology, const struct plugin *prov
 {
     if (add_traits(blueprint->request, provider->description))
         return error_no_memory(error);
-    int failed = call_document(topology, environment, "plan", topology->ops.topology.plan, blueprint->request,
-                               &blueprint->spec, error);
-    if (!failed)
-        failed = document_check(schema_spec, blueprint->spec, topology, "spec", error);
-    if (!failed)
-        failed = require_gateways(topology, blueprint, error);
+    int failed = FIRST_FAILURE(call_document(topology, environment, "plan", topology->ops.topology.plan,
+                                             blueprint->request, &blueprint->spec, error),
+                               document_check(schema_spec, blueprint->spec, topology, "spec", error),
+                               require_gateways(topology, blueprint, error));
     if (!failed && (legacy_translate(blueprint->spec) || uses_note(blueprint) || login_plan_complete(blueprint) ||
                     kept_note(blueprint->request, blueprint->spec)))
         failed = error_no_memory(error);
@@ -239,9 +237,7 @@ int blueprint_plan(const memories_context *context, const struct plugin *topolog
     const struct schema *schema = config_schema(topology, provider, error);
     if (!schema)
         return MEMORIES_INTERNAL;
-    int failed = config_check(config, schema, error);
-    if (!failed)
-        failed = joins_check(provider, config, error);
+    int failed = FIRST_FAILURE(config_check(config, schema, error), joins_check(provider, config, error));
     if (failed)
         return failed;
     blueprint->context = context;
@@ -447,21 +443,14 @@ int blueprint_lower(const struct plugin *provider, void *instance, const struct 
     /* What heals or brings back a deployment is not held up by what it has already. */
     blueprint->is_first = !blueprint->earlier && !blueprint->reason;
     bool is_new_design = blueprint->is_new_config || blueprint->is_first;
-    int failed = is_new_design ? given_secrets_check(blueprint, NULL, error) : 0;
-    if (!failed)
-        failed = care_require_secrets(blueprint, error);
-    if (!failed)
-        failed = blueprint_prepare(provider, instance, environment, earlier_choices, blueprint, error);
-    if (!failed)
-        failed = move_ports(provider, environment, blueprint, error);
-    if (!failed && warnings_of_choices(blueprint))
-        failed = error_no_memory(error);
-    if (!failed)
-        failed = settle_architecture(provider, environment, is_new_design, earlier_choices, blueprint, error);
-    if (!failed)
-        failed = lower_any_revision(provider, instance, environment, blueprint, error);
-    return failed ? failed
-                  : graph_check(blueprint->resources, json_get(provider->description, "resource_types"), error);
+    return FIRST_FAILURE(is_new_design ? given_secrets_check(blueprint, NULL, error) : 0,
+                         care_require_secrets(blueprint, error),
+                         blueprint_prepare(provider, instance, environment, earlier_choices, blueprint, error),
+                         move_ports(provider, environment, blueprint, error),
+                         warnings_of_choices(blueprint) ? error_no_memory(error) : 0,
+                         settle_architecture(provider, environment, is_new_design, earlier_choices, blueprint, error),
+                         lower_any_revision(provider, instance, environment, blueprint, error),
+                         graph_check(blueprint->resources, json_get(provider->description, "resource_types"), error));
 }
 
 bool blueprint_is_on_this_machine(const struct plugin *provider)

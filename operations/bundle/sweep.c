@@ -49,11 +49,8 @@ static int sweep_locked(const char *state_dir, const char *directory, json_objec
     json_each_member(bundles, digest, unused) {
         failed = failed ? failed : manifest_each_object(state_dir, digest, note_object, objects, error);
     }
-    if (!failed)
-        failed = remove_others(directory, "manifests", bundles, error);
-    if (!failed)
-        failed = remove_others(directory, "objects", objects, error);
-    return failed ? failed : directory_remove(incoming, error);
+    return FIRST_FAILURE(failed, remove_others(directory, "manifests", bundles, error),
+                         remove_others(directory, "objects", objects, error), directory_remove(incoming, error));
 }
 
 int sweep_bundles(const char *state_dir, sweep_needed_fn *find_needed, void *user_data, memories_error **error)

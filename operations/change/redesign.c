@@ -116,12 +116,10 @@ static int plan(const struct redesign *redesign, json_object *membership, struct
     blueprint->given_up = update->forgets ? update->replaced : NULL;
     blueprint->earlier = json_ref(update->former_spec ? update->former_spec : record_spec(session->record));
     blueprint->kept = redesign->kept || is_asked_config(update) ? redesign->kept : json_get(blueprint->earlier, KEPT);
-    int failed = last_good_proven_choices(session, update, &blueprint->proven, error);
-    if (!failed)
-        failed = shared_fetch_bundles(session->context, update->config, error);
-    return failed ? failed
-                  : blueprint_plan(session->context, session->topology, session->provider, &session->environment,
-                                   &config, membership, blueprint, error);
+    return FIRST_FAILURE(last_good_proven_choices(session, update, &blueprint->proven, error),
+                         shared_fetch_bundles(session->context, update->config, error),
+                         blueprint_plan(session->context, session->topology, session->provider, &session->environment,
+                                        &config, membership, blueprint, error));
 }
 
 static bool has_same(json_object *node, json_object *other, const char *path)
@@ -160,12 +158,10 @@ static int design_once(struct redesign *redesign, json_object *choices, json_obj
 {
     struct session *session = redesign->session;
     blueprint_clear(&redesign->blueprint);
-    int failed = plan(redesign, membership, &redesign->blueprint, error);
-    if (!failed)
-        failed = sharing_put_machine(session, &redesign->blueprint, error);
-    if (!failed)
-        failed = blueprint_lower(session->provider, session->instance, &session->environment, choices,
-                                 &redesign->blueprint, error);
+    int failed = FIRST_FAILURE(plan(redesign, membership, &redesign->blueprint, error),
+                               sharing_put_machine(session, &redesign->blueprint, error),
+                               blueprint_lower(session->provider, session->instance, &session->environment, choices,
+                                               &redesign->blueprint, error));
     if (failed)
         return failed;
     AUTO_JSON json_object *resized = find_resized(redesign);
@@ -334,9 +330,8 @@ static int put_on_record(struct redesign *redesign, memories_error **error)
     update_check_say(session, redesign->blueprint.check);
     replacement_say(session, redesign->update.losses);
     replacement_say(session, redesign->losses);
-    int failed = lineages_give_up(session, redesign->risk.given_up, error);
-    if (!failed)
-        failed = last_good_replace(session, &redesign->update, &redesign->blueprint, changes, error);
+    int failed = FIRST_FAILURE(lineages_give_up(session, redesign->risk.given_up, error),
+                               last_good_replace(session, &redesign->update, &redesign->blueprint, changes, error));
     if (failed)
         return failed;
     archiver_withdraw(session, redesign->blueprint.spec);
@@ -352,8 +347,7 @@ static bool replaces_login_key(const struct redesign *redesign)
 
 static int replace_login_key(struct session *session, memories_error **error)
 {
-    int failed = login_key_replace(session->secrets, error);
-    return failed ? failed : shared_save_secrets(session->store, error);
+    return FIRST_FAILURE(login_key_replace(session->secrets, error), shared_save_secrets(session->store, error));
 }
 
 /* This comes before the record: what is on record must not need certificates that can't be made. */
@@ -441,13 +435,9 @@ int redesign_record(struct session *session, const struct update *update, uint32
     bool is_allowed = flags & MEMORIES_ALLOW_DATA_LOSS;
     session->may_lose_data = is_allowed;
     session->forgetting = update->forgets ? update->replaced : NULL;
-    int failed = restore_refuse_pending(session, error);
-    if (!failed && runs)
-        failed = session_refuse_lost_secrets(session, error);
-    if (!failed && runs)
-        failed = renew_if_expired(session, error);
-    if (!failed)
-        failed = design_with_members(&redesign, error);
+    int failed =
+        FIRST_FAILURE(restore_refuse_pending(session, error), runs ? session_refuse_lost_secrets(session, error) : 0,
+                      runs ? renew_if_expired(session, error) : 0, design_with_members(&redesign, error));
     /* Before all else, since the other nodes are asked whether a lost one can be replaced. */
     if (!failed && runs)
         failed = session_admit(session, &redesign.blueprint, error);
@@ -459,19 +449,10 @@ int redesign_record(struct session *session, const struct update *update, uint32
     if (!failed && heals_all(&redesign, is_allowed))
         failed = design_abandoned(&redesign, error);
     if (!failed)
-        failed = check_change(&redesign, is_allowed, error);
-    if (!failed)
-        failed = check_leaving(&redesign, is_allowed, error);
-    if (!failed)
-        failed = check_copies(&redesign, is_allowed, error);
-    if (!failed && runs)
-        failed = check_joining(&redesign, error);
-    if (!failed && replaces_login_key(&redesign))
-        failed = replace_login_key(session, error);
-    if (!failed && runs)
-        failed = prepare_certificates(&redesign, error);
-    if (!failed)
-        failed = put_on_record(&redesign, error);
+        failed = FIRST_FAILURE(check_change(&redesign, is_allowed, error), check_leaving(&redesign, is_allowed, error),
+                               check_copies(&redesign, is_allowed, error), runs ? check_joining(&redesign, error) : 0,
+                               replaces_login_key(&redesign) ? replace_login_key(session, error) : 0,
+                               runs ? prepare_certificates(&redesign, error) : 0, put_on_record(&redesign, error));
     session->forgetting = NULL;
     redesign_clear(&redesign);
     return failed;

@@ -14,9 +14,8 @@ int successors_weigh(struct session *session, json_object *names, const char *su
 {
     json_object *spec = record_spec(session->record);
     AUTO_COPIES_RISK struct copies_risk risk = { 0 };
-    int failed = session_release_check(session, spec, names, survivor, false, losses, error);
-    if (!failed)
-        failed = copies_weigh(session, spec, names, false, &risk, error);
+    int failed = FIRST_FAILURE(session_release_check(session, spec, names, survivor, false, losses, error),
+                               copies_weigh(session, spec, names, false, &risk, error));
     json_each_while(risk.losses, loss, !failed)
         if (!json_find(losses, "node", json_get_string(loss, "node")) && json_add(losses, json_ref(loss)))
             return error_no_memory(error);

@@ -155,9 +155,7 @@ static int set_value(memories_config *config, const char *path, const char *assi
     AUTO_JSON json_object *steps = NULL;
     AUTO_JSON json_object *value = NULL;
     bool is_open = false;
-    int failed = key_path_parse(path, &steps, error);
-    if (!failed)
-        failed = read_value(text, &value, &is_open, error);
+    int failed = FIRST_FAILURE(key_path_parse(path, &steps, error), read_value(text, &value, &is_open, error));
     if (failed)
         return failed;
     if (config->assignments) /* for a configuration that is read later */

@@ -77,8 +77,7 @@ static int set_plugin_name(char **slot, const char *what, const char *value, mem
 /* Checks the arguments that all functions for changing a configuration have. */
 static int require(const memories_config *config, const void *value, const char *name, memories_error **error)
 {
-    int failed = argument_given(config, "config", error);
-    return failed ? failed : argument_given(value, name, error);
+    return FIRST_FAILURE(argument_given(config, "config", error), argument_given(value, name, error));
 }
 
 int memories_config_set_topology(memories_config *config, const char *topology, memories_error **error)
@@ -117,9 +116,8 @@ int memories_config_set_backup(memories_config *config, const char *path, memori
 
 int memories_config_set_backup_file(memories_config *config, memories_backup_file *file, memories_error **error)
 {
-    int failed = argument_given(file, "file", error);
-    if (!failed)
-        failed = memories_config_set_backup(config, file->name, error);
+    int failed =
+        FIRST_FAILURE(argument_given(file, "file", error), memories_config_set_backup(config, file->name, error));
     if (!failed)
         config->backup_file = backup_source_ref(file);
     return failed;
@@ -180,12 +178,10 @@ static int take_whole_file(memories_config *config, json_object *root, memories_
     json_each_member(root, key, value)
         if (!text_is_among(key, file_keys, ARRAY_COUNT(file_keys)))
             return fail_unknown_key(config, key, value, error);
-    int failed = take_string(config, root, "topology", memories_config_set_topology, error);
-    if (!failed)
-        failed = take_string(config, root, "provider", memories_config_set_provider, error);
-    if (!failed)
-        failed = take_string(config, root, "name", memories_config_set_name, error);
-    return failed ? failed : take_config(config, root, error);
+    return FIRST_FAILURE(take_string(config, root, "topology", memories_config_set_topology, error),
+                         take_string(config, root, "provider", memories_config_set_provider, error),
+                         take_string(config, root, "name", memories_config_set_name, error),
+                         take_config(config, root, error));
 }
 
 static bool is_whole_file(json_object *root)
@@ -227,10 +223,9 @@ static int take_environments(memories_config *config, json_object *environments,
 
 static int take_root(memories_config *config, json_object *root, memories_error **error)
 {
-    if (is_whole_file(root)) {
-        int failed = take_whole_file(config, root, error);
-        return failed ? failed : take_environments(config, json_get(root, "environments"), error);
-    }
+    if (is_whole_file(root))
+        return FIRST_FAILURE(take_whole_file(config, root, error),
+                             take_environments(config, json_get(root, "environments"), error));
     config->config = json_ref(root);
     config->is_bare = true;
     return 0;

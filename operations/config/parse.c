@@ -287,11 +287,8 @@ static int read_member(struct reader *reader, const yaml_event_t *key, unsigned 
 {
     AUTO_EVENT yaml_event_t event = { 0 };
     AUTO_JSON json_object *value = NULL;
-    int failed = check_key(reader, key, object);
-    if (!failed)
-        failed = next_event(reader, &event);
-    if (!failed)
-        failed = read_value(reader, &event, depth, &value);
+    int failed = FIRST_FAILURE(check_key(reader, key, object), next_event(reader, &event),
+                               read_value(reader, &event, depth, &value));
     if (failed)
         return failed;
     if (is_merge_key(key))
@@ -381,12 +378,10 @@ static int spend_tree(struct reader *reader, yaml_mark_t mark, json_object *tree
         json_each_while(tree, element, !failed)
             failed = spend_tree(reader, mark, element, depth + 1);
     if (json_object_is_type(tree, json_type_object)) {
-        json_each_member(tree, key, value) {
+        json_each_member(tree, key, value)
             if (!failed)
-                failed = spend_text(reader, mark, strlen(key));
-            if (!failed)
-                failed = spend_tree(reader, mark, value, depth + 1);
-        }
+                failed =
+                    FIRST_FAILURE(spend_text(reader, mark, strlen(key)), spend_tree(reader, mark, value, depth + 1));
     }
     return failed;
 }
@@ -467,9 +462,7 @@ static int expect_end(struct reader *reader)
 {
     AUTO_EVENT yaml_event_t document_end = { 0 };
     AUTO_EVENT yaml_event_t event = { 0 };
-    int failed = next_event(reader, &document_end);
-    if (!failed)
-        failed = next_event(reader, &event);
+    int failed = FIRST_FAILURE(next_event(reader, &document_end), next_event(reader, &event));
     if (!failed && event.type != YAML_STREAM_END_EVENT)
         failed = fail(reader, event.start_mark, "a second document begins here; a configuration is one document");
     return failed;
@@ -480,9 +473,7 @@ static int read_document(struct reader *reader, bool need_mapping, json_object *
     AUTO_EVENT yaml_event_t stream_start = { 0 };
     AUTO_EVENT yaml_event_t document_start = { 0 };
     AUTO_EVENT yaml_event_t root = { 0 };
-    int failed = next_event(reader, &stream_start);
-    if (!failed)
-        failed = next_event(reader, &document_start);
+    int failed = FIRST_FAILURE(next_event(reader, &stream_start), next_event(reader, &document_start));
     if (!failed && document_start.type == YAML_STREAM_END_EVENT)
         return need_mapping ? fail_empty(reader) : 0;
     if (!failed)
@@ -493,9 +484,7 @@ static int read_document(struct reader *reader, bool need_mapping, json_object *
         failed = fail(reader, root.start_mark, "expected a mapping of keys to values (\"key: value\"), found %s",
                       root.type == YAML_SEQUENCE_START_EVENT ? "a list" : "plain text");
     if (!failed)
-        failed = read_value(reader, &root, 1, value);
-    if (!failed)
-        failed = expect_end(reader);
+        failed = FIRST_FAILURE(read_value(reader, &root, 1, value), expect_end(reader));
     if (!failed)
         set_line(reader, *value, root.start_mark.line + 1);
     return failed;

@@ -194,9 +194,7 @@ int session_admit(struct session *session, const struct blueprint *blueprint, me
         !json_get_array(blueprint->choices, "operators"))
         return 0; /* the logins are enough, or all addresses are let in */
     struct admission_change change = change_to(session, blueprint->choices);
-    int failed = design(session, &change, error);
-    if (!failed)
-        failed = let_in(session, &change, error);
+    int failed = FIRST_FAILURE(design(session, &change, error), let_in(session, &change, error));
     json_object_put(change.designed);
     return failed;
 }
@@ -320,9 +318,7 @@ static void warn_left_out(struct session *session, const memories_error *problem
 int session_enter(struct session *session, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = session_lock(session, error);
-    if (!failed)
-        failed = sharing_check_version(session, error);
+    int failed = FIRST_FAILURE(session_lock(session, error), sharing_check_version(session, error));
     if (!failed && admit_machine(session, &problem) && !session_can_go_on(session, problem))
         return error_move(error, STEAL(problem));
     warn_left_out(session, problem);

@@ -201,11 +201,10 @@ int copies_await(struct session *session, memories_error **error)
     if (session->has_weighed || !session->has_leaving)
         return 0;
     AUTO_COPIES_RISK struct copies_risk risk = { 0 };
-    int failed = weigh_within(session, record_spec(session->record), pending_get(session->record, PENDING_REPLACING),
-                              false, REUNION_MS, &risk, error);
-    if (!failed)
-        failed = copies_require_consent(risk.losses, NULL, error);
-    return failed ? failed : lineages_give_up(session, risk.given_up, error);
+    return FIRST_FAILURE(weigh_within(session, record_spec(session->record),
+                                      pending_get(session->record, PENDING_REPLACING), false, REUNION_MS, &risk, error),
+                         copies_require_consent(risk.losses, NULL, error),
+                         lineages_give_up(session, risk.given_up, error));
 }
 
 int copies_add_doubts(struct session *session, json_object *replaced, json_object *losses, memories_error **error)

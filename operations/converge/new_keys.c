@@ -56,9 +56,8 @@ static int date(struct session *session, const struct plan *plan, memories_error
     bool dated = false, ignored;
     if (!made || record_set_resources(changes, json_ref(wanted)))
         return error_no_memory(error);
-    int failed = certificates_date(session->provider, session->secrets, wanted, &dated, error);
-    if (!failed)
-        failed = certificates_date(session->provider, session->secrets, made, &ignored, error);
+    int failed = FIRST_FAILURE(certificates_date(session->provider, session->secrets, wanted, &dated, error),
+                               certificates_date(session->provider, session->secrets, made, &ignored, error));
     return !failed && dated ? session_update(session, STEAL(changes), error) : failed;
 }
 

@@ -137,8 +137,7 @@ static int supply_changed(struct session *session, memories_error **error)
 
 static int gate(void *user_data, memories_error **error)
 {
-    int failed = supply_changed(user_data, error);
-    return failed ? failed : session_converge(user_data, error);
+    return FIRST_FAILURE(supply_changed(user_data, error), session_converge(user_data, error));
 }
 
 static json_object *choose_turn(json_object *waiting, void *user_data, memories_error **error)
@@ -155,13 +154,8 @@ static json_object *choose_turn(json_object *waiting, void *user_data, memories_
 static int approve(const struct plan *plan, void *user_data, memories_error **error)
 {
     struct session *session = user_data;
-    int failed = replacement_approve(plan, session, error);
-    if (!failed)
-        failed = data_disks_note_plan(session, plan, error);
-    if (!failed)
-        failed = growth_note(session, plan, error);
-    if (!failed)
-        failed = new_keys_make(session, plan, error);
+    int failed = FIRST_FAILURE(replacement_approve(plan, session, error), data_disks_note_plan(session, plan, error),
+                               growth_note(session, plan, error), new_keys_make(session, plan, error));
     if (!failed && plan->unit_count && !session->watchdog)
         failed = watchdog_open(session, WATCHDOG_START, &session->watchdog, error);
     session->has_run_plans = true;

@@ -281,8 +281,7 @@ int traffic_hand_over(struct session *session, json_object *nodes, memories_erro
 
 int traffic_rest(struct session *session, json_object *nodes, memories_error **error)
 {
-    int failed = traffic_drain(session, nodes, error);
-    return failed ? failed : traffic_hand_over(session, nodes, error);
+    return FIRST_FAILURE(traffic_drain(session, nodes, error), traffic_hand_over(session, nodes, error));
 }
 
 /* ---- Before a service restarts ---- */

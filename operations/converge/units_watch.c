@@ -123,11 +123,8 @@ static int ask_all(struct session *session, json_object *resources, json_object 
         if (!json_count(json_get_array(json_get_object(node, "bootstrap"), "services")))
             continue;
         AUTO_JSON json_object *seen = json_object_new_array();
-        int failed = exec_check(session, error);
-        if (!failed)
-            failed = units_ask_node(session, resources, name, 0, seen, error);
-        if (!failed && add_counting(programs, seen, pending != NULL))
-            failed = error_no_memory(error);
+        int failed = FIRST_FAILURE(exec_check(session, error), units_ask_node(session, resources, name, 0, seen, error),
+                                   add_counting(programs, seen, pending != NULL) ? error_no_memory(error) : 0);
         if (failed)
             return failed;
         const char *unstarted = pending && !*pending ? find_unstarted(node, programs) : NULL;

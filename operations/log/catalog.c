@@ -142,9 +142,8 @@ int catalog_new(const char *passphrase, struct catalog *catalog, memories_error 
     if (!catalog_add_key(catalog, &(struct catalog_key){ 0 }))
         return error_no_memory(error);
     AUTO_KEY struct key for_backups;
-    int code = key_for_backups(passphrase, &for_backups, error);
-    if (!code)
-        code = key_random(catalog->keys->key.bytes, KEY_BYTES, error);
+    int code = FIRST_FAILURE(key_for_backups(passphrase, &for_backups, error),
+                             key_random(catalog->keys->key.bytes, KEY_BYTES, error));
     if (code)
         return code;
     memcpy(catalog->keys->for_backups, for_backups.bytes, KEY_BYTES);

@@ -186,9 +186,7 @@ static int open_stream(const struct key *key, const char *name, struct stream *s
     if (number)
         return number;
     AUTO_CIPHER EVP_CIPHER_CTX *cipher = cipher_new(key, name, head, false);
-    number = transform(cipher, stream, stream->size - sizeof tag);
-    if (!number)
-        number = take(stream, tag, sizeof tag);
+    number = FIRST_FAILURE(transform(cipher, stream, stream->size - sizeof tag), take(stream, tag, sizeof tag));
     if (number)
         return number;
     if (EVP_CIPHER_CTX_ctrl(cipher, EVP_CTRL_AEAD_SET_TAG, sizeof tag, tag) != 1)

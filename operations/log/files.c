@@ -324,9 +324,8 @@ static int encrypt_again(const struct log *log, int64_t at, struct round *downlo
         if (plain < 0)
             return plain;
         unlink(path);
-        code = decrypt(log->team, &downloads->batch.requests[i], plain, error);
-        if (!code)
-            code = add_upload(&uploads, log, at, names[i], plain, scratch, error);
+        code = FIRST_FAILURE(decrypt(log->team, &downloads->batch.requests[i], plain, error),
+                             add_upload(&uploads, log, at, names[i], plain, scratch, error));
     }
     return code ? code : objects_send(log->team->place, &uploads.batch, limits, error);
 }

@@ -18,12 +18,9 @@ static int add_key(struct catalog *catalog, const void *wish, memories_error **e
 int team_rekey_begin(struct team *team, const char *passphrase, struct place_limits limits, memories_error **error)
 {
     AUTO_CATALOG struct catalog fresh = { 0 };
-    int code = lock_test(team->place, limits, error);
-    if (!code)
-        code = catalog_new(passphrase, &fresh, error);
-    if (!code)
-        code = team_expect_lock(team, &fresh.lock, passphrase, error);
-    return code ? code : team_change(team, add_key, &fresh, limits, error);
+    return FIRST_FAILURE(lock_test(team->place, limits, error), catalog_new(passphrase, &fresh, error),
+                         team_expect_lock(team, &fresh.lock, passphrase, error),
+                         team_change(team, add_key, &fresh, limits, error));
 }
 
 /* Who lacks the key can't read the head of such a log, and so adds nothing with a former one. */
@@ -66,16 +63,13 @@ int team_rekey_end(struct team *team, struct place_limits limits, memories_error
     AUTO_FREE struct log *logs = NULL;
     size_t count = 0;
     uint32_t key = team_key_count(team);
-    int code = team_refresh(team, NULL, NULL, limits, error);
-    if (!code)
-        code = team_logs(team, &logs, &count, error);
+    int code = FIRST_FAILURE(team_refresh(team, NULL, NULL, limits, error), team_logs(team, &logs, &count, error));
     for (size_t i = 0; !code && i < count; i++)
         if (logs[i].end == LOG_LIVE)
             code = require_key(&logs[i], key, limits, error);
     if (!code)
-        code = team_change(team, retire_keys, &key, limits, error);
-    if (!code)
-        code = team_sweep(team, true, limits, error);
+        code =
+            FIRST_FAILURE(team_change(team, retire_keys, &key, limits, error), team_sweep(team, true, limits, error));
     /* No object is from before a rekey, so that anybody can check that by their times. */
     AUTO_BATCH struct object_batch deletion = { 0 };
     objects_add(&deletion, PLACE_DELETE, LAYOUT_LOCK_TEST);

@@ -4,6 +4,7 @@
  * Their writer may only be slow. So a new epoch begins first, after which it can't enter its log any more.
  */
 #include "common/base/array.h"
+#include "common/base/cleanup.h"
 #include "core/base/error.h"
 #include "operations/log/objects.h"
 #include "operations/log/team_private.h"
@@ -39,13 +40,11 @@ int team_sweep(struct team *team, bool all, struct place_limits limits, memories
     size_t limit = all ? 0 : SAMPLE_OBJECTS;
     objects_add_request(&lists, (struct place_request){ .verb = PLACE_LIST, .name = LAYOUT_LOGS, .limit = limit });
     objects_add_request(&lists, (struct place_request){ .verb = PLACE_LIST, .name = LAYOUT_FILES, .limit = limit });
-    int code = objects_send(team->place, &lists, limits, error);
-    if (!code)
-        code = find_orphans(team, &lists, all, &suspects, error);
+    int code = FIRST_FAILURE(objects_send(team->place, &lists, limits, error),
+                             find_orphans(team, &lists, all, &suspects, error));
     if (code || suspects.count == 0)
         return code;
-    code = team_change(team, end_epoch, NULL, limits, error);
-    if (!code)
-        code = find_orphans(team, &lists, all, &deletions, error);
-    return code ? code : objects_send(team->place, &deletions, limits, error);
+    return FIRST_FAILURE(team_change(team, end_epoch, NULL, limits, error),
+                         find_orphans(team, &lists, all, &deletions, error),
+                         objects_send(team->place, &deletions, limits, error));
 }

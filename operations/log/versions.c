@@ -62,9 +62,8 @@ static int check_vacant(struct team *team, struct place_limits limits, memories_
     char mark[TEAM_MARK_BYTES];
     objects_add_request(&logs, (struct place_request){ .verb = PLACE_LIST, .name = LAYOUT_LOGS, .limit = 1 });
     objects_add(&versions, PLACE_LIST, LAYOUT_CATALOG);
-    int code = objects_send(team->place, &logs, limits, error);
-    if (!code)
-        code = objects_send(team->place, &versions, limits, error);
+    int code = FIRST_FAILURE(objects_send(team->place, &logs, limits, error),
+                             objects_send(team->place, &versions, limits, error));
     if (code)
         return code;
     if (layout_newest(versions.requests, LAYOUT_CATALOG, ""))
@@ -184,11 +183,8 @@ static int commit(struct team *team, const struct catalog *catalog, struct place
 int team_create(struct team *team, struct place_limits limits, memories_error **error)
 {
     AUTO_CATALOG struct catalog catalog = { 0 };
-    int code = check_vacant(team, limits, error);
-    if (!code)
-        code = catalog_new(team->passphrase, &catalog, error);
-    if (!code)
-        code = commit(team, &catalog, limits, error);
+    int code = FIRST_FAILURE(check_vacant(team, limits, error), catalog_new(team->passphrase, &catalog, error),
+                             commit(team, &catalog, limits, error));
     if (!code)
         team_adopt(team, &catalog, false);
     if (code != OVERTAKEN)
@@ -224,11 +220,9 @@ int team_change(struct team *team, catalog_edit_fn *edit, const void *wish, stru
                 memories_error **error)
 {
     int code = try_change(team, edit, wish, limits, error);
-    for (int tries = 1; code == OVERTAKEN && tries < TRIES_MAX; tries++) {
-        code = team_refresh(team, NULL, NULL, limits, error);
-        if (!code)
-            code = try_change(team, edit, wish, limits, error);
-    }
+    for (int tries = 1; code == OVERTAKEN && tries < TRIES_MAX; tries++)
+        code =
+            FIRST_FAILURE(team_refresh(team, NULL, NULL, limits, error), try_change(team, edit, wish, limits, error));
     return code == OVERTAKEN ? too_busy(team, error) : code;
 }
 

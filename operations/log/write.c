@@ -83,11 +83,9 @@ static int append(const struct log *log, struct log_position *position, enum log
                   int64_t leased_until_ms, struct place_limits limits, memories_error **error)
 {
     struct log_position next = *position;
-    int code = check_position(log, position, error);
-    if (!code)
-        code = create_entry(log, &next, end, payload, limits, error);
-    if (!code && clock_boot_ms() >= leased_until_ms)
-        code = confirm(log, &next, limits, error);
+    int code =
+        FIRST_FAILURE(check_position(log, position, error), create_entry(log, &next, end, payload, limits, error),
+                      clock_boot_ms() >= leased_until_ms ? confirm(log, &next, limits, error) : 0);
     if (!code)
         *position = next;
     return code;
@@ -104,12 +102,10 @@ int log_compact(const struct log *log, struct log_position *position, struct log
 {
     AUTO_BATCH struct object_batch batch = { 0 };
     objects_add(&batch, PLACE_LIST, layout_log(log).text);
-    int code = check_position(log, position, error);
-    if (!code)
-        code = log_record_prepare(log, position->number, LAYOUT_SNAPSHOT, position->hash, LOG_LIVE, whole, &batch,
-                                  limits, error);
-    if (!code)
-        code = objects_send(log->team->place, &batch, limits, error);
+    int code = FIRST_FAILURE(check_position(log, position, error),
+                             log_record_prepare(log, position->number, LAYOUT_SNAPSHOT, position->hash, LOG_LIVE, whole,
+                                                &batch, limits, error),
+                             objects_send(log->team->place, &batch, limits, error));
     if (code)
         return code;
     position->snapshot = position->number; /* one that was there has the same state */
@@ -157,10 +153,9 @@ static int tidy(const struct log *log, struct log_position *position, enum log_e
 {
     struct log ended = *log;
     ended.end = end;
-    int code = log_compact(log, position, whole, limits, error);
-    if (!code)
-        code = objects_remove_folder(log->team->place, layout_files(log).text, limits, error);
-    return code ? code : team_change(log->team, mark_ended, &ended, limits, error);
+    return FIRST_FAILURE(log_compact(log, position, whole, limits, error),
+                         objects_remove_folder(log->team->place, layout_files(log).text, limits, error),
+                         team_change(log->team, mark_ended, &ended, limits, error));
 }
 
 int log_end(const struct log *log, struct log_position *position, enum log_end end, struct log_payload whole,
@@ -204,9 +199,8 @@ static int strike_out(struct catalog *catalog, const void *wish, memories_error 
 
 int log_forget(const struct log *log, struct place_limits limits, memories_error **error)
 {
-    int code = lock_test(log->team->place, limits, error);
-    if (!code)
-        code = team_change(log->team, strike_out, log, limits, error);
+    int code = FIRST_FAILURE(lock_test(log->team->place, limits, error),
+                             team_change(log->team, strike_out, log, limits, error));
     if (!code)
         objects_discard_log(log->team->place, log, limits);
     return code;

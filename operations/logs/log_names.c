@@ -34,8 +34,7 @@ bool log_is_of_service(const char *log, const char *service)
 static int add_planned(struct session *session, json_object *names)
 {
     json_object *spec = record_spec(session->record);
-    int failed = names_add(names, json_get_array(spec, "services"));
-    return failed ? failed : names_add_programs(names, spec);
+    return FIRST_FAILURE(names_add(names, json_get_array(spec, "services")), names_add_programs(names, spec));
 }
 
 static int take_header(const char *node, const char *bytes, size_t count, void *user_data)

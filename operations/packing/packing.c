@@ -261,13 +261,9 @@ int packing_replace_paths(memories_context *context, const memories_config *conf
     AUTO_JSON json_object *places = schema_bundles(schema, config->config, "config");
     if (!json_count(places))
         return places ? 0 : error_no_memory(error);
-    int failed = config_check(config, schema, error);
-    if (!failed)
-        failed = open_intake(context->packing, error);
-    if (!failed)
-        failed = shared_fetch_bundles(context, config->config, error);
-    if (!failed && private_files_learn(context->packing, config, record))
-        failed = error_no_memory(error);
+    int failed = FIRST_FAILURE(config_check(config, schema, error), open_intake(context->packing, error),
+                               shared_fetch_bundles(context, config->config, error),
+                               private_files_learn(context->packing, config, record) ? error_no_memory(error) : 0);
     json_each_while(places, place, !failed) {
         memories_error *problem = NULL;
         if (!replace_path(context->packing, config, place, &problem))

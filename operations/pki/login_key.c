@@ -89,13 +89,9 @@ int login_key_replace(struct secrets *secrets, memories_error **error)
 {
     KEEP_OPENSSL_ERRORS;
     EVP_PKEY *former = read_key(secrets), *key = EVP_EC_gen("P-256");
-    int failed = directory_make(secrets->directory, 0700, error);
-    if (!failed && former)
-        failed = write_key(secrets, FORMER_FILE, former, error);
-    if (!failed)
-        failed = write_key(secrets, KEY_FILE, key, error);
-    if (!failed)
-        failed = write_public(secrets, key, error);
+    int failed = FIRST_FAILURE(directory_make(secrets->directory, 0700, error),
+                               former ? write_key(secrets, FORMER_FILE, former, error) : 0,
+                               write_key(secrets, KEY_FILE, key, error), write_public(secrets, key, error));
     EVP_PKEY_free(former);
     EVP_PKEY_free(key);
     return failed;

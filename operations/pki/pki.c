@@ -347,10 +347,8 @@ int secrets_rotate(struct secrets *secrets, bool authority, memories_error **err
     if (step == ROTATION_AT_ONCE || (step >= ROTATION_TRUST && has_authority))
         return 0;
     enum rotation first = !authority ? ROTATION_KEYS : has_authority ? ROTATION_TRUST : ROTATION_AT_ONCE;
-    int failed = secrets_make_directories(secrets, error);
-    if (!failed)
-        failed = rotation_clear(secrets->directory, error);
-    return failed ? failed : rotation_write(secrets->directory, first, error);
+    return FIRST_FAILURE(secrets_make_directories(secrets, error), rotation_clear(secrets->directory, error),
+                         rotation_write(secrets->directory, first, error));
 }
 
 enum rotation secrets_rotation(const struct secrets *secrets)

@@ -113,14 +113,12 @@ int rotation_settle(const char *directory, enum rotation step, memories_error **
         return 0;
     if (step == ROTATION_LEAVE)
         return copy(directory, "next.crt", "ca.crt", error);
-    if (step == ROTATION_AT_ONCE) {
-        int failed = copy(directory, "next.key", "ca.key", error);
-        return failed ? failed : copy(directory, "next.crt", "ca.crt", error);
-    }
+    if (step == ROTATION_AT_ONCE)
+        return FIRST_FAILURE(copy(directory, "next.key", "ca.key", error),
+                             copy(directory, "next.crt", "ca.crt", error));
     int failed = has_file(directory, "old.crt") ? 0 : copy(directory, "ca.crt", "old.crt", error);
     if (!failed && step == ROTATION_TRUST)
         return trust_both(directory, "old.crt", "next.crt", error);
-    if (!failed)
-        failed = copy(directory, "next.key", "ca.key", error);
-    return failed ? failed : trust_both(directory, "next.crt", "old.crt", error);
+    return FIRST_FAILURE(failed, copy(directory, "next.key", "ca.key", error),
+                         trust_both(directory, "next.crt", "old.crt", error));
 }

@@ -243,9 +243,7 @@ int secrets_put(struct secrets *secrets, const char *reference, const char *text
     AUTO_FREE char *directory = path ? strndup(path, (size_t)(strrchr(path, '/') - path)) : NULL;
     if (!directory)
         return error_no_memory(error);
-    int failed = secrets_make_directories(secrets, error);
-    if (!failed)
-        failed = directory_make(directory, 0700, error);
+    int failed = FIRST_FAILURE(secrets_make_directories(secrets, error), directory_make(directory, 0700, error));
     if (failed || access(path, F_OK) == 0)
         return failed;
     return file_write(path, text, strlen(text), 0600, true, error);

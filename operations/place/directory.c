@@ -309,8 +309,7 @@ static int try_request(struct access *access, memories_error **error)
         [PLACE_CREATE] = write_object,  [PLACE_UPLOAD] = write_object, [PLACE_GET] = read_object,
         [PLACE_DOWNLOAD] = read_object, [PLACE_LIST] = list_objects,   [PLACE_DELETE] = delete_object,
     };
-    int failed = find_root(access->place, &access->mode, error);
-    return failed ? failed : verbs[access->request->verb](access, error);
+    return FIRST_FAILURE(find_root(access->place, &access->mode, error), verbs[access->request->verb](access, error));
 }
 
 static int try_requests(struct place *place, struct place_request *const *requests, size_t count,

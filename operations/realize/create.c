@@ -102,8 +102,7 @@ int create_all_except(struct session *session, json_object *nodes, memories_erro
         failed = session_admit_nodes(session, &has_moved, error);
     if (failed || !(has_moved || static_ips_have_changed(session, before)))
         return failed;
-    failed = session_prepare_secrets(session, error);
-    return failed ? failed : make_where_room_is(session, nodes, error);
+    return FIRST_FAILURE(session_prepare_secrets(session, error), make_where_room_is(session, nodes, error));
 }
 
 int create_all(struct session *session, memories_error **error)
@@ -153,13 +152,9 @@ static int add_next_nodes(struct session *session, json_object *unaware, bool *h
 {
     AUTO_JSON json_object *left_out = json_copy(unaware);
     int failed = left_out ? add_later_nodes(session, left_out, has_later, error) : error_no_memory(error);
-    if (!failed)
-        failed = create_all_except(session, left_out, error);
-    if (!failed && session->reason == FOR_HEAL)
-        failed = session_revive(session, error);
-    if (!failed)
-        failed = ship_early(session, error);
-    return failed ? failed : session_converge(session, error);
+    return FIRST_FAILURE(failed, create_all_except(session, left_out, error),
+                         session->reason == FOR_HEAL ? session_revive(session, error) : 0, ship_early(session, error),
+                         session_converge(session, error));
 }
 
 /* No working node restarts for a revocation list before the cluster is whole again: it may be needed for the majority.

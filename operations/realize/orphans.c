@@ -382,9 +382,7 @@ int orphans_remove(struct session *session, memories_error **error)
     int failed = session->provider->ops.provider.discover ? has_doubts(session, &doubts, error) : 0;
     if (failed || !doubts)
         return failed;
-    failed = clear(session, &problem);
-    if (!failed)
-        failed = end_old_doubts(session, looked_at_ms, &left_ms, &keys, &problem);
+    failed = FIRST_FAILURE(clear(session, &problem), end_old_doubts(session, looked_at_ms, &left_ms, &keys, &problem));
     if (failed == MEMORIES_CANCELLED || failed == MEMORIES_BUSY)
         return error_move(error, STEAL(problem));
     if (!failed && !left_ms)

@@ -70,9 +70,7 @@ static int release_leaving(struct session *session, memories_error **error)
     int failed = session->has_leaving && session->certificates_ended ? renew_staying(session, &all, error) : 0;
     if (!failed && session->has_leaving && session->topology->ops.topology.release)
         failed = switch_on_members(session, error);
-    if (!failed)
-        failed = copies_await(session, error);
-    return failed ? failed : session_release(session, error);
+    return FIRST_FAILURE(failed, copies_await(session, error), session_release(session, error));
 }
 
 /* The deployment works: a later failure is not the fault of the last update. */
@@ -274,11 +272,9 @@ static int realize_running(struct session *session, json_object *former, bool wa
     if (pending_get(session->record, PENDING_RESTORING))
         failed = session_prepare_secrets(session, &problem);
     if (!failed)
-        failed = restore_begin(session, &problem);
-    if (!failed && former)
-        failed = settle_beside_unseen(session, former, &problem);
-    if (!failed)
-        failed = walk(session, to_running, wait || pending_get(session->record, PENDING_RESTORING), &problem);
+        failed = FIRST_FAILURE(
+            restore_begin(session, &problem), former ? settle_beside_unseen(session, former, &problem) : 0,
+            walk(session, to_running, wait || pending_get(session->record, PENDING_RESTORING), &problem));
     bool was_tried = pending_is_restoring(session->record, "check");
     if (failed && restore_undo(session, failed, &problem)) {
         AUTO_ERROR memories_error *again = NULL;

@@ -290,8 +290,7 @@ int session_release(struct session *session, memories_error **error)
     }
     if (failed || !json_count(replaced))
         return failed;
-    failed = destroy_left_disks(session, replaced, error);
-    return failed ? failed : forget_replaced(session, error);
+    return FIRST_FAILURE(destroy_left_disks(session, replaced, error), forget_replaced(session, error));
 }
 
 static int take_losses(json_object *answer, json_object *losses, memories_error **error)

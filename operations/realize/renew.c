@@ -43,9 +43,7 @@ int renew_if_expired(struct session *session, memories_error **error)
     int failed = session_judge_certificates(session, error);
     if (failed || !session->certificates_ended)
         return failed;
-    failed = session_prepare_secrets(session, error);
-    if (!failed)
-        failed = renew_staying(session, &all, error);
+    failed = FIRST_FAILURE(session_prepare_secrets(session, error), renew_staying(session, &all, error));
     return !failed && all ? settle_renewal(session, error) : failed;
 }
 
@@ -67,13 +65,8 @@ int renew_finish_rotation(struct session *session, memories_error **error)
         if (failed || step == ROTATION_NONE)
             break;
         session_say(session, MEMORIES_EVENT_PHASE, "rotate", describe(step));
-        failed = session_prepare_secrets(session, error);
-        if (!failed)
-            failed = create_all(session, error);
-        if (!failed)
-            failed = session_certify_gateways(session, error);
-        if (!failed)
-            failed = session_converge(session, error);
+        failed = FIRST_FAILURE(session_prepare_secrets(session, error), create_all(session, error),
+                               session_certify_gateways(session, error), session_converge(session, error));
         json_object_put(STEAL(session->shipped)); /* they have the certificate of the round before */
         if (!failed)
             failed = ship_late(session, error);

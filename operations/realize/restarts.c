@@ -74,10 +74,9 @@ static int restart_service(struct session *session, json_object *chosen, memorie
 
 static int restart_nodes(struct session *session, json_object *chosen, memories_error **error)
 {
-    int failed = traffic_rest(session, chosen, error);
-    if (!failed)
-        failed = session_restart_nodes(session, chosen, "restarting", error);
-    return failed ? failed : note_done(session, chosen, error);
+    return FIRST_FAILURE(traffic_rest(session, chosen, error),
+                         session_restart_nodes(session, chosen, "restarting", error),
+                         note_done(session, chosen, error));
 }
 
 int restarts_take_turns(struct session *session, memories_error **error)

@@ -87,11 +87,9 @@ static int restart(struct session *session, json_object *chosen, switch_fn *swit
     session_printf(session, MEMORIES_EVENT_PHASE, "restart", "%s: %s", doing, listed);
     session_audit(session, "restart", json_ref(chosen));
     struct way_back *way = NULL;
-    int failed = watchdog_open(session, WATCHDOG_START, &way, error);
-    if (!failed)
-        failed = switch_chosen(session, chosen, true, error);
-    if (!failed)
-        failed = switch_chosen(session, chosen, false, error);
+    int failed =
+        FIRST_FAILURE(watchdog_open(session, WATCHDOG_START, &way, error), switch_chosen(session, chosen, true, error),
+                      switch_chosen(session, chosen, false, error));
     if (failed && atomic_load(&session->context->cancel) && !atomic_load(&session->lease_lost)) {
         memories_error *problem = NULL;
         context_hold_cancel(session->context);

@@ -62,8 +62,7 @@ int switch_on_members(struct session *session, memories_error **error)
     }
     if (!is_off)
         return 0;
-    int failed = switch_on_for_release(session, left_off, error);
-    return failed ? failed : await_reunion(session, error);
+    return FIRST_FAILURE(switch_on_for_release(session, left_off, error), await_reunion(session, error));
 }
 
 void switch_on_others(struct session *session, memories_error **error)

@@ -31,9 +31,7 @@ int turns_take(struct session *session, json_object *names, enum turns_pace pace
         int failed = converges ? session_converge(session, error) : 0;
         AUTO_JSON json_object *turn = NULL;
         if (!failed)
-            failed = next_turn(session, left, pace, &turn, error);
-        if (!failed)
-            failed = take(session, turn, error);
+            failed = FIRST_FAILURE(next_turn(session, left, pace, &turn, error), take(session, turn, error));
         if (failed)
             return failed;
         AUTO_JSON json_object *before = STEAL(left);

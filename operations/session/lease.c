@@ -103,9 +103,7 @@ int session_begin(struct session *session, json_object *record, memories_error *
     if (failed)
         return error_move(error, STEAL(problem));
     session->admission.is_new = true;
-    failed = session_use_record(session, json_ref(record), error);
-    if (!failed)
-        failed = keep_lease(session, error);
+    failed = FIRST_FAILURE(session_use_record(session, json_ref(record), error), keep_lease(session, error));
     if (failed)
         store_deployment_delete(session->store, session->id, session->lease->fence, NULL);
     return failed;

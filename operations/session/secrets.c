@@ -138,27 +138,21 @@ int session_issue_certificates(struct session *session, json_object *spec, json_
 
 int session_advance_rotation(struct session *session, memories_error **error)
 {
-    int failed = secrets_rotation_advance(session->secrets, error);
-    return failed ? failed : shared_save_secrets(session->store, error);
+    return FIRST_FAILURE(secrets_rotation_advance(session->secrets, error), shared_save_secrets(session->store, error));
 }
 
 int session_prepare_secrets(struct session *session, memories_error **error)
 {
     json_object *resources = record_resources(session->record);
     bool renewed = false, rotates = secrets_rotation(session->secrets) == ROTATION_KEYS;
-    int failed = session_refuse_lost_secrets(session, error);
-    if (!failed)
-        failed = session_issue_certificates(session, record_spec(session->record), record_choices(session->record),
-                                            rotates ? RENEW_ALL : RENEW_NOTHING, error);
-    if (!failed)
-        failed = certify_gateways(session, rotates ? RENEW_ALL : RENEW_NOTHING, error);
-    if (!failed && rotates)
-        failed = session_advance_rotation(session, error);
-    if (!failed)
-        failed = certificates_date(session->provider, session->secrets, resources, &renewed, error);
-    if (!failed && renewed)
-        failed = record_renewal(session, resources, error);
-    return failed ? failed : session_judge_certificates(session, error);
+    return FIRST_FAILURE(
+        session_refuse_lost_secrets(session, error),
+        session_issue_certificates(session, record_spec(session->record), record_choices(session->record),
+                                   rotates ? RENEW_ALL : RENEW_NOTHING, error),
+        certify_gateways(session, rotates ? RENEW_ALL : RENEW_NOTHING, error),
+        rotates ? session_advance_rotation(session, error) : 0,
+        certificates_date(session->provider, session->secrets, resources, &renewed, error),
+        renewed ? record_renewal(session, resources, error) : 0, session_judge_certificates(session, error));
 }
 
 /* ---- The tokens ---- */

@@ -363,10 +363,9 @@ static int note_changes(struct session *session, json_object *changes, memories_
 int session_update(struct session *session, json_object *changes, memories_error **error)
 {
     AUTO_JSON json_object *owned = changes;
-    int failed = shared_upload_bundles(session->store, record_config(owned), error);
-    if (!failed)
-        failed = store_deployment_update(session->store, session->id, session->lease->fence, owned, error);
-    return failed ? failed : note_changes(session, owned, error);
+    return FIRST_FAILURE(shared_upload_bundles(session->store, record_config(owned), error),
+                         store_deployment_update(session->store, session->id, session->lease->fence, owned, error),
+                         note_changes(session, owned, error));
 }
 
 int session_set_pending(struct session *session, enum pending work, json_object *value, memories_error **error)

@@ -160,11 +160,8 @@ int draft_commit(struct replica *replica, memories_error **error)
 {
     AUTO_STATE_LOCK int lock = -1;
     AUTO_BUFFER struct buffer file = { 0 };
-    int failed = lock_drafts(replica->state, &lock, error);
-    if (!failed)
-        failed = read_file(replica, &file, error);
-    if (!failed)
-        failed = is_shown(replica, &file) ? write_file(replica, error) : COMMIT_OVERTAKEN;
+    int failed = FIRST_FAILURE(lock_drafts(replica->state, &lock, error), read_file(replica, &file, error),
+                               is_shown(replica, &file) ? write_file(replica, error) : COMMIT_OVERTAKEN);
     if (failed) {
         rows_discard(replica->store, NULL);
         draft_hide(replica);
@@ -212,10 +209,9 @@ static int merge(struct replica *replica, const struct draft *draft, memories_er
         return 0;
     if (record_is_leased(theirs.record))
         return refuse_busy(replica, "somebody else", error);
-    if (summary_desires_same(&theirs, &base)) {
-        int failed = rows_redo(replica->store, draft->changes.bytes, draft->changes.count, error);
-        return failed ? failed : rows_raise_fence(replica->store, summary_fence(&theirs), error);
-    }
+    if (summary_desires_same(&theirs, &base))
+        return FIRST_FAILURE(rows_redo(replica->store, draft->changes.bytes, draft->changes.count, error),
+                             rows_raise_fence(replica->store, summary_fence(&theirs), error));
     if (summary_desires_same(&ours, &base) || summary_desires_same(&ours, &theirs))
         return rows_redo_audit(replica->store, draft->changes.bytes, draft->changes.count, error);
     return refuse_conflict(replica, &theirs, error);

@@ -192,9 +192,7 @@ static int read_one(struct replica *replica, const struct place_request *preview
                     struct place_limits limits, memories_error **error)
 {
     struct log_read read = { .log = replica->log, .from = replica->position, .tests_lock = will_write };
-    int failed = log_read(&read, 1, preview, limits, error);
-    if (!failed)
-        failed = apply_read(replica, &read, asked_ms, error);
+    int failed = FIRST_FAILURE(log_read(&read, 1, preview, limits, error), apply_read(replica, &read, asked_ms, error));
     log_reads_clear(&read, 1);
     return failed;
 }

@@ -87,8 +87,7 @@ static int write_file(const char *directory, const char *name, const char *text,
         return error_no_memory(error);
     if (!text)
         return unlink(path) && errno != ENOENT ? error_set_errno(error, errno, "can't remove %s", path) : 0;
-    int failed = directory_make(parent, 0700, error);
-    return failed ? failed : file_write(path, text, strlen(text), 0600, false, error);
+    return FIRST_FAILURE(directory_make(parent, 0700, error), file_write(path, text, strlen(text), 0600, false, error));
 }
 
 /* {name: text, or null} that turns `before` into `after`. New reference. */

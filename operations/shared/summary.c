@@ -51,9 +51,7 @@ int summary_of_payloads(struct replica *replica, const struct log_payload *paylo
     int failed = store ? 0 : MEMORIES_FAILED;
     for (size_t i = 0; !failed && i < count; i++)
         failed = (i ? rows_apply : rows_load)(store, payloads[i].bytes, payloads[i].count, error);
-    if (!failed)
-        failed = rows_confirm(store, error);
-    return failed ? failed : summary_of_store(store, replica->log.id, summary, error);
+    return FIRST_FAILURE(failed, rows_confirm(store, error), summary_of_store(store, replica->log.id, summary, error));
 }
 
 int summary_of_replica(struct replica *replica, struct summary *summary, memories_error **error)

@@ -178,9 +178,7 @@ static void trust(struct replica *replica, const struct rows_lease *lease)
 static int read_notes(struct replica *replica, struct place_limits limits, memories_error **error)
 {
     struct rows_lease lease;
-    int failed = replica_catch_up(replica, limits, error);
-    if (!failed)
-        failed = rows_lease(replica->store, &lease, error);
+    int failed = FIRST_FAILURE(replica_catch_up(replica, limits, error), rows_lease(replica->store, &lease, error));
     if (!failed && (!lease.has_record || lease.fence != replica->fence))
         failed = error_set(error, MEMORIES_BUSY, "another process has taken over");
     return failed;
@@ -203,9 +201,8 @@ static int try_flush(struct replica *replica, memories_error **error)
     }
     if (failed != MEMORIES_CONFLICT)
         return error_move(error, STEAL(problem));
-    failed = read_notes(replica, limits_of(replica), error);
-    if (!failed)
-        failed = rows_redo(replica->store, changes.data + 1, changes.length - 1, error);
+    failed = FIRST_FAILURE(read_notes(replica, limits_of(replica), error),
+                           rows_redo(replica->store, changes.data + 1, changes.length - 1, error));
     return failed ? failed : COMMIT_OVERTAKEN;
 }
 

@@ -108,14 +108,12 @@ int32_t server_plan_read(struct server_plan *plan, struct spec *spec, bool has_r
         grant(plan, FIRST_TOKEN, "write", "*", NULL);
     if (has_replicas)
         grant(plan, REPLICA_TOKEN, "replicate", "*", NULL);
-    int32_t code = read_tokens(plan, tokens);
-    return code ? code : worker_plan_read(spec);
+    return FIRST_FAILURE(read_tokens(plan, tokens), worker_plan_read(spec));
 }
 
 int32_t server_plan_read_for_nodes(struct server_plan *plan, struct spec *spec)
 {
-    int32_t code = server_plan_read(plan, spec, false);
-    return code ? code : worker_check_for_nodes(spec);
+    return FIRST_FAILURE(server_plan_read(plan, spec, false), worker_check_for_nodes(spec));
 }
 
 void server_plan_guard(struct server_plan *plan)

@@ -95,9 +95,8 @@ static int32_t check_map(const struct entry *entry)
 
 static int32_t check_catalogue(const struct entry *entry)
 {
-    int32_t code = REFUSE_KEYS(entry, "a source of the kind vector", "path", "layer", "crs", "refresh_s");
-    if (!code)
-        code = require_key(entry, "url", "give the address of the catalogue's STAC API");
+    int32_t code = FIRST_FAILURE(REFUSE_KEYS(entry, "a source of the kind vector", "path", "layer", "crs", "refresh_s"),
+                                 require_key(entry, "url", "give the address of the catalogue's STAC API"));
     if (code || json_get(entry->keys, "preset"))
         return code;
     code = require_key(entry, "collection", "name the catalogue's collection, or a preset");
@@ -140,9 +139,8 @@ static int32_t check_list(struct spec *spec, const char *name, json_object *list
 int32_t worker_plan_read(struct spec *spec)
 {
     json_object *models = worker_models(spec), *tokens = json_get(spec->document, "tokens");
-    int32_t code = check_list(spec, "sources", worker_sources(spec), check_source);
-    if (!code)
-        code = check_list(spec, "models", models, check_model);
+    int32_t code = FIRST_FAILURE(check_list(spec, "sources", worker_sources(spec), check_source),
+                                 check_list(spec, "models", models, check_model));
     if (code || !worker_is_wanted(spec))
         return code;
     SPEC_ADD_WORDS(spec, tokens, WORKER_NAME);

@@ -287,8 +287,7 @@ static int step_in_list(struct json_file *file, struct input *input, struct aren
         return is_in_envelope ? read_envelope(file, input, problem) : 0;
     }
     file->items++;
-    int status = pass_gap(&file->reader, input, problem);
-    return status ? status : read_value(file, input, arena, note, problem);
+    return FIRST_FAILURE(pass_gap(&file->reader, input, problem), read_value(file, input, arena, note, problem));
 }
 
 int json_file_next(struct json_file *file, struct input *input, struct arena *arena, struct note *note,

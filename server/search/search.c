@@ -185,8 +185,7 @@ static int give_hit(struct reader *reader, int64_t number, const struct scored *
 {
     AUTO_ARENA struct arena arena = { 0 };
     struct hit hit = { .score = scored->score, .by_text = scored->by_text, .by_vector = scored->by_vector };
-    int status = reader_note(reader, number, false, &arena, &hit.note, problem);
-    return status ? status : take(&hit, context, problem);
+    return FIRST_FAILURE(reader_note(reader, number, false, &arena, &hit.note, problem), take(&hit, context, problem));
 }
 
 int search_run(struct search *search, const struct query *query, hit_taker *take, void *context,

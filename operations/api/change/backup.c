@@ -93,9 +93,7 @@ static int go_on(struct session *session, struct way_back *way, const char *stat
 static int write_at_rest(struct session *session, struct backup_output *output, memories_error **error)
 {
     bool is_live = restore_is_live(session->topology);
-    int failed = session_lock(session, error);
-    if (!failed)
-        failed = restore_refuse_pending(session, error);
+    int failed = FIRST_FAILURE(session_lock(session, error), restore_refuse_pending(session, error));
     bool runs = !failed && record_has_goal(session->record, "running");
     bool is_here = !is_live && node_data_are_here(session->provider);
     if (failed || !runs)
@@ -113,9 +111,7 @@ static int write_at_rest(struct session *session, struct backup_output *output, 
     if (failed)
         return failed;
     struct way_back *way = NULL;
-    failed = method->halt(session, &way, error);
-    if (!failed)
-        failed = backup_data_read(session, way, output, error);
+    failed = FIRST_FAILURE(method->halt(session, &way, error), backup_data_read(session, way, output, error));
     /* the deployment must start again, even if the caller has cancelled the backup */
     if (!atomic_load(&session->lease_lost))
         context_hold_cancel(session->context);

@@ -82,9 +82,8 @@ static int fill_config(memories_config *config, memories_context *context, const
     if (!tree)
         return MEMORIES_DENIED;
     json_replace(&config->config, tree);
-    int failed = memories_config_set_topology(config, json_get_string(file->header, "topology"), error);
-    if (!failed)
-        failed = memories_config_set_provider(config, json_get_string(file->header, "provider"), error);
+    int failed = FIRST_FAILURE(memories_config_set_topology(config, json_get_string(file->header, "topology"), error),
+                               memories_config_set_provider(config, json_get_string(file->header, "provider"), error));
     return !failed && name ? memories_config_set_name(config, name, error) : failed;
 }
 

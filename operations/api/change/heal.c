@@ -61,8 +61,7 @@ static int name_replaced(struct session *session, const struct memories_heal_opt
         return add_forced(session, options->force_new_cluster, names, error);
     if (options->nodes)
         return 0;
-    int failed = add_lost(session, names, error);
-    return failed ? failed : successors_add_unfinished(session, names, error);
+    return FIRST_FAILURE(add_lost(session, names, error), successors_add_unfinished(session, names, error));
 }
 
 /* If the topology can't release nodes, nobody else has the data of a lost node. So the caller has to name the node, or

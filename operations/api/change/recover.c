@@ -409,8 +409,7 @@ static int compare(struct recovery *recovery)
 
 static int examine(struct recovery *recovery)
 {
-    int failed = find(recovery);
-    return failed ? failed : compare(recovery);
+    return FIRST_FAILURE(find(recovery), compare(recovery));
 }
 
 /* Replaces *best if less differs with this earlier spec, which it takes, or if it is certain. NULL: there was no memory
@@ -511,9 +510,7 @@ static json_object *new_record(const struct recovery *recovery)
 static int recover(struct recovery *recovery)
 {
     struct session *session = recovery->session;
-    int failed = examine(recovery);
-    if (!failed)
-        failed = find_defaults(recovery);
+    int failed = FIRST_FAILURE(examine(recovery), find_defaults(recovery));
     if (failed)
         return failed;
     session->record = new_record(recovery);

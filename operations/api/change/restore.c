@@ -84,12 +84,9 @@ static int put_on_record_with_release(struct session *session, json_object *stat
     };
     session->reason = FOR_UPDATE;
     session_say(session, MEMORIES_EVENT_PHASE, "restore", "going back to the release that ran then");
-    int failed = packing_replace_paths(session->context, &config, session->topology->name, session->provider->name,
-                                       session->record, error);
-    if (!failed)
-        failed = session_use_config(session, wanted, error);
-    if (!failed)
-        failed = redesign_record(session, &update, 0, error);
+    int failed = FIRST_FAILURE(packing_replace_paths(session->context, &config, session->topology->name,
+                                                     session->provider->name, session->record, error),
+                               session_use_config(session, wanted, error), redesign_record(session, &update, 0, error));
     if (failed && !restore_begin(session, NULL)) /* with no restore on record, these remove the prepared data */
         restore_fill(session, NULL);
     return failed;
@@ -126,11 +123,9 @@ static int give_again(struct session *session, const memories_backup_file *sourc
                       memories_error **error)
 {
     AUTO_JSON json_object *draft = json_object_new_object();
-    int failed = restore_check(session->topology, session->provider, source, error);
-    if (!failed)
-        failed = restore_put_wanted(session, draft, source, error);
-    if (!failed)
-        failed = put_on_record(session, pending_get(draft, PENDING_RESTORING), error);
+    int failed = FIRST_FAILURE(restore_check(session->topology, session->provider, source, error),
+                               restore_put_wanted(session, draft, source, error),
+                               put_on_record(session, pending_get(draft, PENDING_RESTORING), error));
     session->reason = FOR_RESUME;
     return failed || flags & MEMORIES_NO_WAIT ? failed : session_realize(session, true, error);
 }
@@ -138,15 +133,10 @@ static int give_again(struct session *session, const memories_backup_file *sourc
 static int carry_out(struct session *session, memories_backup_file *source, uint32_t flags, memories_error **error)
 {
     AUTO_BACKUP_FILE struct backup_file file = { .fd = -1 };
-    int failed = restore_open(session->topology, session->provider, source, &file, error);
-    if (!failed)
-        failed = session_enter(session, error);
-    if (!failed)
-        failed = session_refuse_deleted(session, error);
-    if (!failed && !restore_lacks_files(session))
-        failed = restore_refuse_pending(session, error);
-    if (!failed)
-        failed = refuse_foreign(session, &file, error);
+    int failed = FIRST_FAILURE(restore_open(session->topology, session->provider, source, &file, error),
+                               session_enter(session, error), session_refuse_deleted(session, error),
+                               !restore_lacks_files(session) ? restore_refuse_pending(session, error) : 0,
+                               refuse_foreign(session, &file, error));
     if (!failed && pending_is_restoring(session->record, "wanted"))
         return give_again(session, source, flags, error);
     if (!failed)

@@ -101,11 +101,8 @@ static int check(struct session *session, bool authority, memories_error **error
     int failed = require_reach(session, error);
     if (failed || is_at_once(session, authority))
         return failed ? failed : refuse_others(session, error);
-    failed = session_require_running(session, error);
-    if (!failed)
-        failed = require_authority(session, error);
-    if (!failed)
-        failed = session_judge_certificates(session, error);
+    failed = FIRST_FAILURE(session_require_running(session, error), require_authority(session, error),
+                           session_judge_certificates(session, error));
     /* when certificates have ended, no node can be reached, and all are changed at once */
     return !failed && !session->certificates_ended ? require_healthy(session, error) : failed;
 }
@@ -143,13 +140,9 @@ static int begin(struct session *session, bool authority, memories_error **error
     json_object *detail = json_object_new_object();
     if (is_at_once(session, authority))
         say_at_once(session);
-    int failed = rotate_sites(session, authority, error);
-    if (!failed)
-        failed = rotate_login_key(session, error);
-    if (!failed)
-        failed = secrets_rotate(session->secrets, authority, error);
-    if (!failed)
-        failed = shared_save_secrets(session->store, error);
+    int failed =
+        FIRST_FAILURE(rotate_sites(session, authority, error), rotate_login_key(session, error),
+                      secrets_rotate(session->secrets, authority, error), shared_save_secrets(session->store, error));
     if (!failed && !record_has_goal(session->record, "stopped"))
         failed = session_set_goal(session, NULL, "rotating", error);
     if (!failed && json_set_bool(detail, "authority", authority))

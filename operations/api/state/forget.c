@@ -48,8 +48,7 @@ static int forget(struct state *state, const struct log *log, memories_error **e
 {
     if (log->end != LOG_MOVED_OUT && (require_damage(state, log, error) || keep_keys(state, log, error)))
         return MEMORIES_FAILED;
-    int failed = log_forget(log, state_limits(state), error);
-    return failed ? failed : state_save(state, error);
+    return FIRST_FAILURE(log_forget(log, state_limits(state), error), state_save(state, error));
 }
 
 int memories_state_forget(memories_context *context, const char *id, uint32_t flags, memories_error **error)

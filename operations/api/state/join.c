@@ -130,11 +130,8 @@ int memories_state_leave(memories_context *context, uint32_t flags, memories_err
         (!(flags & MEMORIES_ALLOW_DATA_LOSS) && (failed = cached_require_copies(context, error))))
         return failed;
     AUTO_FREE char *directory = text_format("%s/shared", context->state_dir);
-    failed = directory ? state_join(context, NULL, error) : error_no_memory(error);
-    if (!failed)
-        failed = directory_remove(directory, error);
-    if (!failed)
-        failed = shared_secrets_remove_all(context, error);
+    failed = FIRST_FAILURE(directory ? state_join(context, NULL, error) : error_no_memory(error),
+                           directory_remove(directory, error), shared_secrets_remove_all(context, error));
     packing_sweep(context);
     if (!shared_is_configured(context))
         text_wipe(&context->state_passphrase);

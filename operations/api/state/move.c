@@ -235,15 +235,13 @@ static int end_log(struct move *move, memories_error **error)
     struct intake *intake = intake_open(move->context->state_dir, error); /* no sweep before the record is here */
     int failed = intake ? copy_home(move, error) : MEMORIES_FAILED;
     intake_close(intake);
-    if (!failed)
-        failed = hold_own(move, error);
-    return failed ? failed : replica_move_out(move->replica, move->shared.lease->fence, error);
+    return FIRST_FAILURE(failed, hold_own(move, error),
+                         replica_move_out(move->replica, move->shared.lease->fence, error));
 }
 
 static int finish_pull(struct move *move, memories_error **error)
 {
-    int failed = shared_secrets_keep(move->context, move->id, error);
-    return failed ? failed : write_mark(move, NULL, error);
+    return FIRST_FAILURE(shared_secrets_keep(move->context, move->id, error), write_mark(move, NULL, error));
 }
 
 /* The log stays as it is, so there is nothing that a mark would have to decide. */

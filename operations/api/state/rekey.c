@@ -11,12 +11,8 @@ static int rekey_log(struct state *state, const char *id, memories_error **error
     int failed = verb_read(state, id, &replica, error);
     if (failed || !replica || replica->has_ended)
         return failed;
-    failed = hold_begin(&hold, state->context, replica->store, id, error);
-    if (!failed)
-        failed = bundles_rekey(replica, error);
-    if (!failed)
-        failed = store_audit_add(replica->store, id, "rekey", NULL, error);
-    return failed ? failed : replica_compact(replica, error);
+    return FIRST_FAILURE(hold_begin(&hold, state->context, replica->store, id, error), bundles_rekey(replica, error),
+                         store_audit_add(replica->store, id, "rekey", NULL, error), replica_compact(replica, error));
 }
 
 /* A deployment that is busy or damaged does not keep the former key in use for the others. */
@@ -65,9 +61,7 @@ static int finish(struct state *state, const char *passphrase, memories_error **
     int failed =
         text_keep(&state->context->state_passphrase, passphrase) ? state_save(state, error) : error_no_memory(error);
     if (!failed)
-        failed = rekey_logs(state, error);
-    if (!failed)
-        failed = team_rekey_end(state->team, state_limits(state), error);
+        failed = FIRST_FAILURE(rekey_logs(state, error), team_rekey_end(state->team, state_limits(state), error));
     if (!failed)
         state_warn(state, NULL,
                    "if the shared state is lost, backups from before now open only with the former passphrase: keep "

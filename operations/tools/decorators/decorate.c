@@ -1,4 +1,5 @@
 /* decorate.c - traces, simulated faults and isolation for the plugins of a context */
+#include "common/base/cleanup.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -8,18 +9,13 @@
 /* An unknown plugin name is an error: a trace of it would silently stay empty. */
 static int check_name(const memories_context *context, const char *plugin, memories_error **error)
 {
-    int failed = context_check(context, error);
-    if (!failed)
-        failed = argument_given(plugin, "plugin", error);
-    if (failed)
-        return failed;
-    return loader_find(plugin, context->plugin_path, error) ? MEMORIES_NOT_FOUND : 0;
+    return FIRST_FAILURE(context_check(context, error), argument_given(plugin, "plugin", error),
+                         loader_find(plugin, context->plugin_path, error) ? MEMORIES_NOT_FOUND : 0);
 }
 
 int memories_trace_plugin(memories_context *context, const char *plugin, int fd, memories_error **error)
 {
-    int failed = check_name(context, plugin, error);
-    return failed ? failed : trace_plugin(plugin, fd, error);
+    return FIRST_FAILURE(check_name(context, plugin, error), trace_plugin(plugin, fd, error));
 }
 
 int memories_fault_plugin(memories_context *context, const char *fault, memories_error **error)
@@ -27,9 +23,7 @@ int memories_fault_plugin(memories_context *context, const char *fault, memories
     struct fault_request *request = argument_given(fault, "fault", error) ? NULL : fault_parse(fault, error);
     if (!request)
         return MEMORIES_INVALID;
-    int failed = check_name(context, request->plugin, error);
-    if (!failed)
-        failed = fault_plugin(request, error);
+    int failed = FIRST_FAILURE(check_name(context, request->plugin, error), fault_plugin(request, error));
     if (failed)
         fault_request_free(request);
     return failed;

@@ -66,8 +66,7 @@ static int await_line(struct trial *trial, const char *part, memories_error **er
 
 int trial_logs(struct trial *trial, char **text, memories_error **error)
 {
-    int failed = await_line(trial, "", error);
-    return failed ? failed : trial_saw(text, error, "the node's lines have arrived");
+    return FIRST_FAILURE(await_line(trial, "", error), trial_saw(text, error, "the node's lines have arrived"));
 }
 
 int trial_way_out(struct trial *trial, char **text, memories_error **error)

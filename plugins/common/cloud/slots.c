@@ -52,11 +52,8 @@ static int32_t run(struct cloud *cloud, struct memories_call *call, const struct
         return MEMORIES_OK;
     if (!cloud->deployment)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the provider was opened without a deployment");
-    int32_t code = objects_parse(&objects, cloud, call, operations, count, cloud->ops->kind_of);
-    if (!code)
-        code = cloud->ops->open(&objects);
-    if (!code)
-        code = step(&objects);
+    int32_t code = FIRST_FAILURE(objects_parse(&objects, cloud, call, operations, count, cloud->ops->kind_of),
+                                 cloud->ops->open(&objects), step(&objects));
     objects_clear(&objects);
     return code;
 }
@@ -70,8 +67,7 @@ static int32_t create(struct objects *objects)
 
 static int32_t destroy(struct objects *objects)
 {
-    int32_t code = objects_spare_successors(objects);
-    return code ? code : objects->cloud->ops->destroy(objects);
+    return FIRST_FAILURE(objects_spare_successors(objects), objects->cloud->ops->destroy(objects));
 }
 
 static int32_t power(struct objects *objects)
@@ -80,8 +76,7 @@ static int32_t power(struct objects *objects)
     if (!node_of_key(first->key))
         return plugin_fail(objects->call, MEMORIES_UNSUPPORTED, first->key, NULL, "a %s can't be switched on or off",
                            first->type);
-    int32_t code = objects_spare_successors(objects);
-    return code ? code : objects->cloud->ops->power(objects);
+    return FIRST_FAILURE(objects_spare_successors(objects), objects->cloud->ops->power(objects));
 }
 
 int32_t batch_create(void *instance, struct memories_call *call, const struct memories_operation *const *operations,

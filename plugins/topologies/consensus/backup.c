@@ -202,9 +202,7 @@ static int warn_of_corruption(const struct cluster *cluster, const struct member
 int32_t consensus_backup(struct memories_call *call, const char *request)
 {
     AUTO_CLUSTER struct cluster cluster;
-    int32_t code = consensus_read(&cluster, call, request);
-    if (!code)
-        code = consensus_ask(&cluster);
+    int32_t code = FIRST_FAILURE(consensus_read(&cluster, call, request), consensus_ask(&cluster));
     if (code)
         return code;
     const struct member *member = find_source(&cluster);

@@ -118,10 +118,8 @@ static int32_t look_for_loss(struct cluster *cluster)
     if (!cluster_is_empty(cluster))
         return MEMORIES_OK;
     bool is_new = json_get_bool(cluster->request, "never_worked", false) && !has_new_data(cluster);
-    if (is_new || cluster_is_for(cluster, "deploy") || data_are_given_up(cluster)) {
-        int32_t code = cluster_write_mark(cluster, NULL);
-        return code ? code : cluster_note_compaction(cluster);
-    }
+    if (is_new || cluster_is_for(cluster, "deploy") || data_are_given_up(cluster))
+        return FIRST_FAILURE(cluster_write_mark(cluster, NULL), cluster_note_compaction(cluster));
     warn_of_empty(cluster);
     return MEMORIES_OK;
 }
@@ -180,9 +178,7 @@ static int32_t finish(struct cluster *cluster, const struct server_findings *ser
     if (!code && state.message && !state.problem)
         return wait_on(cluster, state.message, state.pause_ms);
     if (!code)
-        code = space_settle_alarm(cluster, &takes_writes);
-    if (!code)
-        code = look_for_loss(cluster);
+        code = FIRST_FAILURE(space_settle_alarm(cluster, &takes_writes), look_for_loss(cluster));
     if (!code && has_new_data(cluster) && purge_covers_backups(cluster) && !cluster->is_denied)
         code = defragment_drop_restored_revisions(cluster);
     if (code)
@@ -245,9 +241,7 @@ static int32_t defragment(struct cluster *cluster)
         return data_fail_lost(cluster);
     if (cluster_find_sick(cluster) || !cluster->agreed)
         return await_turn(cluster);
-    int32_t code = cluster_require_root(cluster);
-    if (!code)
-        code = defragment_step(cluster, may_compact, &state);
+    int32_t code = FIRST_FAILURE(cluster_require_root(cluster), defragment_step(cluster, may_compact, &state));
     if (code)
         return code;
     if (state.problem)

@@ -65,11 +65,9 @@ static int32_t compact(struct cluster *cluster, int64_t wanted, struct defragmen
     int64_t revision = wanted ? wanted : member_revision(cluster->leader);
     plugin_log(cluster->call, MEMORIES_LOG_INFO, "removing old revisions");
     int32_t code = compact_at(cluster, cluster->leader, revision, &response);
-    if (!code && revision == member_revision(cluster->leader) && was_compacted(response)) {
-        code = cluster_write_mark(cluster, &revision);
-        if (!code)
-            code = compact_at(cluster, cluster->leader, revision, &response);
-    }
+    if (!code && revision == member_revision(cluster->leader) && was_compacted(response))
+        code = FIRST_FAILURE(cluster_write_mark(cluster, &revision),
+                             compact_at(cluster, cluster->leader, revision, &response));
     if (code)
         return code;
     if (response->status != 200 && !was_compacted(response))
@@ -133,9 +131,8 @@ static int32_t await_compaction(struct cluster *cluster, const struct member *me
                                 uint64_t *used_bytes)
 {
     const struct memories_http_response *response;
-    int32_t code = compact_at(cluster, member, revision, &response);
-    if (!code)
-        code = work(cluster, member, "/v3/maintenance/status", "{}", &response);
+    int32_t code = FIRST_FAILURE(compact_at(cluster, member, revision, &response),
+                                 work(cluster, member, "/v3/maintenance/status", "{}", &response));
     if (code || response->status != 200)
         return code;
     AUTO_JSON json_object *status = json_tokener_parse(response->body);

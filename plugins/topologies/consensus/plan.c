@@ -335,15 +335,9 @@ int32_t consensus_plan(struct memories_call *call, const char *request)
 {
     AUTO_SPEC struct spec spec;
     struct wish wish;
-    int32_t code = spec_begin(&spec, call, request, "consensus");
-    if (!code)
-        code = read_wish(&wish, &spec);
-    if (!code)
-        code = check(&wish);
-    if (!code && wish.has_server)
-        code = server_plan_read_for_nodes(&wish.server, &spec);
-    if (!code)
-        code = add_network(&wish);
+    int32_t code =
+        FIRST_FAILURE(spec_begin(&spec, call, request, "consensus"), read_wish(&wish, &spec), check(&wish),
+                      wish.has_server ? server_plan_read_for_nodes(&wish.server, &spec) : 0, add_network(&wish));
     if (!code && balancer_is_wanted(&spec))
         code = plan_balancer(&wish.balancer, &spec, wish.client_port, wish.peer_port);
     if (code)

@@ -38,11 +38,9 @@ int32_t plan_balancer(struct balancer_setup *plan, struct spec *spec, int client
                            "choose among the members themselves");
     const struct balancer_offer offer = server_offer(spec, "%a");
     const struct balancer_options wish = { &offer, 1, BALANCER_NODE_DIRECTORY, .shares_ports = true };
-    int32_t code = balancer_plan(plan, spec, &wish);
-    if (!code)
-        code = check_port(spec, client_port, "config.consensus.client_port");
-    if (!code)
-        code = check_port(spec, peer_port, "config.consensus.peer_port");
+    int32_t code =
+        FIRST_FAILURE(balancer_plan(plan, spec, &wish), check_port(spec, client_port, "config.consensus.client_port"),
+                      check_port(spec, peer_port, "config.consensus.peer_port"));
     server_open_proxy_port(spec);
     server_open_aside(spec);
     return code;

@@ -113,9 +113,8 @@ static int32_t make_directory(struct cluster *cluster, const struct member *memb
     AUTO_FD int target = create_target(path);
     if (target < 0)
         return plugin_fail_errno(cluster->call, errno, member->name, NULL, "can't create %s", path);
-    int32_t code = unpack_snapshot(cluster, member, file, token, members, target);
-    if (!code)
-        code = raise_revision(cluster, member, target, now_ms);
+    int32_t code = FIRST_FAILURE(unpack_snapshot(cluster, member, file, token, members, target),
+                                 raise_revision(cluster, member, target, now_ms));
     if (!code && (renameat(target, INNER "/member", target, "member") || unlinkat(target, INNER, AT_REMOVEDIR)))
         return plugin_fail_errno(cluster->call, errno, member->name, NULL, "can't complete %s", path);
     return code;

@@ -192,15 +192,11 @@ static int add_environment(struct cluster *cluster, json_object *document)
 int32_t consensus_status(struct memories_call *call, const char *request)
 {
     AUTO_CLUSTER struct cluster cluster;
-    int32_t code = consensus_read(&cluster, call, request);
-    if (!code)
-        code = consensus_ask(&cluster);
+    int32_t code = FIRST_FAILURE(consensus_read(&cluster, call, request), consensus_ask(&cluster));
     if (!code && cluster_is_for(&cluster, "join"))
         return cluster_tell_listed(&cluster);
     if (!code)
-        code = cluster_ask_role(&cluster);
-    if (!code)
-        code = cluster_ask_peers(&cluster);
+        code = FIRST_FAILURE(cluster_ask_role(&cluster), cluster_ask_peers(&cluster));
     if (code)
         return code;
     AUTO_JSON json_object *document = json_object_new_object();

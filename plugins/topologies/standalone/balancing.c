@@ -119,9 +119,7 @@ int32_t balancing_plan(struct spec *spec, json_object *bootstrap, bool is_server
     }
     const struct balancer_options wish = { offers, json_count(ports), BALANCER_NODE_DIRECTORY, .shares_ports = true };
     struct balancer_setup plan;
-    int32_t code = check_workload(spec, bootstrap);
-    if (!code)
-        code = balancer_plan(&plan, spec, &wish);
+    int32_t code = FIRST_FAILURE(check_workload(spec, bootstrap), balancer_plan(&plan, spec, &wish));
     if (code)
         return code;
     if (!is_server) {

@@ -139,26 +139,14 @@ static int32_t read_wish(struct wish *wish, struct spec *spec)
         return plugin_fail(spec->call, MEMORIES_INVALID, "config.server", "leave one out, or make two deployments",
                            "expected either server or workload, found both");
     wish->ships = uses || shipment_is_wanted(wish->workload);
-    int32_t code = shipment_check_specifiers(spec, wish->workload);
-    if (!code)
-        code = static_site_expand(spec, wish->workload);
-    if (!code)
-        code = forms_expand(spec, wish->workload);
-    if (!code)
-        code = check_workload(wish);
-    if (!code)
-        code = backup_expand(spec, wish->workload);
-    if (!code)
-        code = database_expand(spec, wish->workload);
-    if (!code)
-        code = cache_expand(spec, wish->workload);
+    int32_t code =
+        FIRST_FAILURE(shipment_check_specifiers(spec, wish->workload), static_site_expand(spec, wish->workload),
+                      forms_expand(spec, wish->workload), check_workload(wish), backup_expand(spec, wish->workload),
+                      database_expand(spec, wish->workload), cache_expand(spec, wish->workload));
     used_add(spec, wish->workload, "environment");
     if (!code)
-        code = read_ports(wish);
-    if (!code)
-        code = read_health(wish);
-    if (!code)
-        code = overlap_choose(spec, wish->workload, wish->ports, wish->port_count, wish->health_port);
+        code = FIRST_FAILURE(read_ports(wish), read_health(wish),
+                             overlap_choose(spec, wish->workload, wish->ports, wish->port_count, wish->health_port));
     wish->ships |= balancer_is_wanted(spec);
     return code || !wish->ships ? code : shipment_check(spec, wish->workload, wish->ports, wish->port_count);
 }
@@ -327,11 +315,8 @@ int32_t standalone_plan(struct memories_call *call, const char *request)
 {
     AUTO_SPEC struct spec spec;
     struct wish wish;
-    int32_t code = spec_begin(&spec, call, request, "standalone");
-    if (!code)
-        code = read_wish(&wish, &spec);
-    if (!code)
-        code = add_network(&wish);
+    int32_t code =
+        FIRST_FAILURE(spec_begin(&spec, call, request, "standalone"), read_wish(&wish, &spec), add_network(&wish));
     if (code)
         return code;
     json_object *bootstrap = add_node(&wish);

@@ -175,8 +175,7 @@ static int32_t probe_port(struct probe *probe, json_object *health, int port)
         return code;
     if (!path) {
         const char *problem;
-        code = try_tcp(probe, port, &problem);
-        return code ? code : judge_tcp(probe, problem);
+        return FIRST_FAILURE(try_tcp(probe, port, &problem), judge_tcp(probe, problem));
     }
     struct memories_http_request request =
         http_node_request(plugin_format(call, "%s%s", probe->address, path), probe->authority, NULL);
@@ -186,8 +185,7 @@ static int32_t probe_port(struct probe *probe, json_object *health, int port)
         return plugin_no_memory(call);
     request.headers = headers;
     const struct memories_http_response *response = NULL;
-    code = http_send_all(call, &request, 1, &response);
-    return code ? code : judge_http(probe, health, response);
+    return FIRST_FAILURE(http_send_all(call, &request, 1, &response), judge_http(probe, health, response));
 }
 
 /* Either of the two ports may serve. The first is asked again, in case they have just changed places. */

@@ -108,15 +108,8 @@ static int32_t set_services(struct swarm *swarm)
     int32_t code = hung_tasks_end(swarm);
     if (code || swarm->waiting)
         return code;
-    code = server_secrets_settle(swarm);
-    if (!code)
-        code = gateways_settle(swarm);
-    if (!code)
-        code = services_apply(swarm);
-    if (!code && !swarm->waiting)
-        code = pace_advance(swarm);
-    if (!code && !swarm->waiting)
-        code = api_pace(swarm);
+    code = FIRST_FAILURE(server_secrets_settle(swarm), gateways_settle(swarm), services_apply(swarm),
+                         !swarm->waiting ? pace_advance(swarm) : 0, !swarm->waiting ? api_pace(swarm) : 0);
     if (code || swarm->waiting)
         return code;
     code = services_await(swarm);
@@ -166,11 +159,7 @@ static int32_t start_stopped(struct swarm *swarm)
     json_object *stopped = json_get_object(swarm->request, "stopped");
     if (!json_object_object_length(stopped))
         return MEMORIES_OK;
-    int32_t code = server_secrets_settle(swarm);
-    if (!code)
-        code = gateways_settle(swarm);
-    if (!code)
-        code = services_apply(swarm);
+    int32_t code = FIRST_FAILURE(server_secrets_settle(swarm), gateways_settle(swarm), services_apply(swarm));
     json_each_member(stopped, name, value) {
         if (!code && !swarm->waiting)
             code = service_await(swarm, name);

@@ -304,9 +304,7 @@ int32_t swarmed_status(struct memories_call *call, const char *request)
         code = swarm_read(&swarm);
     struct api_state server;
     if (!code)
-        code = api_state_read(&swarm, &server);
-    if (!code)
-        code = copies_inspect(&swarm, &server);
+        code = FIRST_FAILURE(api_state_read(&swarm, &server), copies_inspect(&swarm, &server));
     AUTO_JSON json_object *hung = json_object_new_array();
     if (!code && !json_get_bool(swarm.request, "brief", false))
         code = hung_tasks_name(&swarm, &server, hung);

@@ -246,8 +246,7 @@ int32_t swarm_ask(struct swarm *swarm)
 
 int32_t swarm_open(struct swarm *swarm, struct memories_call *call, const char *request)
 {
-    int32_t code = swarm_begin(swarm, call, request);
-    return code ? code : swarm_ask(swarm);
+    return FIRST_FAILURE(swarm_begin(swarm, call, request), swarm_ask(swarm));
 }
 
 void swarm_close(struct swarm *swarm)
@@ -407,9 +406,7 @@ int32_t swarm_read(struct swarm *swarm)
         json_object_put(*lists[i]);
         *lists[i] = take_list(swarm, responses[i]);
     }
-    if (!code)
-        code = match_nodes(swarm);
-    return code ? code : index_nodes(swarm);
+    return FIRST_FAILURE(code, match_nodes(swarm), index_nodes(swarm));
 }
 
 /* ---- changing the swarm's settings ---- */

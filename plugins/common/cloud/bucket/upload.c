@@ -170,8 +170,7 @@ static int32_t begin(const struct bucket_call *bucket, struct bucket_operation *
     upload->id = request.token;
     if (!bucket->ops->keeps_unfinished)
         return MEMORIES_OK;
-    code = write_note(bucket, operation->key, upload);
-    return code ? code : abort_abandoned(bucket);
+    return FIRST_FAILURE(write_note(bucket, operation->key, upload), abort_abandoned(bucket));
 }
 
 static int32_t send_round(const struct bucket_call *bucket, struct bucket_operation *operation,

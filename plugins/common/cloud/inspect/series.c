@@ -107,11 +107,8 @@ int32_t series_run(struct memories_call *call, const char *request,
     if (!document)
         return MEMORIES_INTERNAL;
     struct series series;
-    int32_t code = series_begin(&series, call, document);
-    if (!code)
-        code = ask(&series, json_get_array(document, "resources"), context);
-    if (!code)
-        code = series_finish(&series);
+    int32_t code = FIRST_FAILURE(series_begin(&series, call, document),
+                                 ask(&series, json_get_array(document, "resources"), context), series_finish(&series));
     series_clear(&series);
     return code;
 }

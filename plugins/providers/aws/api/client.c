@@ -165,9 +165,8 @@ static int32_t send_refused_again(struct aws_client *client, struct memories_cal
         again[chosen] = requests[i];
         positions[chosen++] = i;
     }
-    int32_t code = aws_client_signer(client, call, region, &signer);
-    if (!code)
-        code = aws_exchange(call, &signer.setting, again, chosen, answers);
+    int32_t code = FIRST_FAILURE(aws_client_signer(client, call, region, &signer),
+                                 aws_exchange(call, &signer.setting, again, chosen, answers));
     for (size_t i = 0; !code && i < chosen; i++)
         replies[positions[i]] = answers[i];
     return code;
@@ -178,9 +177,8 @@ int32_t aws_send(struct aws_client *client, struct memories_call *call, const ch
 {
     struct aws_signer signer;
     memset(replies, 0, count * sizeof *replies);
-    int32_t code = aws_client_signer(client, call, region, &signer);
-    if (!code)
-        code = aws_exchange(call, &signer.setting, requests, count, replies);
+    int32_t code = FIRST_FAILURE(aws_client_signer(client, call, region, &signer),
+                                 aws_exchange(call, &signer.setting, requests, count, replies));
     bool corrected = false;
     for (size_t i = 0; !code && !corrected && i < count; i++)
         code = aws_client_correct(client, call, &signer, &replies[i], &corrected);

@@ -114,9 +114,7 @@ int32_t credentials_from_container(const struct credential_search *search, struc
     if (!is_trusted(url))
         return plugin_fail(call, MEMORIES_DENIED, "AWS_CONTAINER_CREDENTIALS_FULL_URI", "use https, or a local address",
                            "credentials are not fetched from %s without TLS", url);
-    int32_t code = authorization(call, &header);
-    if (!code)
-        code = ask_container(call, url, header, &response);
+    int32_t code = FIRST_FAILURE(authorization(call, &header), ask_container(call, url, header, &response));
     if (code)
         return code;
     AUTO_JSON json_object *document = response->status == 200 ? json_tokener_parse(response->body) : NULL;

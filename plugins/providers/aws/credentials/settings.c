@@ -125,13 +125,9 @@ int32_t settings_load(struct settings *settings, struct memories_call *call, con
     if (!settings->profiles || !settings->sso_sessions || !settings->services || !settings->profile ||
         !settings->config_file || !settings->credentials_file)
         return plugin_no_memory(call);
-    int32_t code = setting_check_path(call, "AWS_CONFIG_FILE");
-    if (!code)
-        code = setting_check_path(call, "AWS_SHARED_CREDENTIALS_FILE");
-    if (!code)
-        code = load_config(settings, call);
-    if (!code)
-        code = read_sections(call, settings->credentials_file, &settings->credentials);
+    int32_t code = FIRST_FAILURE(setting_check_path(call, "AWS_CONFIG_FILE"),
+                                 setting_check_path(call, "AWS_SHARED_CREDENTIALS_FILE"), load_config(settings, call),
+                                 read_sections(call, settings->credentials_file, &settings->credentials));
     if (code || !settings->profile_is_given || settings_has_profile(settings, settings->profile))
         return code;
     return plugin_fail(call, MEMORIES_NOT_FOUND, profile ? "config.profile" : variable,

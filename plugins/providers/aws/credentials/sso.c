@@ -249,13 +249,7 @@ int32_t credentials_from_sso(const struct credential_search *search, struct cred
                        .where = plugin_format(search->call, "profile %s", search->profile) };
     if (!credential_setting(search, "sso_account_id") && !credential_setting(search, "sso_role_name"))
         return MEMORIES_OK;
-    int32_t code = read_profile(&sso);
-    if (!code)
-        code = read_session(&sso);
-    if (!code)
-        code = make_valid(&sso);
-    if (!code)
-        code = fetch(&sso, found);
+    int32_t code = FIRST_FAILURE(read_profile(&sso), read_session(&sso), make_valid(&sso), fetch(&sso, found));
     json_object_put(sso.session);
     return code;
 }

@@ -286,14 +286,10 @@ static int32_t compare_all(struct discovery *discovery, json_object *resources)
         return plugin_no_memory(discovery->call);
     if (!json_count(resources))
         return MEMORIES_OK;
-    int32_t code =
-        objects_parse(&objects, discovery->cloud, discovery->call, operations, json_count(resources), kind_of);
-    if (!code)
-        code = objects_open(&objects);
-    if (!code)
-        code = compare_objects(discovery, &objects);
-    if (!code)
-        code = objects_ask(&objects, &(struct errand){ ask_user_data, take_user_data, false });
+    int32_t code = FIRST_FAILURE(
+        objects_parse(&objects, discovery->cloud, discovery->call, operations, json_count(resources), kind_of),
+        objects_open(&objects), compare_objects(discovery, &objects),
+        objects_ask(&objects, &(struct errand){ ask_user_data, take_user_data, false }));
     for (size_t i = 0; !code && i < objects.count; i++)
         code = add_secrets(discovery->call, &objects.items[i], discovery->secrets);
     objects_clear(&objects);

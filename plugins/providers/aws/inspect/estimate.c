@@ -91,9 +91,8 @@ static int add_all(struct cloud *cloud, struct memories_call *call, json_object 
     int failed = is_change ? add_look((struct aws *)cloud, calls) : 0;
     if (allocates_address(operations, NULL))
         failed |= add_look_after_allocation((struct aws *)cloud, is_change, calls);
-    if (!failed)
-        failed = calls_add_by_kind(call, kinds, KINDS_COUNT, operations, add_kind, calls);
-    return failed ? failed : add_associations(operations, calls);
+    return FIRST_FAILURE(failed, calls_add_by_kind(call, kinds, KINDS_COUNT, operations, add_kind, calls),
+                         add_associations(operations, calls));
 }
 
 int32_t aws_estimate(void *instance, struct memories_call *call, const char *request)

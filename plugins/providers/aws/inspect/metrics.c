@@ -165,9 +165,7 @@ static int32_t inquire(struct series *series, json_object *resources, void *aws)
 {
     struct inquiry inquiry = { .aws = aws, .call = series->call, .resources = resources, .series = series };
     inquiry.step_s = step_of(&inquiry);
-    int32_t code = make_queries(&inquiry);
-    if (!code)
-        code = ask(&inquiry);
+    int32_t code = FIRST_FAILURE(make_queries(&inquiry), ask(&inquiry));
     json_object_put(inquiry.queries);
     return code;
 }

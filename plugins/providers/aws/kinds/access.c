@@ -124,9 +124,7 @@ static int32_t change_rules(struct objects *objects, struct object *object, cons
         return plugin_no_memory(objects->call);
     if (!json_count(rules))
         return MEMORIES_OK;
-    int32_t code = objects_send(objects, &request, 1, &reply);
-    if (!code)
-        code = denial_examine(objects, &request, &reply);
+    int32_t code = FIRST_FAILURE(objects_send(objects, &request, 1, &reply), denial_examine(objects, &request, &reply));
     bool nothing_to_do = !code && done(reply.code);
     if (!code && !nothing_to_do)
         *error = reply.error;

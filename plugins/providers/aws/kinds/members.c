@@ -222,9 +222,7 @@ static int32_t members_register(struct objects *objects)
     array_each_while(objects->items, objects->count, object, !code)
         code = note_address(objects, object, json_get_string(object->inputs, "address"));
     if (!code)
-        code = take_step(objects, &departure);
-    if (!code)
-        code = take_step(objects, &registration);
+        code = FIRST_FAILURE(take_step(objects, &departure), take_step(objects, &registration));
     array_each_while(objects->items, objects->count, object, !code)
         if (!object->answered)
             object_answer_new(objects, object, MEMORIES_STATE_READY, outputs_of(object->inputs, HEALTH_INITIAL, NULL),

@@ -91,9 +91,8 @@ static int32_t note_told(struct objects *objects, const struct object *object, c
 static int32_t confirm(struct objects *objects, const struct object *object, const char *fingerprint)
 {
     AUTO_AWS_REPLY struct aws_reply reply = { 0 };
-    int32_t code = note_told(objects, object, fingerprint);
-    if (!code)
-        code = set_fingerprint(objects, object, fingerprint, &reply);
+    int32_t code =
+        FIRST_FAILURE(note_told(objects, object, fingerprint), set_fingerprint(objects, object, fingerprint, &reply));
     if (!code && reply.error.code)
         plugin_log(objects->call, MEMORIES_LOG_WARNING,
                    "%s: the tag " TAG_RUNS " can't be set, so the next update of this node restarts it: %s",
@@ -106,11 +105,9 @@ static int32_t replace_user_data(struct objects *objects, const struct object *o
                                  const char *fingerprint, struct aws_reply *reply)
 {
     const char *node = object_node(object), *data = NULL;
-    int32_t code = user_data_render(objects->call, object->inputs, &node, 1, USER_DATA_WITH_SECRETS, &data);
-    if (!code)
-        code = note_told(objects, object, RUNS_UNKNOWN);
-    if (!code)
-        code = set_fingerprint(objects, object, RUNS_UNKNOWN, reply);
+    int32_t code =
+        FIRST_FAILURE(user_data_render(objects->call, object->inputs, &node, 1, USER_DATA_WITH_SECRETS, &data),
+                      note_told(objects, object, RUNS_UNKNOWN), set_fingerprint(objects, object, RUNS_UNKNOWN, reply));
     if (code || reply->error.code)
         return code;
     code = set_attribute(objects, object, "UserData", data, reply);

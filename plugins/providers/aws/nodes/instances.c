@@ -1,6 +1,7 @@
 /* instances.c - nodes that are there: switched on and off, told to run something else, removed; see instance.h */
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/calls.h"
@@ -196,10 +197,7 @@ static int32_t instance_update(struct objects *objects)
 {
     array_each(objects->items, objects->count, object)
         warn_of_detached_disk(objects, object);
-    int32_t code = switch_monitoring(objects, true);
-    if (!code)
-        code = switch_monitoring(objects, false);
-    return code ? code : objects_read(objects);
+    return FIRST_FAILURE(switch_monitoring(objects, true), switch_monitoring(objects, false), objects_read(objects));
 }
 
 /* ---- Power ---- */
@@ -232,8 +230,7 @@ int32_t objects_power(struct objects *objects)
 {
     static const struct instance_action start = { "StartInstances", is_to_start, take_start, take_missing };
     static const struct instance_action stop = { "StopInstances", is_to_stop, take_change, take_missing };
-    int32_t code = instances_act(objects, &start);
-    return code ? code : instances_act(objects, &stop);
+    return FIRST_FAILURE(instances_act(objects, &start), instances_act(objects, &stop));
 }
 
 /* ---- What is there without a record, and what a plan takes ---- */

@@ -130,9 +130,8 @@ int32_t objects_check_account(struct objects *objects)
         return MEMORIES_OK;
     struct snapshot snapshot = { .wanted[LIST_CALLER] = true };
     const struct snapshot_scope scope = { .deployment = objects->cloud->deployment };
-    int32_t code = snapshot_take(&snapshot, aws_of(objects), objects->call, objects->region, &scope);
-    if (!code)
-        code = check_account(objects, &snapshot);
+    int32_t code = FIRST_FAILURE(snapshot_take(&snapshot, aws_of(objects), objects->call, objects->region, &scope),
+                                 check_account(objects, &snapshot));
     snapshot_clear(&snapshot);
     return code;
 }
@@ -178,11 +177,8 @@ int32_t objects_read(struct objects *objects)
     if (!snapshot)
         return plugin_no_memory(objects->call);
     snapshot->wanted[LIST_CALLER] = !account_is_known(aws_of(objects));
-    int32_t code = objects_snapshot(objects, snapshot);
-    if (!code)
-        code = check_account(objects, snapshot);
-    if (!code)
-        code = advance_all(objects, snapshot);
+    int32_t code = FIRST_FAILURE(objects_snapshot(objects, snapshot), check_account(objects, snapshot),
+                                 advance_all(objects, snapshot));
     snapshot_clear(snapshot);
     return code;
 }

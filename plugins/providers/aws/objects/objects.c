@@ -201,8 +201,7 @@ int32_t objects_create(struct objects *objects)
     static const struct errand creation = { compose_creation, take_creation, true };
     if (objects->items[0].kind->create_all)
         return objects->items[0].kind->create_all(objects);
-    int32_t code = objects_look_for(objects, may_double, adopt);
-    return code ? code : objects_ask(objects, &creation);
+    return FIRST_FAILURE(objects_look_for(objects, may_double, adopt), objects_ask(objects, &creation));
 }
 
 /* ---- Removing ---- */

@@ -270,15 +270,10 @@ static int32_t replace_default(struct preparation *preparation)
 
 int32_t machines_choose(struct preparation *preparation)
 {
-    int32_t code = machines_fail_question(preparation, ASK_TYPES, "config.instance_type");
-    if (!code)
-        code = replace_default(preparation);
-    if (!code)
-        code = machines_fail_question(preparation, ASK_CANDIDATES, NULL);
-    if (!code)
-        code = ask_about_fitting(preparation);
-    if (!code)
-        code = machines_fail_question(preparation, ASK_OFFERS, NULL);
+    int32_t code =
+        FIRST_FAILURE(machines_fail_question(preparation, ASK_TYPES, "config.instance_type"),
+                      replace_default(preparation), machines_fail_question(preparation, ASK_CANDIDATES, NULL),
+                      ask_about_fitting(preparation), machines_fail_question(preparation, ASK_OFFERS, NULL));
     array_each_while(preparation->demands, preparation->count, demand, !code) {
         code = demand->type ? check_type(preparation, demand) : choose_by_hardware(preparation, demand);
         if (code)

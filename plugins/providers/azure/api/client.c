@@ -63,9 +63,8 @@ bool azure_client_is_at_microsoft(struct azure_client *client, struct memories_c
 int32_t azure_client_identity(struct azure_client *client, struct memories_call *call, struct access_token *identity)
 {
     struct azure_cloud cloud;
-    int32_t code = find_cloud(client, call, &cloud);
-    if (!code)
-        code = take_identity(client, call, &cloud, AZURE_MANAGEMENT, NULL, identity);
+    int32_t code = FIRST_FAILURE(find_cloud(client, call, &cloud),
+                                 take_identity(client, call, &cloud, AZURE_MANAGEMENT, NULL, identity));
     identity->text = NULL;
     return code;
 }
@@ -75,9 +74,8 @@ int32_t azure_client_token(struct azure_client *client, struct memories_call *ca
 {
     struct azure_cloud cloud;
     struct access_token identity = { 0 };
-    int32_t code = find_cloud(client, call, &cloud);
-    if (!code)
-        code = take_identity(client, call, &cloud, service, refused, &identity);
+    int32_t code = FIRST_FAILURE(find_cloud(client, call, &cloud),
+                                 take_identity(client, call, &cloud, service, refused, &identity));
     *token = identity.text;
     return code;
 }
@@ -155,13 +153,10 @@ int32_t azure_send(struct azure_client *client, struct memories_call *call, cons
     struct azure_cloud cloud;
     struct azure_setting setting = { .cloud = &cloud };
     memset(replies, 0, count * sizeof *replies);
-    int32_t code = find_cloud(client, call, &cloud);
-    if (!code)
-        code = take_tokens(client, call, &setting, requests, count, NULL);
-    if (!code)
-        code = rest_exchange(call, &azure_api, &setting, requests, count, replies);
-    if (!code)
-        code = repeat_refused(client, call, &setting, requests, count, replies);
+    int32_t code =
+        FIRST_FAILURE(find_cloud(client, call, &cloud), take_tokens(client, call, &setting, requests, count, NULL),
+                      rest_exchange(call, &azure_api, &setting, requests, count, replies),
+                      repeat_refused(client, call, &setting, requests, count, replies));
     for (size_t i = 0; !code && client->may_register && i < count; i++)
         if (replies[i].reason == REASON_SERVICE_OFF)
             register_provider(call, &setting, &requests[i], &replies[i]);

@@ -136,11 +136,9 @@ int32_t azure_cloud_find(struct memories_call *call, const struct azure_settings
     *management_url = management ? management : *management_url;
     /* With another Resource Manager, the logs are not at the cloud's usual URL either. */
     *logs_url = management || logs ? logs : *logs_url;
-    code = check(call, login ? "AZURE_AUTHORITY_HOST" : cloud->name, &cloud->login);
-    if (!code)
-        code = check(call, management ? "ARM_ENDPOINT" : cloud->name, management_url);
-    if (!code)
-        code = check(call, logs ? "AZURE_LOG_ANALYTICS_ENDPOINT" : cloud->name, logs_url);
+    code = FIRST_FAILURE(check(call, login ? "AZURE_AUTHORITY_HOST" : cloud->name, &cloud->login),
+                         check(call, management ? "ARM_ENDPOINT" : cloud->name, management_url),
+                         check(call, logs ? "AZURE_LOG_ANALYTICS_ENDPOINT" : cloud->name, logs_url));
     if (management)
         cloud->services[AZURE_MANAGEMENT].audience = *management_url;
     if (logs)

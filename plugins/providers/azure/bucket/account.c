@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/base/cleanup.h"
 #include "plugins/common/cloud/api/url.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789"
@@ -111,10 +112,6 @@ int32_t storage_account_find(struct azure *azure, struct memories_call *call, st
     const char *endpoint = json_get_string(azure->cloud.bucket.options, BUCKET_ENDPOINT);
     if (endpoint)
         account->endpoint = endpoint;
-    int32_t code = bucket_address_require_https(&azure->cloud.bucket, call);
-    if (!code)
-        code = check_name(call, account);
-    if (!code)
-        code = settle_endpoint(call, settings, account);
-    return code ? code : settle_signature(call, account);
+    return FIRST_FAILURE(bucket_address_require_https(&azure->cloud.bucket, call), check_name(call, account),
+                         settle_endpoint(call, settings, account), settle_signature(call, account));
 }

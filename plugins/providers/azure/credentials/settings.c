@@ -37,12 +37,9 @@ int32_t azure_settings_load(struct azure_settings *settings, struct memories_cal
     *settings = (struct azure_settings){ .directory = setting_directory("AZURE_CONFIG_DIR", ".azure") };
     if (!settings->directory)
         return plugin_no_memory(call);
-    int32_t code = setting_check_path(call, "AZURE_CONFIG_DIR");
-    if (!code)
-        code = read_ini(settings, call, "config", &settings->config);
-    if (!code)
-        code = read_ini(settings, call, "clouds.config", &settings->clouds);
-    return code ? code : read_logins(settings, call);
+    return FIRST_FAILURE(setting_check_path(call, "AZURE_CONFIG_DIR"),
+                         read_ini(settings, call, "config", &settings->config),
+                         read_ini(settings, call, "clouds.config", &settings->clouds), read_logins(settings, call));
 }
 
 void azure_settings_clear(struct azure_settings *settings)

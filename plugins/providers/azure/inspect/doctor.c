@@ -44,9 +44,8 @@ static int32_t check_identity(struct doctor *doctor, struct azure_client *client
                               struct access_token *identity)
 {
     const char *token = NULL;
-    int32_t code = azure_client_identity(client, doctor->call, identity);
-    if (!code)
-        code = azure_client_token(client, doctor->call, AZURE_MANAGEMENT, NULL, &token);
+    int32_t code = FIRST_FAILURE(azure_client_identity(client, doctor->call, identity),
+                                 azure_client_token(client, doctor->call, AZURE_MANAGEMENT, NULL, &token));
     if (code)
         return code;
     const char *who = identity->principal ? identity->principal : "the token does not tell whose it is";
@@ -89,11 +88,10 @@ static int32_t examine(struct doctor *doctor, void *context)
     if (!subscription)
         return code ? code : MEMORIES_INVALID;
     doctor_add(doctor, "subscription", "ok", plugin_format(doctor->call, "%s, of %s", subscription, source), NULL);
-    code = azure_check_access(doctor, client, subscription,
-                              json_get_string(json_get_object(config, "network"), "resource_group"), &identity);
-    if (!code && region)
-        code = quotas_examine(doctor, client, subscription, region);
-    return code ? code : doctor_tell(doctor);
+    return FIRST_FAILURE(azure_check_access(doctor, client, subscription,
+                                            json_get_string(json_get_object(config, "network"), "resource_group"),
+                                            &identity),
+                         region ? quotas_examine(doctor, client, subscription, region) : 0, doctor_tell(doctor));
 }
 
 int32_t azure_doctor(struct azure_client *client, json_object *config, struct memories_call *call, const char *request)

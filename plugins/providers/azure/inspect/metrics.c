@@ -194,9 +194,8 @@ static int32_t ask_metrics(struct inquiry *inquiry, const char *names, const cha
     const char *path = path_of(inquiry, names, subscription, region);
     if (!requests || !replies || !path)
         return plugin_no_memory(call);
-    int32_t code = compose(inquiry, path, requests, &count);
-    if (!code)
-        code = azure_send(inquiry->client, call, requests, count, replies);
+    int32_t code = FIRST_FAILURE(compose(inquiry, path, requests, &count),
+                                 azure_send(inquiry->client, call, requests, count, replies));
     for (size_t i = 0; i < count; i++) {
         if (!code && replies[i].error.code)
             code = plugin_host->fail(call, &replies[i].error);

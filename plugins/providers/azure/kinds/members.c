@@ -182,9 +182,7 @@ static int32_t begin(struct objects *objects, enum goal goal)
     struct view view;
     bool wanted[KINDS_COUNT] = { false };
     wanted[kind_index(&kind_member)] = true;
-    int32_t code = view_open_partly(&view, objects, wanted);
-    if (!code)
-        code = take_step(objects, &view, goal);
+    int32_t code = FIRST_FAILURE(view_open_partly(&view, objects, wanted), take_step(objects, &view, goal));
     view_clear(&view);
     return code;
 }

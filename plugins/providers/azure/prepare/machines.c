@@ -159,9 +159,8 @@ static int32_t ask(struct preparation *preparation)
     int32_t code = preparation_ask(preparation, questions, count);
     own->sizes = preparation_keep(preparation, json_object_new_array());
     if (!code)
-        code = answers_check(preparation, questions, 2);
-    if (!code)
-        code = take_feature(preparation, &questions[2], &own->can_encrypt);
+        code = FIRST_FAILURE(answers_check(preparation, questions, 2),
+                             take_feature(preparation, &questions[2], &own->can_encrypt));
     own->barred = preparation_keep(preparation, json_object_new_object());
     json_each_while(questions[0].answer, size, !code)
         preparation->failed |= is_allowed(size) ? json_add(own->sizes, json_ref(size))

@@ -37,9 +37,8 @@ int32_t gcp_client_token(struct gcp_client *client, struct memories_call *call, 
     LOCK_SCOPE(&client->common.lock);
     if (!code && !token_lasts(&client->token, call, RENEW_MS, refused)) {
         struct access_token found;
-        code = gcp_credentials_find(call, &client->settings, &found);
-        if (!code)
-            code = token_keep(&client->token, call, &found);
+        code = FIRST_FAILURE(gcp_credentials_find(call, &client->settings, &found),
+                             token_keep(&client->token, call, &found));
     }
     if (!code)
         code = token_copy(&client->token, call, identity);

@@ -38,9 +38,7 @@ int32_t gcp_settings_load(struct gcp_settings *settings, struct memories_call *c
     *settings = (struct gcp_settings){ .directory = setting_directory("CLOUDSDK_CONFIG", ".config/gcloud") };
     if (!settings->directory)
         return plugin_no_memory(call);
-    int32_t code = setting_check_path(call, "CLOUDSDK_CONFIG");
-    if (!code)
-        code = find_configuration(settings, call);
+    int32_t code = FIRST_FAILURE(setting_check_path(call, "CLOUDSDK_CONFIG"), find_configuration(settings, call));
     if (code)
         return code;
     settings->file = text_format("%s/configurations/config_%s", settings->directory, settings->configuration);

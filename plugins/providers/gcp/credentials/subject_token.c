@@ -70,9 +70,7 @@ static int32_t from_url(const struct credential_search *search, json_object *sou
     const struct memories_http_request request = {
         .timeout_ms = URL_TIMEOUT_MS, .method = "GET", .url = url, .headers = headers
     };
-    int32_t code = headers_of(search, source, headers);
-    if (!code)
-        code = url_fetch(search->call, request, &response);
+    int32_t code = FIRST_FAILURE(headers_of(search, source, headers), url_fetch(search->call, request, &response));
     if (code || response->status == 200)
         return code ? code : take(search, source, response->body, url, subject);
     struct memories_error_detail error = {
@@ -169,8 +167,7 @@ static int32_t from_program(const struct credential_search *search, json_object 
                                  .name = name,
                                  .where = search->where,
                                  .timeout_ms = (uint32_t)json_get_int(program, "timeout_millis", PROGRAM_TIMEOUT_MS) };
-    int32_t code = command_run(search->call, &run, &output);
-    return code ? code : take_answer(search, output, false, name, subject);
+    return FIRST_FAILURE(command_run(search->call, &run, &output), take_answer(search, output, false, name, subject));
 }
 
 /* ---- All of them ---- */

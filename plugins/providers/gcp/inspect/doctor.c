@@ -92,10 +92,8 @@ static int32_t examine(struct doctor *doctor, void *context)
     if (!project)
         return code ? code : MEMORIES_INVALID;
     doctor_add(doctor, "project", "ok", plugin_format(doctor->call, "%s, of %s", project, source), NULL);
-    code = gcp_check_access(doctor, client, project, principal);
-    if (!code && region)
-        code = quotas_examine(doctor, client, project, region);
-    return code ? code : doctor_tell(doctor);
+    return FIRST_FAILURE(gcp_check_access(doctor, client, project, principal),
+                         region ? quotas_examine(doctor, client, project, region) : 0, doctor_tell(doctor));
 }
 
 int32_t gcp_doctor(struct gcp_client *client, json_object *config, struct memories_call *call, const char *request)

@@ -150,15 +150,13 @@ static void skip_detached(struct objects *objects, struct object *member, bool i
 static int32_t members_attach(struct objects *objects)
 {
     static const struct errand attachment = { compose_attachment, take_change, group_of };
-    int32_t code = list_members(objects, skip_attached);
-    return code ? code : objects_run_errand(objects, &attachment);
+    return FIRST_FAILURE(list_members(objects, skip_attached), objects_run_errand(objects, &attachment));
 }
 
 static int32_t members_detach(struct objects *objects)
 {
     static const struct errand detachment = { compose_detachment, take_detachment, group_of };
-    int32_t code = list_members(objects, skip_detached);
-    return code ? code : objects_run_errand(objects, &detachment);
+    return FIRST_FAILURE(list_members(objects, skip_detached), objects_run_errand(objects, &detachment));
 }
 
 /* ---- Reading ---- */

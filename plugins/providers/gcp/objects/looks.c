@@ -193,11 +193,8 @@ int32_t objects_read(struct objects *objects)
     for (size_t i = 0; !code && i < KINDS_COUNT; i++)
         code = kinds[i]->read_all ? kinds[i]->read_all(objects, referred) : MEMORIES_OK;
     if (!code)
-        code = objects_look_for(objects, lacks_witness);
-    if (!code)
-        code = answer_referred(objects, referred);
-    if (!code)
-        code = objects_look_for(objects, has_witness);
+        code = FIRST_FAILURE(objects_look_for(objects, lacks_witness), answer_referred(objects, referred),
+                             objects_look_for(objects, has_witness));
     array_each_while(objects->items, objects->count, object, !code)
         if (!object->answered)
             code = answer_look(objects, object);

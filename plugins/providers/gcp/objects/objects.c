@@ -233,10 +233,8 @@ int32_t objects_create(struct objects *objects)
     const struct kind *kind = objects->items[0].kind;
     if (kind->create_all)
         return kind->create_all(objects);
-    int32_t code = kind->is_nameless ? find_doubtful(objects) : MEMORIES_OK;
-    if (!code)
-        code = objects_run_errand(objects, &creation);
-    return code ? code : objects_adopt(objects);
+    return FIRST_FAILURE(kind->is_nameless ? find_doubtful(objects) : MEMORIES_OK,
+                         objects_run_errand(objects, &creation), objects_adopt(objects));
 }
 
 /* ---- Generations ---- */
@@ -291,8 +289,7 @@ int32_t objects_destroy(struct objects *objects)
             doubts_is_not_made(objects->cloud->doubts, object->operation->token))
             object_answer(objects, object, MEMORIES_STATE_ABSENT, NULL, 0);
     }
-    int32_t code = find_unanswered(objects);
-    return code ? code : objects_request_removal(objects);
+    return FIRST_FAILURE(find_unanswered(objects), objects_request_removal(objects));
 }
 
 /* ---- The rest ---- */
@@ -356,6 +353,5 @@ int32_t objects_update(struct objects *objects)
     const struct kind *kind = objects->items[0].kind;
     if (kind->update_all)
         return kind->update_all(objects);
-    int32_t code = objects_run_errand(objects, &reading);
-    return code ? code : objects_run_errand(objects, &change);
+    return FIRST_FAILURE(objects_run_errand(objects, &reading), objects_run_errand(objects, &change));
 }

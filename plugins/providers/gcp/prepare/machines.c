@@ -208,8 +208,7 @@ static int32_t ask(struct preparation *preparation, bool with_named, const char 
                                                                   "maxResults", "500", NULL),
                                                 .member = "items" };
     }
-    int32_t code = preparation_ask(preparation, questions, count);
-    return code ? code : take_answers(preparation, questions, count);
+    return FIRST_FAILURE(preparation_ask(preparation, questions, count), take_answers(preparation, questions, count));
 }
 
 /* ---- Offers ---- */

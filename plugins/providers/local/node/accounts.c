@@ -16,6 +16,7 @@
 #include <sys/syscall.h>
 
 #include "common/base/array.h"
+#include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/base/fs.h"
 #include "common/base/io.h"
@@ -178,11 +179,9 @@ int32_t accounts_furnish(struct accounts *accounts, const struct node_definition
     *accounts = (struct accounts){ .has_low_port = definition->has_low_port, .definition = definition };
     if (!definition->has_users)
         return MEMORIES_OK;
-    int32_t failed = find_accounts(accounts, definition, error);
-    if (!failed && !definition->namespaces)
-        failed = part_mounts(error);
-    if (!failed)
-        failed = open_directories(accounts, path, error);
+    int32_t failed =
+        FIRST_FAILURE(find_accounts(accounts, definition, error), !definition->namespaces ? part_mounts(error) : 0,
+                      open_directories(accounts, path, error));
     if (!failed && (add_group(accounts) || add_users(accounts)))
         failed = problem_set_errno(error, errno, "can't add the services' accounts to the node's /etc");
     return failed;

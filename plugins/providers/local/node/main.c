@@ -14,6 +14,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
@@ -306,12 +307,8 @@ static int32_t start(struct launch *launch, const char *directory, struct proble
         return MEMORIES_OK;
     }
     unlinkat(launch->directory, NODE_OUTDATED_MARK, 0);
-    failed = definition_read(launch->directory, launch->path, &launch->definition, error);
-    if (!failed)
-        failed = enter_cgroup(launch, error);
-    if (!failed)
-        failed = enter_namespaces(launch, error);
-    return failed ? failed : fork_supervisor(launch, error);
+    return FIRST_FAILURE(definition_read(launch->directory, launch->path, &launch->definition, error),
+                         enter_cgroup(launch, error), enter_namespaces(launch, error), fork_supervisor(launch, error));
 }
 
 /* What went wrong is for whoever has called `memories restart`. */

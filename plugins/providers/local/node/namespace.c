@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 
 #include "common/base/array.h"
+#include "common/base/cleanup.h"
 #include "common/base/entries.h"
 #include "common/base/io.h"
 #include "common/base/json.h"
@@ -189,12 +190,9 @@ static int32_t replace_files(const struct node_definition *definition, int direc
         hosts_text(definition->hosts, definition->host_count, definition->hostname, definition->address);
     if (!hosts)
         return problem_no_memory(error);
-    int32_t failed = replace_file(directory, "hostname", "/etc/hostname", hostname, notes, error);
-    if (!failed)
-        failed = replace_file(directory, "hosts", "/etc/hosts", hosts, notes, error);
-    if (!failed)
-        failed = replace_file(directory, "resolv.conf", "/etc/resolv.conf", "", notes, error);
-    return failed;
+    return FIRST_FAILURE(replace_file(directory, "hostname", "/etc/hostname", hostname, notes, error),
+                         replace_file(directory, "hosts", "/etc/hosts", hosts, notes, error),
+                         replace_file(directory, "resolv.conf", "/etc/resolv.conf", "", notes, error));
 }
 
 /* Mounts one cgroup hierarchy at its place on the machine. In the cgroup namespace, its root is the node's cgroup. */
@@ -265,9 +263,8 @@ int32_t namespaces_furnish(const struct node_definition *definition, const struc
     int32_t failed = namespace_mount_run(directory, path, error);
     mount_etc(directory, notes);
     if (!failed)
-        failed = replace_files(definition, directory, notes, error);
-    if (!failed)
-        failed = mount_private(definition->private_directories, directory, path, error);
+        failed = FIRST_FAILURE(replace_files(definition, directory, notes, error),
+                               mount_private(definition->private_directories, directory, path, error));
     if (!failed && mount("proc", "/proc", "proc", PLAIN_MOUNT, NULL))
         failed = problem_set_errno(error, errno, "can't mount the node's /proc");
     if (!failed)

@@ -33,9 +33,7 @@ static int read_meta(const struct bolt_reader *reader, uint64_t page_at, struct 
 int bolt_open(struct bolt_reader *reader)
 {
     struct bolt_meta first, second;
-    int failed = read_meta(reader, 0, &first);
-    if (!failed)
-        failed = read_meta(reader, first.page_bytes, &second);
+    int failed = FIRST_FAILURE(read_meta(reader, 0, &first), read_meta(reader, first.page_bytes, &second));
     if (!failed)
         reader->meta = second.transaction > first.transaction ? second : first;
     return failed;

@@ -11,6 +11,7 @@
 #include <openssl/sha.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "sdk/kit/etcd/grpc.h"
 
 #define SCHEDULED_KEY "scheduledCompactRev"
@@ -159,11 +160,10 @@ static int copy_bucket(void *context, const struct bolt_entry *bucket)
 static int copy_all(const struct compaction *compaction, struct bolt_writer *writer)
 {
     AUTO_BOLT_TREE struct bolt_tree buckets = { .writer = writer };
-    int failed = bolt_write_meta(writer);
-    if (!failed)
-        failed = bolt_walk(compaction->reader, NULL, copy_bucket, &(struct copy){ compaction, &buckets, 0 });
-    if (!failed)
-        failed = bolt_tree_finish(&buckets, &writer->meta.buckets.root);
+    int failed =
+        FIRST_FAILURE(bolt_write_meta(writer),
+                      bolt_walk(compaction->reader, NULL, copy_bucket, &(struct copy){ compaction, &buckets, 0 }),
+                      bolt_tree_finish(&buckets, &writer->meta.buckets.root));
     writer->meta.pages = writer->pages;
     return failed;
 }
@@ -171,17 +171,13 @@ static int copy_all(const struct compaction *compaction, struct bolt_writer *wri
 int compact_database(struct bolt_reader *reader, int (*write)(void *sink, const void *bytes, size_t count), void *sink)
 {
     struct compaction compaction = { .reader = reader };
-    int failed = bolt_open(reader);
-    if (!failed)
-        failed = bolt_walk(reader, NULL, scan_bucket, &compaction);
-    if (!failed)
-        failed = compaction.was_compacted ? find_live(&compaction) : ENOTSUP;
+    int failed = FIRST_FAILURE(bolt_open(reader), bolt_walk(reader, NULL, scan_bucket, &compaction),
+                               compaction.was_compacted ? find_live(&compaction) : ENOTSUP);
     buffer_clear(&compaction.changes);
     struct bolt_writer dry_run = { .meta = reader->meta };
     if (!failed)
-        failed = copy_all(&compaction, &dry_run);
-    if (!failed)
-        failed = copy_all(&compaction, &(struct bolt_writer){ write, sink, .meta = dry_run.meta });
+        failed = FIRST_FAILURE(copy_all(&compaction, &dry_run),
+                               copy_all(&compaction, &(struct bolt_writer){ write, sink, .meta = dry_run.meta }));
     free(compaction.is_live);
     return failed;
 }

@@ -70,9 +70,8 @@ int32_t base_image_pull(struct swarm *swarm, json_object *service, const struct 
             base->pullers[base->puller_count++] = nodes[i];
     if (code || !base->puller_count)
         return code;
-    code = pull(swarm, service, base->pullers, base->puller_count);
-    if (!code)
-        code = swarm_ask_all(swarm, nodes, count, "GET", path, &base->answers);
+    code = FIRST_FAILURE(pull(swarm, service, base->pullers, base->puller_count),
+                         swarm_ask_all(swarm, nodes, count, "GET", path, &base->answers));
     for (size_t i = 0; !code && i < count; i++)
         if (base->answers[i]->status != 200)
             code = refuse(swarm, service, nodes[i], failure_in(swarm, base->answers[i]));

@@ -68,9 +68,7 @@ int32_t built_image_pin(struct memories_call *call, json_object *request, json_o
     int32_t code = MEMORIES_OK;
     if (!kept && !*installed) {
         struct tar_stream layer;
-        code = layer_of_programs(call, request, service, &layer);
-        if (!code)
-            code = tar_stream_digest(&layer, installed);
+        code = FIRST_FAILURE(layer_of_programs(call, request, service, &layer), tar_stream_digest(&layer, installed));
     }
     if (!code && !kept && json_get_bool(service, "needs_gdal", false))
         code = require_gdal(call, request, service);
@@ -242,9 +240,7 @@ static int32_t send_archives(const struct build *build, const struct memories_ht
         request.user_data = &cursors[i];
         batch_add(&batch, build->nodes[i], request);
     }
-    int32_t code = make_archives(build, bases, cursors);
-    if (!code)
-        code = batch_send(&batch);
+    int32_t code = FIRST_FAILURE(make_archives(build, bases, cursors), batch_send(&batch));
     for (size_t i = 0; !code && i < count; i++)
         code = cursors[i].failed_path ? tar_stream_fail(swarm->call, &cursors[i])
                                       : image_judge_load(swarm, build->nodes[i], batch.responses[i],
@@ -265,8 +261,6 @@ int32_t built_image_load(struct swarm *swarm, json_object *service, const struct
     if (code || image_has_programs(service))
         return code ? code : send_archives(&build, NULL);
     struct base_image base;
-    code = base_image_pull(swarm, service, nodes, count, &base);
-    if (!code)
-        code = send_archives(&build, base.answers);
-    return code ? code : base_image_drop(swarm, service, &base);
+    return FIRST_FAILURE(base_image_pull(swarm, service, nodes, count, &base), send_archives(&build, base.answers),
+                         base_image_drop(swarm, service, &base));
 }

@@ -471,9 +471,7 @@ static void await_names(struct swarm *swarm)
 
 int32_t form_tidy(struct swarm *swarm)
 {
-    int32_t code = forget_lost(swarm);
-    if (!code)
-        code = correct(swarm);
+    int32_t code = FIRST_FAILURE(forget_lost(swarm), correct(swarm));
     if (!code)
         await_names(swarm);
     return code ? code : (swarm->waiting ? MEMORIES_OK : await_nodes(swarm));

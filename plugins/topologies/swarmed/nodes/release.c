@@ -314,9 +314,7 @@ static int32_t forget(struct release *release, const size_t *goers, size_t count
             batch_add(&leaves, node, swarm_leave(swarm, node));
         batch_add(&removals, node, swarm_request(swarm, swarm->manager, "DELETE", path, NULL));
     }
-    int32_t code = batch_send(&leaves);
-    if (!code)
-        code = batch_send(&removals);
+    int32_t code = FIRST_FAILURE(batch_send(&leaves), batch_send(&removals));
     for (size_t i = 0; !code && i < count; i++) {
         if (swarm_removed(removals.responses[i]))
             release->released[goers[i]] = true;
@@ -469,12 +467,9 @@ static int32_t go_on(struct release *release)
     code = pace_take_back(swarm);
     if (code || swarm->waiting)
         return code;
-    code = settle(release);
-    if (!code)
-        code = await_gateways(release);
-    if (!code && release->settled)
-        code = api_stop_before_database(swarm, release->leaving);
-    return code ? code : release->is_resting ? rest_nodes(release) : release_nodes(release);
+    return FIRST_FAILURE(settle(release), await_gateways(release),
+                         release->settled ? api_stop_before_database(swarm, release->leaving) : 0,
+                         release->is_resting ? rest_nodes(release) : release_nodes(release));
 }
 
 static int32_t go_without_manager(struct release *release)

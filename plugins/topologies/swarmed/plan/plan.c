@@ -198,11 +198,9 @@ static int32_t add_network(struct wish *wish)
         { "memories-services", "tcp", SPEC_ANYWHERE, NULL, 0 },
         { "memories-services-udp", "udp", SPEC_ANYWHERE, NULL, 0 },
     };
-    int32_t code = plan_published_ports(wish->spec, "tcp", &openings[3].ports, &openings[3].port_count);
-    if (!code)
-        code = plan_published_ports(wish->spec, "udp", &openings[4].ports, &openings[4].port_count);
-    if (!code)
-        code = spec_network(wish->spec, openings, ARRAY_COUNT(openings));
+    int32_t code = FIRST_FAILURE(plan_published_ports(wish->spec, "tcp", &openings[3].ports, &openings[3].port_count),
+                                 plan_published_ports(wish->spec, "udp", &openings[4].ports, &openings[4].port_count),
+                                 spec_network(wish->spec, openings, ARRAY_COUNT(openings)));
     if (!code && wish->encrypted)
         add_encryption(wish);
     else if (!code)
@@ -254,15 +252,9 @@ int32_t swarmed_plan(struct memories_call *call, const char *request)
     if (code)
         return code;
     read_wish(&wish, &spec);
-    code = check_bounds(&wish);
-    if (!code)
-        code = check_address_pool(&wish);
-    if (!code)
-        code = plan_services(&spec, wish.managers, wish.workers, wish.engine_port);
-    if (!code)
-        code = registry_plan(&spec);
-    if (!code)
-        code = add_network(&wish);
+    code = FIRST_FAILURE(check_bounds(&wish), check_address_pool(&wish),
+                         plan_services(&spec, wish.managers, wish.workers, wish.engine_port), registry_plan(&spec),
+                         add_network(&wish));
     if (code)
         return code;
     spec_require_isolation(&spec);

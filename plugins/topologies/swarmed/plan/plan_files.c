@@ -72,9 +72,7 @@ static int32_t add_all(struct files *files, json_object *service, const char *ke
         const char *where = plugin_format(call, "config.services[%zu].%s[%zu]", files->index, key, i);
         if (!path || !where)
             return plugin_no_memory(call);
-        int32_t code = check_path(files, where, path);
-        if (!code)
-            code = check_content(files, asked, where, path);
+        int32_t code = FIRST_FAILURE(check_path(files, where, path), check_content(files, asked, where, path));
         if (code)
             return code;
         add_file(files, asked, key, path);
@@ -87,8 +85,7 @@ int32_t plan_files(struct spec *spec, json_object *asked, size_t index, json_obj
     AUTO_JSON json_object *paths = json_name_set(json_get(asked, "volumes"), "path");
     struct files files = { .spec = spec, .service = service, .index = index, .paths = paths };
     spec->failed |= !paths;
-    int32_t code = add_all(&files, asked, "files");
-    return code ? code : add_all(&files, asked, "secrets");
+    return FIRST_FAILURE(add_all(&files, asked, "files"), add_all(&files, asked, "secrets"));
 }
 
 json_object *plan_secret(struct spec *spec, json_object *service, const char *path, const char *content)

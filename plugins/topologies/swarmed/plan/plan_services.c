@@ -233,21 +233,10 @@ static int32_t add_all_asked(struct services *services, json_object *asked)
     for (size_t i = 0; i < json_count(asked); i++) {
         json_object *one = json_at(asked, i);
         used_add(services->spec, one, json_get(one, "env") ? "env" : "environment");
-        int32_t code = check_name(services, one, i, names);
-        if (!code)
-            code = check_mode(services, one, i);
-        if (!code)
-            code = check_placement(services, one, i);
-        if (!code)
-            code = check_constraints(services, one, i);
-        if (!code)
-            code = check_volumes(services, one, i);
-        if (!code)
-            code = check_room(services, one, i);
-        if (!code)
-            code = check_ports(services, one, i, owners);
-        if (!code)
-            code = add_asked(services, one, i);
+        int32_t code = FIRST_FAILURE(check_name(services, one, i, names), check_mode(services, one, i),
+                                     check_placement(services, one, i), check_constraints(services, one, i),
+                                     check_volumes(services, one, i), check_room(services, one, i),
+                                     check_ports(services, one, i, owners), add_asked(services, one, i));
         if (code)
             return code;
     }
@@ -267,8 +256,7 @@ int32_t plan_services(struct spec *spec, int managers, int workers, int engine_p
     if (!services.list)
         return plugin_no_memory(spec->call);
     used_lead_to(spec, GATEWAY_ROUTE_HOST, ROUTE_PORT);
-    int32_t code = add_all_asked(&services, asked);
-    return code ? code : plan_server(spec, managers + workers);
+    return FIRST_FAILURE(add_all_asked(&services, asked), plan_server(spec, managers + workers));
 }
 
 int32_t plan_published_ports(struct spec *spec, const char *protocol, const int **ports, size_t *count)

@@ -185,9 +185,7 @@ int32_t api_await(struct swarm *swarm)
 {
     struct api_state state;
     bool are_stuck = false;
-    int32_t code = api_state_read(swarm, &state);
-    if (!code)
-        code = copies_settle(swarm, &state, &are_stuck);
+    int32_t code = FIRST_FAILURE(api_state_read(swarm, &state), copies_settle(swarm, &state, &are_stuck));
     if (code || swarm->waiting)
         return code;
     if (state.late && !are_stuck)

@@ -4,6 +4,7 @@
  * memories-db begins no store by itself, and a task of memories-api drops no notes by itself. One order lets them do
  * both. docs/documents.md, "Data: lineage and revision", says when it may be given.
  */
+#include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/topologies/swarmed/server/server.h"
@@ -122,9 +123,7 @@ int32_t copies_check_change(struct swarm *swarm, bool *are_needed)
     *are_needed = false;
     if (!copies_are_told(swarm))
         return MEMORIES_OK;
-    int32_t code = api_state_read(swarm, &state);
-    if (!code)
-        code = copies_settle(swarm, &state, are_needed);
+    int32_t code = FIRST_FAILURE(api_state_read(swarm, &state), copies_settle(swarm, &state, are_needed));
     if (code || swarm->waiting || !has_written_replica(&state) || !state.late) {
         *are_needed = false;
         return code;

@@ -301,9 +301,8 @@ static int32_t provide(struct swarm *swarm, const struct change *changes, size_t
     for (size_t i = 0; !code && !swarm->waiting && i < count; i++) {
         if (!changes[i].spec)
             continue;
-        code = registry_try_login(swarm, changes[i].listed, changes[i].spec);
-        if (!code)
-            code = files_bring(swarm, changes[i].spec);
+        code = FIRST_FAILURE(registry_try_login(swarm, changes[i].listed, changes[i].spec),
+                             files_bring(swarm, changes[i].spec));
     }
     return code;
 }

@@ -183,10 +183,8 @@ static int32_t save_snapshot(struct swarm *swarm, struct notes *notes)
     struct volume_access access = { .node = swarm_find(swarm, SERVER_DATABASE_NODE),
                                     .directory = "/" SERVER_DATABASE_NODE "/" SERVER_DATABASE };
     notes->are_saved = true;
-    int32_t code = notes->count > 0 ? find_snapshot(swarm, &access) : MEMORIES_OK;
-    if (!code)
-        code = save(swarm, &access, 1);
-    return code ? code : notes_drop_snapshot(swarm);
+    return FIRST_FAILURE(notes->count > 0 ? find_snapshot(swarm, &access) : MEMORIES_OK, save(swarm, &access, 1),
+                         notes_drop_snapshot(swarm));
 }
 
 static int32_t save_copy(struct swarm *swarm, const struct container *task, struct notes *notes)
@@ -238,8 +236,7 @@ static int32_t save_notes(struct swarm *swarm, struct notes *notes)
     code = state.database_health.copy.is_displaced ? save_displaced(swarm, &state, notes) : MEMORIES_OK;
     if (code || notes->are_saved || !has_database)
         return code;
-    code = notes_take_snapshot(swarm, &notes->count);
-    return code ? code : save_snapshot(swarm, notes);
+    return FIRST_FAILURE(notes_take_snapshot(swarm, &notes->count), save_snapshot(swarm, notes));
 }
 
 /* The core has the swarm converge for this reason after each backup, also after one that has failed. */
@@ -256,9 +253,8 @@ int32_t backup_sweep(struct swarm *swarm)
 static int32_t save_all(struct swarm *swarm, size_t *volumes, struct notes *notes)
 {
     AUTO_JSON json_object *places = NULL;
-    int32_t code = volumes_find(swarm->call, swarm->deployment, swarm->spec, &places);
-    if (!code)
-        code = save_notes(swarm, notes);
+    int32_t code =
+        FIRST_FAILURE(volumes_find(swarm->call, swarm->deployment, swarm->spec, &places), save_notes(swarm, notes));
     if (!code && notes->are_saved) {
         json_object_object_del(places, SERVER_DATABASE);
         *volumes += 1;
@@ -303,9 +299,7 @@ int32_t swarmed_backup(struct memories_call *call, const char *request)
     AUTO_SWARM struct swarm swarm;
     size_t volumes = 0;
     struct notes notes = { .count = -1 };
-    int32_t code = swarm_open(&swarm, call, request);
-    if (!code)
-        code = save_all(&swarm, &volumes, &notes);
+    int32_t code = FIRST_FAILURE(swarm_open(&swarm, call, request), save_all(&swarm, &volumes, &notes));
     if (code)
         return code;
     if (plugin_host->stream(call, NULL, end, sizeof end))

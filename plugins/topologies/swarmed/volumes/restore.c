@@ -129,10 +129,8 @@ static int32_t read_request(struct restore *restore, const char *text, const cha
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request has no file or no deployment");
     if (!contents_open(&restore->contents))
         return plugin_no_memory(call);
-    int32_t code = contents_read(&restore->contents, call, file, json_get_int(restore->request, "offset", 0));
-    if (!code)
-        code = volumes_find(call, restore->deployment, spec, &restore->places);
-    return code ? code : place_all(restore);
+    return FIRST_FAILURE(contents_read(&restore->contents, call, file, json_get_int(restore->request, "offset", 0)),
+                         volumes_find(call, restore->deployment, spec, &restore->places), place_all(restore));
 }
 
 /* ---- Volumes that have to stay as they are ---- */
@@ -292,9 +290,7 @@ static int32_t put_back(struct swarm *swarm, const struct restore *restore, cons
     if (list)
         count = volume_access_pack(swarm, list);
     if (!code && count) {
-        code = volume_access_open(swarm, list, count, true);
-        if (!code)
-            code = fill(swarm, restore, file);
+        code = FIRST_FAILURE(volume_access_open(swarm, list, count, true), fill(swarm, restore, file));
         int32_t closed = volume_access_close(swarm, list, count);
         code = code ? code : closed;
     }
@@ -306,12 +302,8 @@ static int32_t put_back(struct swarm *swarm, const struct restore *restore, cons
 static int32_t undo(struct swarm *swarm, const struct restore *former, const char *request)
 {
     AUTO_RESTORE struct restore undone = { .call = swarm->call };
-    int32_t code = read_request(&undone, request, "undone");
-    if (!code)
-        code = judge_volumes(swarm, &undone, true);
-    if (!code)
-        code = leave_others(swarm, former, &undone);
-    return code ? code : put_back(swarm, former, &undone);
+    return FIRST_FAILURE(read_request(&undone, request, "undone"), judge_volumes(swarm, &undone, true),
+                         leave_others(swarm, former, &undone), put_back(swarm, former, &undone));
 }
 
 int32_t swarmed_restore(struct memories_call *call, const char *request)

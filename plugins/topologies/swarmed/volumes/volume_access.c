@@ -126,12 +126,10 @@ static int32_t take_step(struct swarm *swarm, enum step step, const char *what, 
 
 int32_t volume_access_open(struct swarm *swarm, const struct volume_access *list, size_t count, bool empties)
 {
-    int32_t code = take_step(swarm, REMOVE_CONTAINER, "remove the container of an earlier backup", list, count);
-    if (!code && empties)
-        code = volumes_empty(swarm, list, count);
-    if (!code)
-        code = take_step(swarm, MAKE_IMAGE, "make an empty image", list, count);
-    return code ? code : take_step(swarm, MAKE_CONTAINER, "make a container with the volumes", list, count);
+    return FIRST_FAILURE(take_step(swarm, REMOVE_CONTAINER, "remove the container of an earlier backup", list, count),
+                         empties ? volumes_empty(swarm, list, count) : 0,
+                         take_step(swarm, MAKE_IMAGE, "make an empty image", list, count),
+                         take_step(swarm, MAKE_CONTAINER, "make a container with the volumes", list, count));
 }
 
 int32_t volume_access_close(struct swarm *swarm, const struct volume_access *list, size_t count)

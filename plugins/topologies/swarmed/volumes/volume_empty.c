@@ -170,11 +170,8 @@ static int32_t renew(struct swarm *swarm, struct kept *kept, size_t count, const
             code = plugin_no_memory(swarm->call);
         batch_ask(&batch, places[i].node, "DELETE", swarm_format(swarm, "/volumes/%s", places[i].volume));
     }
-    if (!code)
-        code = write_down(swarm, kept, count);
-    if (!code)
-        code = volume_send(&batch, "remove what is in a volume", true);
-    return code ? code : create_again(swarm, kept, count);
+    return FIRST_FAILURE(code, write_down(swarm, kept, count), volume_send(&batch, "remove what is in a volume", true),
+                         create_again(swarm, kept, count));
 }
 
 int32_t volumes_empty(struct swarm *swarm, const struct volume_access *list, size_t count)
