@@ -109,19 +109,16 @@ static int apply_secrets(struct program *program, memories_config *config, const
 }
 
 /* Applies the command line to the configuration. Takes it over, or the error if there is none. */
-static int finish(struct program *program, memories_config *loaded, const struct origin *origin, memories_error *error,
+static int finish(struct program *program, memories_config *given, const struct origin *origin, memories_error *error,
                   memories_config **config)
 {
-    if (loaded && apply_options(program, loaded, &error) == 0) {
-        int code = apply_secrets(program, loaded, origin);
-        if (code == EXIT_OK)
-            *config = loaded;
-        else
-            memories_config_free(loaded);
-        return code;
-    }
-    memories_config_free(loaded);
-    return error ? report_error(program, error) : report_no_memory(program);
+    AUTO_CONFIG memories_config *loaded = given;
+    if (!loaded || apply_options(program, loaded, &error))
+        return error ? report_error(program, error) : report_no_memory(program);
+    int code = apply_secrets(program, loaded, origin);
+    if (code == EXIT_OK)
+        *config = STEAL(loaded);
+    return code;
 }
 
 int configuration_open(struct program *program, const char *path, memories_config **config)

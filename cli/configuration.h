@@ -4,6 +4,11 @@
 
 #include "cli/command.h"
 
+#include "common/base/cleanup.h"
+
+DEFINE_CLEANUP(cleanup_config, memories_config, memories_config_free)
+#define AUTO_CONFIG __attribute__((cleanup(cleanup_config)))
+
 /* Reads the file; NULL: the configuration in the backup that --from names. The caller gets
  * *config. Returns the exit code; errors have been printed. */
 int configuration_open(struct program *program, const char *path, memories_config **config);

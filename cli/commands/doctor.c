@@ -24,7 +24,7 @@ static int print_report(const struct program *program, json_object *report)
 int run_doctor(struct program *program)
 {
     memories_error *error = NULL;
-    memories_config *config;
+    AUTO_CONFIG memories_config *config = NULL;
     if (!program_has(program, OPTION_TRIAL) &&
         (program_has(program, OPTION_YES) || program_has(program, OPTION_REPORT)))
         return report_usage(program, "--yes and --report are for --trial");
@@ -35,13 +35,9 @@ int run_doctor(struct program *program)
     int code = configuration_empty(program, &config);
     if (code != EXIT_OK)
         return code;
-    if (program_has(program, OPTION_TRIAL)) {
-        code = run_trial(program, config);
-        memories_config_free(config);
-        return code;
-    }
+    if (program_has(program, OPTION_TRIAL))
+        return run_trial(program, config);
     char *text = memories_doctor(program->context, config, &error);
-    memories_config_free(config);
     AUTO_JSON json_object *report = NULL;
     code = answer_read(program, text, error, &report);
     if (code == EXIT_OK)

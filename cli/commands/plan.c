@@ -319,7 +319,7 @@ int run_plan(struct program *program)
     const char *id = settings->argument_count == 2 ? settings->arguments[0] : program_value(program, OPTION_DEPLOYMENT);
     const char *file = settings->argument_count ? settings->arguments[settings->argument_count - 1] : NULL;
     memories_error *error = NULL;
-    memories_config *config;
+    AUTO_CONFIG memories_config *config = NULL;
     if (!file && !id)
         return report_usage(program, "plan needs a FILE or an ID");
     if (settings->argument_count == 2 && program_has(program, OPTION_DEPLOYMENT))
@@ -335,7 +335,6 @@ int run_plan(struct program *program)
         return code;
     char *text = id ? memories_plan_update(program->context, id, config, &error)
                     : memories_plan(program->context, config, &error);
-    memories_config_free(config);
     AUTO_JSON json_object *plan = NULL;
     code = answer_read(program, text, error, &plan);
     if (code != EXIT_OK)
@@ -369,13 +368,12 @@ static int print_validity(struct program *program, json_object *answer)
 int run_validate(struct program *program)
 {
     memories_error *error = NULL;
-    memories_config *config;
+    AUTO_CONFIG memories_config *config = NULL;
     char *text = NULL;
     int code = configuration_open(program, program->settings.arguments[0], &config);
     if (code != EXIT_OK)
         return code;
     memories_validate(program->context, config, &text, &error);
-    memories_config_free(config);
     return print_answer(program, text, error, print_validity);
 }
 
@@ -404,7 +402,7 @@ static bool leaves_out(const char *text)
 int run_export(struct program *program)
 {
     memories_error *error = NULL;
-    memories_config *config = memories_export(program->context, program->settings.arguments[0], &error);
+    AUTO_CONFIG memories_config *config = memories_export(program->context, program->settings.arguments[0], &error);
     if (!config)
         return report_error(program, error);
     bool as_json = program_has(program, OPTION_JSON);
@@ -420,6 +418,5 @@ int run_export(struct program *program)
         fputs(text, stdout);
     }
     memories_free(text);
-    memories_config_free(config);
     return code;
 }

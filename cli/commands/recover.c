@@ -59,12 +59,11 @@ static int print_found(struct program *program, json_object *list)
 static int list_found(struct program *program)
 {
     memories_error *error = NULL;
-    memories_config *config;
+    AUTO_CONFIG memories_config *config = NULL;
     int code = configuration_empty(program, &config);
     if (code != EXIT_OK)
         return code;
     char *text = memories_discover(program->context, config, &error);
-    memories_config_free(config);
     return print_answer(program, text, error, print_found);
 }
 
@@ -74,7 +73,7 @@ int run_recover(struct program *program)
 {
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
-    memories_config *config;
+    AUTO_CONFIG memories_config *config = NULL;
     if (settings->argument_count == 0)
         return list_found(program);
     if (settings->argument_count == 1)
@@ -85,7 +84,6 @@ int run_recover(struct program *program)
         return code;
     work_begin(program);
     memories_deployment *deployment = memories_recover(program->context, settings->arguments[0], config, &error);
-    memories_config_free(config);
     code = work_end(program, deployment, error);
     if (code == EXIT_OK && program_has(program, OPTION_JSON))
         code = print_document(program, memories_deployment_json(deployment), NULL);

@@ -156,7 +156,7 @@ int run_deploy(struct program *program)
 {
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
-    memories_config *config;
+    AUTO_CONFIG memories_config *config = NULL;
     if (!settings->argument_count && !program_has(program, OPTION_FROM))
         return report_usage(program, "deploy needs FILE, or --from BACKUP");
     if (program_has(program, OPTION_AT) && !program_has(program, OPTION_FROM))
@@ -166,7 +166,6 @@ int run_deploy(struct program *program)
         return code;
     work_begin(program);
     memories_deployment *deployment = memories_deploy(program->context, config, work_flags(program), &error);
-    memories_config_free(config);
     return work_finish(program, deployment, NULL, error);
 }
 
@@ -174,7 +173,7 @@ int run_update(struct program *program)
 {
     const struct settings *settings = &program->settings;
     memories_error *error = NULL;
-    memories_config *config;
+    AUTO_CONFIG memories_config *config = NULL;
     if (settings->argument_count < 2 && program_has(program, OPTION_ENV))
         return report_usage(program, "--env chooses from a file: memories update ID FILE --env NAME");
     if (settings->argument_count < 2 && !program_has(program, OPTION_SET) && !program_has(program, OPTION_SECRET) &&
@@ -188,7 +187,6 @@ int run_update(struct program *program)
     uint32_t flags = work_flags(program) | (program_has(program, OPTION_ROLLBACK) ? MEMORIES_ROLL_BACK : 0) |
                      (program_has(program, OPTION_NO_ROLLBACK) ? 0 : MEMORIES_ROLL_BACK_UNHEALTHY);
     memories_deployment *deployment = memories_update(program->context, settings->arguments[0], config, flags, &error);
-    memories_config_free(config);
     struct stat info;
     bool is_file = error && memories_error_code(error) == MEMORIES_NOT_FOUND && settings->argument_count < 2 &&
                    !stat(settings->arguments[0], &info) && S_ISREG(info.st_mode);

@@ -4,6 +4,7 @@
 
 #include <json-c/json.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -30,6 +31,7 @@ static inline void cleanup_fd(int *fd)
     }
 
 DEFINE_CLEANUP(cleanup_lock, pthread_mutex_t, pthread_mutex_unlock)
+DEFINE_CLEANUP(cleanup_file, FILE, fclose)
 
 /* Holds a mutex from here to the end of the scope. The value of a `return` is computed while it is held. */
 #define LOCK_SCOPE(mutex)                                                      \
@@ -39,6 +41,7 @@ DEFINE_CLEANUP(cleanup_lock, pthread_mutex_t, pthread_mutex_unlock)
 /* "unused": clang warns about a variable that is only there to be cleaned up. */
 #define AUTO_FREE __attribute__((cleanup(cleanup_free), unused))
 #define AUTO_FD __attribute__((cleanup(cleanup_fd), unused))
+#define AUTO_FILE __attribute__((cleanup(cleanup_file))) /* for reading: nobody learns whether closing fails */
 
 /* Passes a variable's value out of its scope: `return STEAL(result);` */
 #define STEAL(variable)                          \

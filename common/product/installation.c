@@ -22,7 +22,7 @@ static const char *const homes[] = { PLUGINDIR, PKGLIBEXECDIR, LIBDIR, BINDIR };
 static char *own_file(void)
 {
     const uintptr_t here = (uintptr_t)own_file;
-    FILE *maps = fopen("/proc/self/maps", "re");
+    AUTO_FILE FILE *maps = fopen("/proc/self/maps", "re");
     if (!maps)
         return NULL;
     AUTO_FREE char *line = NULL;
@@ -32,7 +32,6 @@ static char *own_file(void)
         if (sscanf(line, "%" SCNxPTR "-%" SCNxPTR, &start, &end) == 2 && start <= here && here < end)
             path = strchr(line, '/');
     }
-    fclose(maps);
     return path ? strndup(path, strcspn(path, "\n")) : NULL;
 }
 

@@ -308,7 +308,7 @@ json_object *engine_adopt(struct engine *engine, json_object *desired, json_obje
                                           .generation_floor = engine->generation_floor,
                                           .can_update = true };
     AUTO_JSON json_object *found = by_key(discovered, error);
-    struct plan *plan = found ? plan_make(&request, error) : NULL;
+    AUTO_PLAN struct plan *plan = found ? plan_make(&request, error) : NULL;
     if (!plan)
         return NULL;
     AUTO_JSON json_object *outputs = json_object_new_object();
@@ -316,6 +316,5 @@ json_object *engine_adopt(struct engine *engine, json_object *desired, json_obje
     AUTO_FREE size_t *waits_for = calloc(plan->count + 1, sizeof *waits_for);
     struct adoption adoption = { engine, plan, found, outputs, adopted, waits_for, error };
     int failed = outputs && adopted && waits_for ? adopt_all(&adoption) : error_no_memory(error);
-    plan_free(plan);
     return failed ? NULL : STEAL(adopted);
 }

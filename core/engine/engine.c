@@ -392,7 +392,7 @@ int engine_run(struct engine *engine, json_object *desired, bool stopped, memori
     AUTO_JSON json_object *recorded = look_first(engine, desired, stopped, &problem);
     bool settled = false;
     for (int round = 0; recorded && !settled && !problem; round++) {
-        struct plan *plan = make_plan(engine, desired, recorded, stopped, &problem);
+        AUTO_PLAN struct plan *plan = make_plan(engine, desired, recorded, stopped, &problem);
         settled = plan && !plan->count;
         if (plan && !settled && round == ROUNDS_MAX)
             does_not_settle(engine, &plan->operations[0], &problem);
@@ -402,7 +402,6 @@ int engine_run(struct engine *engine, json_object *desired, bool stopped, memori
             settled = !json_count(recorded);
             json_replace(&recorded, settled ? NULL : store_resource_list(engine->store, engine->deployment, &problem));
         }
-        plan_free(plan);
     }
     return settled ? 0 : error_move(error, STEAL(problem));
 }

@@ -520,17 +520,14 @@ struct plan *plan_make(const struct plan_request *request, memories_error **erro
 {
     if (graph_check(request->desired, request->resource_types, error))
         return NULL;
-    struct plan *plan = calloc(1, sizeof *plan);
+    AUTO_PLAN struct plan *plan = calloc(1, sizeof *plan);
     if (!plan)
         return error_null(error);
     struct planner planner = { .request = request, .plan = plan, .error = error };
     int failed = make(&planner);
     json_object_put(planner.index);
     free(planner.items);
-    if (!failed)
-        return plan;
-    plan_free(plan);
-    return NULL;
+    return failed ? NULL : STEAL(plan);
 }
 
 void plan_free(struct plan *plan)

@@ -29,6 +29,8 @@
 
 #include <memories/memories.h>
 
+#include "common/base/cleanup.h"
+
 enum operation_kind {
     OPERATION_CREATE,
     OPERATION_UPDATE,
@@ -101,6 +103,8 @@ struct plan_request {
  * can't make all the changes. Takes O(resources + dependencies). */
 struct plan *plan_make(const struct plan_request *request, memories_error **error);
 void plan_free(struct plan *plan);
+DEFINE_CLEANUP(cleanup_plan, struct plan, plan_free)
+#define AUTO_PLAN __attribute__((cleanup(cleanup_plan)))
 
 /* [{"operation","key","type","node","reason","depends_on"}], in an order that can be executed. New reference. */
 json_object *plan_json(const struct plan *plan);

@@ -23,14 +23,10 @@
 /* One line of a small system file, without its end; "" when it can't be read. */
 static void read_line(const char *path, char *line, size_t size)
 {
-    FILE *file = fopen(path, "re");
-    line[0] = '\0';
-    if (!file)
-        return;
-    if (!fgets(line, (int)size, file))
+    AUTO_FILE FILE *file = fopen(path, "re");
+    if (!file || !fgets(line, (int)size, file))
         line[0] = '\0';
     line[strcspn(line, "\n")] = '\0';
-    fclose(file);
 }
 
 /* Field 22 of /proc/PID/stat: when the process started, in clock ticks since boot. With it, a process can be told from

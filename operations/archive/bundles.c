@@ -165,12 +165,11 @@ static int read_manifest(struct part *part, int64_t bytes, const char *digest, s
     int failed = text ? read_part(part, text, (size_t)bytes, error) : error_no_memory(error);
     if (failed)
         return failed;
-    FILE *file = fmemopen(text, (size_t)bytes, "r");
+    AUTO_FILE FILE *file = fmemopen(text, (size_t)bytes, "r");
     if (!file)
         return error_no_memory(error);
     AUTO_ERROR memories_error *problem = NULL;
     failed = manifest_read(file, digest, manifest, &problem);
-    fclose(file);
     if (failed != MEMORIES_INVALID)
         return error_move(error, STEAL(problem));
     backup_refuse(part->name, "has a damaged bundle", error);

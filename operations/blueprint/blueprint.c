@@ -463,14 +463,12 @@ int blueprint_require_programs(const struct plugin *provider, void *instance,
 {
     if (!blueprint_is_on_this_machine(provider))
         return 0;
-    struct blueprint blueprint = { .spec = json_ref(record_spec(record)),
-                                   .notes = json_object_new_array(),
-                                   .reason = "restart" };
-    int failed = blueprint.notes
-                     ? blueprint_prepare(provider, instance, environment, record_choices(record), &blueprint, error)
-                     : error_no_memory(error);
-    blueprint_clear(&blueprint);
-    return failed;
+    AUTO_BLUEPRINT struct blueprint blueprint = { .spec = json_ref(record_spec(record)),
+                                                  .notes = json_object_new_array(),
+                                                  .reason = "restart" };
+    return blueprint.notes
+               ? blueprint_prepare(provider, instance, environment, record_choices(record), &blueprint, error)
+               : error_no_memory(error);
 }
 
 int blueprint_recorded(json_object *record, struct blueprint *blueprint, memories_error **error)

@@ -232,14 +232,12 @@ int manifest_read(FILE *file, const char *digest, struct manifest *manifest, mem
 int manifest_load(const char *state_dir, const char *digest, struct manifest *manifest, memories_error **error)
 {
     AUTO_FREE char *path = bundle_manifest_path(state_dir, digest);
-    FILE *file = path ? fopen(path, "re") : NULL;
+    AUTO_FILE FILE *file = path ? fopen(path, "re") : NULL;
     if (!file && errno == ENOENT)
         return error_set(error, MEMORIES_NOT_FOUND, "the bundle %.12s is not in %s", digest, state_dir);
     if (!file)
         return path ? error_set_errno(error, errno, "can't open %s", path) : error_no_memory(error);
-    int failed = manifest_read(file, digest, manifest, error);
-    fclose(file);
-    return failed;
+    return manifest_read(file, digest, manifest, error);
 }
 
 /* Cuts the digest out of a line that ends with one. It may also be the name of a directory or a link's target. */
@@ -260,7 +258,7 @@ int manifest_each_object(const char *state_dir, const char *digest, int visit(co
     AUTO_FREE char *line = malloc(LINE_BYTES_MAX);
     if (!path || !line)
         return error_no_memory(error);
-    FILE *file = fopen(path, "re");
+    AUTO_FILE FILE *file = fopen(path, "re");
     if (!file)
         return errno == ENOENT ? 0 : error_set_errno(error, errno, "can't open %s", path);
     int failed = 0;
@@ -270,6 +268,5 @@ int manifest_each_object(const char *state_dir, const char *digest, int visit(co
     }
     if (!failed && ferror(file))
         failed = error_set_errno(error, errno, "can't read %s", path);
-    fclose(file);
     return failed;
 }

@@ -184,7 +184,7 @@ static int design(struct redesign *redesign, json_object *choices, json_object *
 /* The membership after the update, as far as the topology alone tells, which may also refuse it. New reference. */
 static json_object *expect_membership(struct redesign *redesign, json_object *choices, memories_error **error)
 {
-    struct blueprint blueprint = { 0 };
+    AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
     int failed = plan(redesign, record_membership(redesign->session->record), &blueprint, error);
     AUTO_JSON json_object *names = json_name_set(json_get(blueprint.spec, "nodes"), "name");
     json_object *membership = NULL;
@@ -197,7 +197,6 @@ static json_object *expect_membership(struct redesign *redesign, json_object *ch
         if (!membership)
             error_no_memory(error);
     }
-    blueprint_clear(&blueprint);
     return membership;
 }
 

@@ -141,7 +141,7 @@ static int record(struct session *session, json_object *openings, const struct a
 /* Sets change->designed. */
 static int design(struct session *session, struct admission_change *change, memories_error **error)
 {
-    struct blueprint blueprint = { 0 };
+    AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
     if (!change->is_new) {
         change->designed = json_ref(record_resources(session->record));
         return 0;
@@ -153,7 +153,6 @@ static int design(struct session *session, struct admission_change *change, memo
     if (!failed)
         failed = blueprint_lower_again(session->provider, session->instance, &session->environment, &blueprint, error);
     change->designed = failed ? NULL : json_ref(blueprint.resources);
-    blueprint_clear(&blueprint);
     return failed;
 }
 

@@ -145,10 +145,8 @@ json_object *replacement_losses_of(struct session *session, json_object *spec, j
                                           .recorded = recorded,
                                           .resource_types = json_get(session->provider->description, "resource_types"),
                                           .can_update = session->provider->ops.provider.update != NULL };
-    struct plan *plan = plan_make(&request, error);
-    json_object *losses = plan ? replacement_losses(session, spec, plan, error) : NULL;
-    plan_free(plan);
-    return losses;
+    AUTO_PLAN struct plan *plan = plan_make(&request, error);
+    return plan ? replacement_losses(session, spec, plan, error) : NULL;
 }
 
 json_object *replacement_losses_now(struct session *session, memories_error **error)

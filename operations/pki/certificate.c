@@ -78,7 +78,7 @@ static bool outlast(X509 *certificate, X509 *replaced)
 X509 *certificate_make(EVP_PKEY *key, const struct profile *profile, const struct pair *issuer, X509 *replaced,
                        int64_t first_until_ms)
 {
-    X509 *certificate = X509_new();
+    AUTO_X509 X509 *certificate = X509_new();
     X509 *signer = issuer ? issuer->certificate : certificate;
     bool made = certificate && X509_set_version(certificate, X509_VERSION_3) && set_serial(certificate) &&
                 set_name(certificate, "memories", profile->common_name) &&
@@ -93,10 +93,7 @@ X509 *certificate_make(EVP_PKEY *key, const struct profile *profile, const struc
                 add_extension(certificate, signer, NID_authority_key_identifier, "keyid:always") &&
                 (!first_until_ms || note_first(certificate, first_until_ms)) &&
                 X509_sign(certificate, issuer ? issuer->key : key, EVP_sha256());
-    if (made)
-        return certificate;
-    X509_free(certificate);
-    return NULL;
+    return made ? STEAL(certificate) : NULL;
 }
 
 static bool has_names(X509 *certificate, const char *alternative_names)

@@ -9,6 +9,13 @@
 
 #include <memories/memories.h>
 
+#include "common/base/cleanup.h"
+
+DEFINE_CLEANUP(cleanup_x509, X509, X509_free)
+DEFINE_CLEANUP(cleanup_pkey, EVP_PKEY, EVP_PKEY_free)
+#define AUTO_X509 __attribute__((cleanup(cleanup_x509)))
+#define AUTO_PKEY __attribute__((cleanup(cleanup_pkey)))
+
 struct pair {
     EVP_PKEY *key;
     X509 *certificate;

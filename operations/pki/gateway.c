@@ -65,13 +65,12 @@ int gateway_prepare(struct secrets *secrets, const char *group, json_object *add
         return error_no_memory(error);
     struct buffer list = { 0 };
     KEEP_OPENSSL_ERRORS;
-    X509 *present = read_first(secrets_get(secrets, reference, NULL, NULL));
+    AUTO_X509 X509 *present = read_first(secrets_get(secrets, reference, NULL, NULL));
     if (present && has_all(present, addresses))
         append_own(&list, present);
     else
         json_each_string(addresses, address)
             buffer_printf(&list, "%s,", address);
-    X509_free(present);
     AUTO_FREE char *text = buffer_take(&list);
     if (!text)
         return error_no_memory(error);
@@ -85,39 +84,32 @@ const char *gateway_site_fault(const char *pem)
     static char no_passphrase[] = "";
     KEEP_OPENSSL_ERRORS;
     AUTO_STREAM BIO *first = BIO_new_mem_buf(pem, -1), *second = BIO_new_mem_buf(pem, -1);
-    X509 *certificate = first ? PEM_read_bio_X509(first, NULL, NULL, no_passphrase) : NULL;
-    EVP_PKEY *key = second ? PEM_read_bio_PrivateKey(second, NULL, NULL, no_passphrase) : NULL;
-    const char *wrong = NULL;
+    AUTO_X509 X509 *certificate = first ? PEM_read_bio_X509(first, NULL, NULL, no_passphrase) : NULL;
+    AUTO_PKEY EVP_PKEY *key = second ? PEM_read_bio_PrivateKey(second, NULL, NULL, no_passphrase) : NULL;
     if (strstr(pem, "----------BEGIN"))
-        wrong = "a line end is missing between two of its parts";
-    else if (!certificate)
-        wrong = "it has no certificate in PEM";
-    else if (!key)
-        wrong = "it has no key, or one with a passphrase";
-    else if (X509_check_private_key(certificate, key) != 1)
-        wrong = "its key does not belong to its first certificate";
-    EVP_PKEY_free(key);
-    X509_free(certificate);
-    return wrong;
+        return "a line end is missing between two of its parts";
+    if (!certificate)
+        return "it has no certificate in PEM";
+    if (!key)
+        return "it has no key, or one with a passphrase";
+    if (X509_check_private_key(certificate, key) != 1)
+        return "its key does not belong to its first certificate";
+    return NULL;
 }
 
 struct dates gateway_site_dates(const char *pem)
 {
     KEEP_OPENSSL_ERRORS;
-    X509 *certificate = read_first(pem);
-    struct dates dates = certificate ? dates_of(certificate) : (struct dates){ 0 };
-    X509_free(certificate);
-    return dates;
+    AUTO_X509 X509 *certificate = read_first(pem);
+    return certificate ? dates_of(certificate) : (struct dates){ 0 };
 }
 
 const char *gateway_site_lacks(const char *pem, json_object *names)
 {
     KEEP_OPENSSL_ERRORS;
-    X509 *certificate = read_first(pem);
-    const char *lacking = NULL;
-    json_each_string_while(names, name, certificate && !lacking)
+    AUTO_X509 X509 *certificate = read_first(pem);
+    json_each_string_while(names, name, certificate)
         if (X509_check_host(certificate, name, 0, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, NULL) != 1)
-            lacking = name;
-    X509_free(certificate);
-    return lacking;
+            return name;
+    return NULL;
 }

@@ -14,6 +14,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "operations/pki/certificate.h"
 #include "operations/pki/secrets.h"
 
 #define KEY_FILE "login.key"
@@ -88,13 +89,10 @@ bool login_key_is_lost(const struct secrets *secrets)
 int login_key_replace(struct secrets *secrets, memories_error **error)
 {
     KEEP_OPENSSL_ERRORS;
-    EVP_PKEY *former = read_key(secrets), *key = EVP_EC_gen("P-256");
-    int failed = FIRST_FAILURE(directory_make(secrets->directory, 0700, error),
-                               former ? write_key(secrets, FORMER_FILE, former, error) : 0,
-                               write_key(secrets, KEY_FILE, key, error), write_public(secrets, key, error));
-    EVP_PKEY_free(former);
-    EVP_PKEY_free(key);
-    return failed;
+    AUTO_PKEY EVP_PKEY *former = read_key(secrets), *key = EVP_EC_gen("P-256");
+    return FIRST_FAILURE(directory_make(secrets->directory, 0700, error),
+                         former ? write_key(secrets, FORMER_FILE, former, error) : 0,
+                         write_key(secrets, KEY_FILE, key, error), write_public(secrets, key, error));
 }
 
 int login_key_prepare(struct secrets *secrets, memories_error **error)
@@ -102,10 +100,8 @@ int login_key_prepare(struct secrets *secrets, memories_error **error)
     KEEP_OPENSSL_ERRORS;
     if (!has_file(secrets, KEY_FILE))
         return login_key_is_lost(secrets) ? 0 : login_key_replace(secrets, error);
-    EVP_PKEY *key = read_key(secrets);
-    int failed = write_public(secrets, key, error);
-    EVP_PKEY_free(key);
-    return failed;
+    AUTO_PKEY EVP_PKEY *key = read_key(secrets);
+    return write_public(secrets, key, error);
 }
 
 bool login_key_fingerprint(struct secrets *secrets, char fingerprint[LOGIN_FINGERPRINT_BYTES])

@@ -160,10 +160,9 @@ static int make_pair(const struct secrets *secrets, const char *name, const stru
     bool sync = !issuer, is_new_key = !pair->key;
     if (is_new_key && !(pair->key = EVP_EC_gen("P-256")))
         return openssl_error("make the key", name, error);
-    X509 *replaced = pair->certificate;
+    AUTO_X509 X509 *replaced = pair->certificate;
     pair->certificate =
         certificate_make(pair->key, profile, issuer, replaced, first_until_ms(secrets, profile, replaced));
-    X509_free(replaced);
     if (!pair->certificate)
         return openssl_error("make the certificate", name, error);
     int failed = is_new_key ? write_key(secrets, name, pair->key, sync, error) : 0;
@@ -404,13 +403,12 @@ int secrets_revoke(struct secrets *secrets, const char *node, memories_error **e
     AUTO_FREE char *name = text_format("nodes/%s", node);
     if (!name)
         return error_no_memory(error);
-    X509 *certificate = holder_is_name(node) ? read_certificate(secrets, name) : NULL;
+    AUTO_X509 X509 *certificate = holder_is_name(node) ? read_certificate(secrets, name) : NULL;
     if (!certificate)
         return 0;
     AUTO_PAIR struct pair ca = read_pair(secrets, "ca");
     int failed = ca.key && ca.certificate ? revocation_add(secrets->directory, name, certificate, &ca, error)
                                           : openssl_error("read the key", "ca", error);
-    X509_free(certificate);
     secrets_forget(secrets);
     return failed;
 }
@@ -446,11 +444,10 @@ bool secrets_validity(const struct secrets *secrets, const char *reference, stru
 {
     KEEP_OPENSSL_ERRORS;
     AUTO_FREE char *name = certificate_name(reference);
-    X509 *certificate = name ? read_certificate(secrets, name) : NULL;
+    AUTO_X509 X509 *certificate = name ? read_certificate(secrets, name) : NULL;
     if (certificate)
         *validity = (struct validity){ .dates = dates_of(certificate),
                                        .is_client = X509_check_purpose(certificate, X509_PURPOSE_SSL_CLIENT, 0) == 1,
                                        .is_revoked = revocation_has(secrets->directory, certificate) };
-    X509_free(certificate);
     return certificate != NULL;
 }

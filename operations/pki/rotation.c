@@ -81,12 +81,8 @@ static int copy(const char *directory, const char *from, const char *to, memorie
     int failed = !text                               ? MEMORIES_FAILED
                  : present && !strcmp(present, text) ? 0
                                                      : write_file(directory, to, text, error);
-    if (text)
-        OPENSSL_cleanse(text, strlen(text));
-    if (present)
-        OPENSSL_cleanse(present, strlen(present));
-    free(text);
-    free(present);
+    text_wipe(&text);
+    text_wipe(&present);
     return failed;
 }
 

@@ -28,16 +28,14 @@ static char *take_text(BIO *memory)
 bool shipper_make(struct shipper *shipper, EVP_PKEY *ca_key, X509 *ca_certificate)
 {
     const struct pair ca = { ca_key, ca_certificate };
-    EVP_PKEY *key = EVP_EC_gen("P-256");
-    X509 *certificate = key ? certificate_make(key, &profile, &ca, NULL, 0) : NULL;
+    AUTO_PKEY EVP_PKEY *key = EVP_EC_gen("P-256");
+    AUTO_X509 X509 *certificate = key ? certificate_make(key, &profile, &ca, NULL, 0) : NULL;
     BIO *memory = certificate ? BIO_new(BIO_s_secmem()) : NULL;
     if (memory && PEM_write_bio_X509(memory, certificate))
         shipper->certificate = take_text(memory);
     if (shipper->certificate && PEM_write_bio_PrivateKey(memory, key, NULL, NULL, 0, NULL, NULL))
         shipper->key = take_text(memory);
     BIO_free(memory);
-    X509_free(certificate);
-    EVP_PKEY_free(key);
     return shipper->key;
 }
 

@@ -87,15 +87,16 @@ static json_object *restarts_of(const struct plan *plan, json_object *spec)
 static int describe_change(struct session *session, const struct plan *plan, const struct blueprint *after,
                            const struct blueprint *shown_after, json_object *details, memories_error **error)
 {
-    struct blueprint before = { 0 }, shown_before = { 0 };
+    AUTO_BLUEPRINT struct blueprint before = { 0 }, shown_before = { 0 };
     AUTO_JSON json_object *losses = replacement_losses(session, after->spec, plan, error);
     AUTO_JSON json_object *deleted = losses ? replacement_deletions(session, plan, error) : NULL;
     int failed = deleted ? blueprint_recorded(session->record, &before, error) : MEMORIES_FAILED;
     if (!failed)
         failed = blueprint_show(session->topology, session->provider, session->instance, &session->environment, &before,
                                 session->context->reveals, &shown_before, error);
-    json_object *services = failed ? NULL : changed_services(&before, &shown_before, after, shown_after, error);
-    json_object *restarts = services ? restarts_of(plan, after->spec) : NULL;
+    AUTO_JSON json_object *services =
+        failed ? NULL : changed_services(&before, &shown_before, after, shown_after, error);
+    AUTO_JSON json_object *restarts = services ? restarts_of(plan, after->spec) : NULL;
     failed = failed || !services ? MEMORIES_FAILED : 0;
     if (!failed && (add_changes(json_get(details, "operations"), session->provider->description, &before, &shown_before,
                                 after, shown_after) ||
@@ -103,10 +104,6 @@ static int describe_change(struct session *session, const struct plan *plan, con
                               JSON_REF("services", services)) ||
                     !restarts || json_set(details, "restarts", json_ref(restarts))))
         failed = error_no_memory(error);
-    json_object_put(services);
-    json_object_put(restarts);
-    blueprint_clear(&before);
-    blueprint_clear(&shown_before);
     return failed;
 }
 
@@ -160,7 +157,7 @@ json_object *plan_details(struct session *session, const struct blueprint *bluep
                                           .resource_types = json_get(session->provider->description, "resource_types"),
                                           .stopped = record_has_goal(session->record, "stopped"),
                                           .can_update = session->provider->ops.provider.update != NULL };
-    struct plan *plan = plan_make(&request, error);
+    AUTO_PLAN struct plan *plan = plan_make(&request, error);
     if (!plan)
         return NULL;
     AUTO_JSON json_object *details = json_object_new_object();
@@ -170,7 +167,6 @@ json_object *plan_details(struct session *session, const struct blueprint *bluep
         failed = describe_change(session, plan, blueprint, shown, details, error);
     if (!failed && recorded)
         failed = describe_config(session, blueprint, details, error);
-    plan_free(plan);
     return failed ? NULL : STEAL(details);
 }
 
@@ -244,7 +240,7 @@ static void say_restarts(struct saying *saying, json_object *restarts)
 
 void plan_details_say(struct session *session, const struct blueprint *blueprint)
 {
-    struct blueprint shown = { 0 };
+    AUTO_BLUEPRINT struct blueprint shown = { 0 };
     struct saying saying = { session, 0 };
     if (!session->context->on_event)
         return;
@@ -270,5 +266,4 @@ void plan_details_say(struct session *session, const struct blueprint *blueprint
     say_restarts(&saying, json_get_array(details, "restarts"));
     replacement_say(session, json_get_array(details, "data_loss"));
     replacement_say(session, json_get_array(details, "deleted_data"));
-    blueprint_clear(&shown);
 }

@@ -61,16 +61,14 @@ static int add_losses(json_object *check, json_object *details)
 char *session_plan_text(struct session *session, const struct blueprint *blueprint, json_object *recorded,
                         memories_error **error)
 {
-    struct blueprint shown = { 0 };
+    AUTO_BLUEPRINT struct blueprint shown = { 0 };
     AUTO_JSON json_object *answer = json_object_new_object();
     AUTO_JSON json_object *calls = NULL;
     int failed = blueprint_show(session->topology, session->provider, session->instance, &session->environment,
                                 blueprint, session->context->reveals, &shown, error);
     AUTO_JSON json_object *details = failed ? NULL : plan_details(session, blueprint, &shown, recorded, error);
-    if (!details || estimate(session, blueprint, recorded, json_get(details, "operations"), &calls, error)) {
-        blueprint_clear(&shown);
+    if (!details || estimate(session, blueprint, recorded, json_get(details, "operations"), &calls, error))
         return NULL;
-    }
     char *text = NULL;
     if (!json_set_string(answer, "deployment_id", session->id) &&
         !json_set_string(answer, "topology", session->topology->name) &&
@@ -81,6 +79,5 @@ char *session_plan_text(struct session *session, const struct blueprint *bluepri
         (!shown.spec || !json_set(answer, "spec", json_ref(shown.spec))) &&
         (!shown.resources || !json_set(answer, "resources", json_ref(shown.resources))))
         text = json_text(answer);
-    blueprint_clear(&shown);
     return text ? text : error_null(error);
 }

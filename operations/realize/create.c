@@ -41,8 +41,8 @@ static bool leaves_data_behind(struct session *session, const struct blueprint *
 static bool choose_elsewhere(struct session *session)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    struct blueprint blueprint = { .secrets = json_ref(record_secrets(session->record)),
-                                   .earlier = json_ref(record_spec(session->record)) };
+    AUTO_BLUEPRINT struct blueprint blueprint = { .secrets = json_ref(record_secrets(session->record)),
+                                                  .earlier = json_ref(record_spec(session->record)) };
     json_object *choices = record_choices(session->record);
     memories_config config = { .config = record_config(session->record) };
     int failed = blueprint_plan(session->context, session->topology, session->provider, &session->environment, &config,
@@ -57,7 +57,6 @@ static bool choose_elsewhere(struct session *session)
         session_say_new_notes(session, blueprint.notes);
         chosen = !record_design(session, &blueprint, &problem) && !session_prepare_secrets(session, &problem);
     }
-    blueprint_clear(&blueprint);
     return chosen;
 }
 

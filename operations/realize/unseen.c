@@ -19,11 +19,10 @@ static bool must_change_nodes(struct session *session, json_object *resources)
                                           .recorded = resources,
                                           .resource_types = json_get(session->provider->description, "resource_types"),
                                           .can_update = session->provider->ops.provider.update != NULL };
-    struct plan *plan = plan_make(&request, NULL);
+    AUTO_PLAN struct plan *plan = plan_make(&request, NULL);
     bool must = !plan;
     array_each_while(plan->operations, plan->count, operation, !must)
         must = operation->node && !(operation->kind == OPERATION_START && is_unseen(session, operation->key));
-    plan_free(plan);
     return must;
 }
 

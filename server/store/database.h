@@ -29,6 +29,7 @@ struct database {
 /* The file has to exist. The connection has to be closed also after a failure. */
 void database_open(struct database *database, const char *path, int flags);
 void database_close(struct database *database);
+#define AUTO_DATABASE __attribute__((cleanup(database_close)))
 
 /* The statement, at its beginning, with one parameter bound for each letter of `types`: i int64_t, f double, t a text
  * or NULL, b a pointer or NULL and a size_t. These are borrowed. `sql` is a literal: it is prepared once, and found

@@ -161,7 +161,7 @@ bool files_are_in_place(struct files *files)
 
 static int fill_new_file(const char *path, enum store_role role, struct problem *problem)
 {
-    struct database database;
+    AUTO_DATABASE struct database database;
     struct state state = { 0 };
     database_open(&database, path, SQLITE_OPEN_READWRITE);
     /* Vectors of the usual lengths leave a quarter of a smaller page empty. */
@@ -172,9 +172,7 @@ static int fill_new_file(const char *path, enum store_role role, struct problem 
         history_begin(&database, &state);
     state_write(&database, &state);
     database_script(&database, "COMMIT");
-    int status = files_database_problem(&database, "create", path, problem);
-    database_close(&database);
-    return status;
+    return files_database_problem(&database, "create", path, problem);
 }
 
 /* The file gets its name when it is complete, so one that is empty or cut short is known to be damaged. */

@@ -17,7 +17,7 @@
 
 static int copy_pages(struct database *source, const char *path, struct problem *problem)
 {
-    struct database copy;
+    AUTO_DATABASE struct database copy;
     database_open(&copy, path, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOFOLLOW);
     database_script(&copy, "PRAGMA journal_mode = MEMORY; PRAGMA synchronous = FULL");
     sqlite3_backup *backup = copy.failure ? NULL : sqlite3_backup_init(copy.sqlite, "main", source->sqlite, "main");
@@ -29,9 +29,7 @@ static int copy_pages(struct database *source, const char *path, struct problem 
     } else {
         database_fail(&copy, SQLITE_ERROR);
     }
-    int status = files_database_problem(&copy, "copy the store to", path, problem);
-    database_close(&copy);
-    return status;
+    return files_database_problem(&copy, "copy the store to", path, problem);
 }
 
 /* Root's copy is for the account of the server. SQLite does the same for the files that it adds to the source. */
@@ -84,15 +82,12 @@ int store_snapshot(const char *directory, const char *target, struct problem *pr
     struct stat owner;
     if (files_path(directory, DATABASE_FILE, path) || lstat(path, &owner))
         return files_problem(problem, "find a store in", directory);
-    struct database source;
+    AUTO_DATABASE struct database source;
     database_open(&source, path, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOFOLLOW);
     int status = files_check_format(&source, path, problem);
     if (!status && !has_room(directory, &owner))
         status = problem_set(problem, 507, "disk_full", "there is no room for a copy of %s", path);
-    if (!status)
-        status = write_copy(&source, &owner, target, problem);
-    database_close(&source);
-    return status;
+    return status ? status : write_copy(&source, &owner, target, problem);
 }
 
 int store_copy(struct store *store, const char *target, struct problem *problem)
@@ -111,7 +106,7 @@ int store_copy(struct store *store, const char *target, struct problem *problem)
  * does not begin again while the database is frozen: it is only added to, and can be read meanwhile. */
 static int settle_log(const char *path, bool *needs_log, struct problem *problem)
 {
-    struct database source;
+    AUTO_DATABASE struct database source;
     database_open(&source, path, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOFOLLOW);
     int status = files_check_format(&source, path, problem);
     for (int64_t deadline_ms = clock_monotonic_ms() + SETTLE_MS; !status; sqlite3_sleep(SETTLE_PAUSE_MS)) {
@@ -124,7 +119,6 @@ static int settle_log(const char *path, bool *needs_log, struct problem *problem
         if (is_stuck || !*needs_log || clock_monotonic_ms() >= deadline_ms)
             break;
     }
-    database_close(&source);
     return status;
 }
 
@@ -179,13 +173,12 @@ int store_count(const char *directory, int64_t *notes, struct problem *problem)
     char path[PATH_MAX];
     if (files_path(directory, DATABASE_FILE, path))
         return files_problem(problem, "find a store in", directory);
-    struct database source;
+    AUTO_DATABASE struct database source;
     database_open(&source, path, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOFOLLOW);
     int status = files_check_format(&source, path, problem);
     if (!status) {
         *notes = database_run(&source, "SELECT sum(notes) FROM space", "");
         status = files_database_problem(&source, "read", path, problem);
     }
-    database_close(&source);
     return status;
 }

@@ -76,19 +76,16 @@ int memories_validate(memories_context *context, const memories_config *given, c
         return error_move(error, STEAL(problem));
     AUTO_FREE char *id = make_id(config->topology, config->provider, clock_now_ms(), 1);
     const struct call_environment environment = plan_environment(context, id);
-    struct blueprint blueprint = { 0 };
+    AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
     if (blueprint_plan(context, topology, provider, &environment, config, NULL, &blueprint, &problem) ||
         architecture_check(blueprint.config, blueprint.spec, provider->description, NULL, false, blueprint.notes,
-                           &problem)) {
-        blueprint_clear(&blueprint);
+                           &problem))
         return error_move(error, STEAL(problem));
-    }
     AUTO_JSON json_object *answer = json_object_new_object();
     bool has_accounts = json_get_bool(provider->description, "accounts", true);
     int failed = (!has_accounts && bootstrap_settle_users(blueprint.spec, NULL, NULL, blueprint.notes)) ||
                  json_fill(answer, JSON_BOOL("valid", true), JSON_TEXT("topology", config->topology),
                            JSON_TEXT("provider", config->provider), JSON_REF("notes", blueprint.notes));
-    blueprint_clear(&blueprint);
     if (!failed && json)
         failed = !(*json = json_text(answer));
     return failed ? error_no_memory(error) : 0;
@@ -196,12 +193,9 @@ char *memories_plan(memories_context *context, const memories_config *given, mem
     AUTO_CONFIG memories_config *config = complete(context, given, error);
     if (!config)
         return NULL;
-    struct blueprint blueprint = { 0 };
-    struct session *session = design(context, config, &blueprint, error);
-    char *text = session ? session_plan_text(session, &blueprint, NULL, error) : NULL;
-    blueprint_clear(&blueprint);
-    session_free(session);
-    return text;
+    AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
+    AUTO_SESSION struct session *session = design(context, config, &blueprint, error);
+    return session ? session_plan_text(session, &blueprint, NULL, error) : NULL;
 }
 
 /* Designs the deployment and puts it on record, under an id that is free. The session has the lease. */
@@ -280,7 +274,7 @@ memories_deployment *memories_deploy(memories_context *context, const memories_c
         return NULL;
     AUTO_ERROR memories_error *problem = NULL;
     struct blueprint blueprint = { 0 };
-    struct session *session = design_and_record(context, config, &blueprint, error);
+    AUTO_SESSION struct session *session = design_and_record(context, config, &blueprint, error);
     if (!session)
         return NULL;
     session_audit(session, "deploy", session_shown_config(session, config->config));
@@ -295,7 +289,6 @@ memories_deployment *memories_deploy(memories_context *context, const memories_c
     else if (session->lease && failed != MEMORIES_CANCELLED && failed != MEMORIES_BUSY &&
              !(flags & MEMORIES_KEEP_ON_FAILURE))
         roll_back(session, &problem);
-    session_free(session);
     error_move(error, STEAL(problem));
     return deployment;
 }

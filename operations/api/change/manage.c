@@ -113,10 +113,9 @@ static void say_which_is_deleted(struct session *session, const char *given)
     const char *name = record_name(session->record);
     if (!strcmp(given, session->id) || (name && !strcmp(given, name)))
         return;
-    AUTO_FREE char *line = text_format("\"%s\" is the beginning of %s%s%s%s, which is deleted with all its data", given,
-                                       session->id, name ? " (" : "", name ? name : "", name ? ")" : "");
-    if (line)
-        session_say(session, MEMORIES_EVENT_WARNING, "loss", line);
+    session_printf(session, MEMORIES_EVENT_WARNING, "loss",
+                   "\"%s\" is the beginning of %s%s%s%s, which is deleted with all its data", given, session->id,
+                   name ? " (" : "", name ? name : "", name ? ")" : "");
 }
 
 static struct session *open_session(memories_context *context, const char *id, const struct change *change,
@@ -138,16 +137,12 @@ static struct session *open_session(memories_context *context, const char *id, c
 static memories_deployment *change_goal(memories_context *context, const char *id, const struct change *change,
                                         uint32_t flags, memories_error **error)
 {
-    struct session *session = open_session(context, id, change, flags, error);
+    AUTO_SESSION struct session *session = open_session(context, id, change, flags, error);
     if (!session)
         return NULL;
-    memories_deployment *deployment = NULL;
     if (change->goal && !strcmp(change->goal, "deleted"))
         say_which_is_deleted(session, id);
-    if (!carry_out(session, change, flags, error))
-        deployment = outcome_of(session->record, error);
-    session_free(session);
-    return deployment;
+    return carry_out(session, change, flags, error) ? NULL : outcome_of(session->record, error);
 }
 
 memories_deployment *memories_stop(memories_context *context, const char *id, uint32_t flags, memories_error **error)

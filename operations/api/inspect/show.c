@@ -154,7 +154,7 @@ static json_object *list_entry(memories_context *context, json_object *record)
 {
     const char *recorded = record_status(record), *shown = NULL;
     const struct plugin *provider = NULL;
-    struct session *session = NULL; /* `shown` may belong to the session, which is freed last */
+    AUTO_SESSION struct session *session = NULL; /* `shown` may belong to the session, which is freed last */
     if (is_settled(recorded) && !record_is_leased(record))
         provider = context_provider(context, record_provider(record), record_config(record), NULL);
     if (provider && json_get_bool(provider->description, "cheap_read", false)) {
@@ -166,9 +166,7 @@ static json_object *list_entry(memories_context *context, json_object *record)
     } else if (provider && !strcmp(recorded, "running") && unwell_is_noted(context->state_dir, record_id(record))) {
         shown = "degraded";
     }
-    json_object *summary = outcome_summary(record, shown ? shown : shown_status(record, NULL));
-    session_free(session);
-    return summary;
+    return outcome_summary(record, shown ? shown : shown_status(record, NULL));
 }
 
 memories_deployment_list *memories_list(memories_context *context, memories_error **error)

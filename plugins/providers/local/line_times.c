@@ -166,7 +166,7 @@ static off_t find_in_text(const struct line_times *times, int fd, off_t end, int
 {
     struct line_times seen = { .fd = -1, .otherwise_ms = times->changed_ms };
     int copy = dup(fd);
-    FILE *file = copy < 0 ? NULL : fdopen(copy, "r");
+    AUTO_FILE FILE *file = copy < 0 ? NULL : fdopen(copy, "r");
     AUTO_FREE char *line = NULL;
     size_t capacity = 0;
     ssize_t count = 0;
@@ -178,8 +178,6 @@ static off_t find_in_text(const struct line_times *times, int fd, off_t end, int
     for (; offset < end && (count = getline(&line, &capacity, file)) > 0; offset += count)
         if (line_times_at(&seen, 0, line, (size_t)count) >= time_ms)
             break;
-    if (file)
-        fclose(file);
     return offset;
 }
 

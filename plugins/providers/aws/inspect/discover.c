@@ -177,11 +177,10 @@ static void add_marked(struct discovery *discovery, const struct snapshot *snaps
 
 static int32_t find_marked(struct discovery *discovery)
 {
-    struct snapshot snapshot = { 0 };
+    AUTO_SNAPSHOT struct snapshot snapshot = { 0 };
     int32_t code = take_snapshot(discovery, &snapshot);
     if (!code)
         add_marked(discovery, &snapshot);
-    snapshot_clear(&snapshot);
     return code || !discovery->deployment ? code : discover_balancer(discovery);
 }
 
@@ -189,7 +188,7 @@ static int32_t find_marked(struct discovery *discovery)
 
 static int32_t compare_objects(struct discovery *discovery, struct objects *objects)
 {
-    struct snapshot snapshot = { 0 };
+    AUTO_SNAPSHOT struct snapshot snapshot = { 0 };
     int32_t code = objects_snapshot(objects, &snapshot);
     array_each_while(objects->items, objects->count, object, !code) {
         const struct memories_error_detail *error = &snapshot.lists[object->kind->list].error;
@@ -200,7 +199,6 @@ static int32_t compare_objects(struct discovery *discovery, struct objects *obje
             discovery->failed |= object->kind->compare(&snapshot, object, names);
         discovery_note_changed(discovery, object->operation->key, names);
     }
-    snapshot_clear(&snapshot);
     return code;
 }
 

@@ -84,11 +84,10 @@ static int32_t take(struct discovery *discovery, struct snapshot *snapshot, cons
 
 static int32_t find_listeners(struct discovery *discovery, const char *arn)
 {
-    struct snapshot snapshot = { .wanted[LIST_LISTENERS] = true };
+    AUTO_SNAPSHOT struct snapshot snapshot = { .wanted[LIST_LISTENERS] = true };
     int32_t code = take(discovery, &snapshot, arn);
     if (!code)
         add_listeners(discovery, &snapshot, arn);
-    snapshot_clear(&snapshot);
     return code;
 }
 
@@ -99,7 +98,7 @@ int32_t discover_balancer(struct discovery *discovery)
     const char *name = balancer_name(discovery->call, discovery->deployment);
     if (!name)
         return plugin_no_memory(discovery->call);
-    struct snapshot snapshot = { .wanted = { [LIST_BALANCERS] = true, [LIST_TARGET_GROUPS] = true } };
+    AUTO_SNAPSHOT struct snapshot snapshot = { .wanted = { [LIST_BALANCERS] = true, [LIST_TARGET_GROUPS] = true } };
     int32_t code = take(discovery, &snapshot, NULL);
     const char *arn = json_get_string(json_at(snapshot.lists[LIST_BALANCERS].items, 0), "LoadBalancerArn");
     if (!code) {
@@ -108,6 +107,5 @@ int32_t discover_balancer(struct discovery *discovery)
     }
     if (!code && arn)
         code = find_listeners(discovery, arn);
-    snapshot_clear(&snapshot);
     return code;
 }

@@ -42,7 +42,7 @@ static bool may_name_unknown(const struct aws_reply *reply)
 static int32_t leave_out_gone(struct objects *objects, struct object **chosen, size_t *count, instance_taker *take_gone)
 {
     size_t asked = *count;
-    struct snapshot snapshot = { 0 };
+    AUTO_SNAPSHOT struct snapshot snapshot = { 0 };
     int32_t code = objects_snapshot(objects, &snapshot);
     const struct aws_list *list = &snapshot.lists[LIST_INSTANCES];
     bool is_listed = !list->error.code || snapshot_is_disturbed(list); /* then they were asked for by their ids */
@@ -53,7 +53,6 @@ static int32_t leave_out_gone(struct objects *objects, struct object **chosen, s
         else
             take_gone(objects, chosen[i]);
     }
-    snapshot_clear(&snapshot);
     return code;
 }
 

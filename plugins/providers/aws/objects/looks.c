@@ -128,12 +128,10 @@ int32_t objects_check_account(struct objects *objects)
 {
     if (!objects->home || account_is_known(aws_of(objects)))
         return MEMORIES_OK;
-    struct snapshot snapshot = { .wanted[LIST_CALLER] = true };
+    AUTO_SNAPSHOT struct snapshot snapshot = { .wanted[LIST_CALLER] = true };
     const struct snapshot_scope scope = { .deployment = objects->cloud->deployment };
-    int32_t code = FIRST_FAILURE(snapshot_take(&snapshot, aws_of(objects), objects->call, objects->region, &scope),
-                                 check_account(objects, &snapshot));
-    snapshot_clear(&snapshot);
-    return code;
+    return FIRST_FAILURE(snapshot_take(&snapshot, aws_of(objects), objects->call, objects->region, &scope),
+                         check_account(objects, &snapshot));
 }
 
 static void look_at(struct object_step *step)
@@ -173,14 +171,10 @@ static int32_t advance_all(struct objects *objects, const struct snapshot *snaps
 
 int32_t objects_read(struct objects *objects)
 {
-    struct snapshot *snapshot = plugin_host->allocate(objects->call, sizeof *snapshot);
-    if (!snapshot)
-        return plugin_no_memory(objects->call);
-    snapshot->wanted[LIST_CALLER] = !account_is_known(aws_of(objects));
-    int32_t code = FIRST_FAILURE(objects_snapshot(objects, snapshot), check_account(objects, snapshot),
-                                 advance_all(objects, snapshot));
-    snapshot_clear(snapshot);
-    return code;
+    AUTO_SNAPSHOT struct snapshot snapshot = { 0 };
+    snapshot.wanted[LIST_CALLER] = !account_is_known(aws_of(objects));
+    return FIRST_FAILURE(objects_snapshot(objects, &snapshot), check_account(objects, &snapshot),
+                         advance_all(objects, &snapshot));
 }
 
 int32_t objects_look_for(struct objects *objects,
@@ -192,17 +186,14 @@ int32_t objects_look_for(struct objects *objects,
         any |= is_sought(objects, &objects->items[i]);
     if (!any)
         return MEMORIES_OK;
-    struct snapshot *snapshot = plugin_host->allocate(objects->call, sizeof *snapshot);
-    if (!snapshot)
-        return plugin_no_memory(objects->call);
-    int32_t code = objects_snapshot(objects, snapshot);
+    AUTO_SNAPSHOT struct snapshot snapshot = { 0 };
+    int32_t code = objects_snapshot(objects, &snapshot);
     array_each_while(objects->items, objects->count, object, !code) {
         struct observed observed = { .state = MEMORIES_STATE_ABSENT };
-        if (!is_sought(objects, object) || list_failed(objects, snapshot, object))
+        if (!is_sought(objects, object) || list_failed(objects, &snapshot, object))
             continue;
-        kind_look(snapshot, object, &observed);
+        kind_look(&snapshot, object, &observed);
         take(objects, object, &observed);
     }
-    snapshot_clear(snapshot);
     return code;
 }

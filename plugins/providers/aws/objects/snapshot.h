@@ -68,6 +68,7 @@ int32_t snapshot_add_by_id(struct snapshot *snapshot, struct aws *aws, const cha
 int32_t snapshot_add_each(struct snapshot *snapshot, struct aws *aws, const char *region, enum snapshot_list list,
                           json_object *names);
 void snapshot_clear(struct snapshot *snapshot);
+#define AUTO_SNAPSHOT __attribute__((cleanup(snapshot_clear)))
 
 /* Whether AWS answered that it can't tell now, as it does of instances while a zone is disturbed. */
 bool snapshot_is_disturbed(const struct aws_list *list);

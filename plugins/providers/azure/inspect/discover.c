@@ -297,7 +297,7 @@ static void add_balancer(struct discovery *discovery, const struct view *view)
 static int32_t find_marked(struct discovery *discovery)
 {
     AUTO_JSON json_object *found = json_object_new_array();
-    struct view view = { 0 };
+    AUTO_VIEW struct view view = { 0 };
     int32_t code = found ? list_marked(discovery, found) : plugin_no_memory(discovery->call);
     if (!code)
         code = add_found(discovery, found, &view);
@@ -308,7 +308,6 @@ static int32_t find_marked(struct discovery *discovery)
         add_nodes(discovery, &view);
         add_balancer(discovery, &view);
     }
-    view_clear(&view);
     discovery->place = plugin_format(discovery->call, "the subscription %s", discovery->account);
     return code;
 }
@@ -352,7 +351,7 @@ static int32_t compare(struct discovery *discovery, json_object *resource, const
 
 static int32_t compare_all(struct discovery *discovery, json_object *resources)
 {
-    struct view view = { 0 };
+    AUTO_VIEW struct view view = { 0 };
     bool wanted[KINDS_COUNT] = { false };
     json_object *home = json_get_object(json_get_object(json_at(resources, 0), "outputs"), "home");
     json_each(resources, resource) {
@@ -369,7 +368,6 @@ static int32_t compare_all(struct discovery *discovery, json_object *resources)
         if (kind)
             code = compare(discovery, resource, kind, view_find(&view, kind, id));
     }
-    view_clear(&view);
     return code;
 }
 

@@ -179,12 +179,10 @@ static int32_t take_step(struct objects *objects, const struct view *view, enum 
 
 static int32_t begin(struct objects *objects, enum goal goal)
 {
-    struct view view;
+    AUTO_VIEW struct view view;
     bool wanted[KINDS_COUNT] = { false };
     wanted[kind_index(&kind_member)] = true;
-    int32_t code = FIRST_FAILURE(view_open_partly(&view, objects, wanted), take_step(objects, &view, goal));
-    view_clear(&view);
-    return code;
+    return FIRST_FAILURE(view_open_partly(&view, objects, wanted), take_step(objects, &view, goal));
 }
 
 static int32_t members_join(struct objects *objects)

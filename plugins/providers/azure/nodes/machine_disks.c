@@ -193,7 +193,7 @@ static int32_t convert_free_disk(struct objects *objects, struct object *object,
 
 int32_t machine_prepare_disks(struct objects *objects)
 {
-    struct view view = { 0 };
+    AUTO_VIEW struct view view = { 0 };
     bool wanted[KINDS_COUNT] = { false };
     array_each(objects->items, objects->count, object)
         wanted[kind_index(&kind_disk)] |= takes_over_disk(object);
@@ -203,6 +203,5 @@ int32_t machine_prepare_disks(struct objects *objects)
     array_each_while(objects->items, objects->count, object, !code)
         if (takes_over_disk(object))
             code = convert_free_disk(objects, object, &view);
-    view_clear(&view);
     return code;
 }

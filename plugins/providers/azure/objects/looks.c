@@ -46,13 +46,12 @@ static void take_wait(struct objects *objects, struct object *object, const stru
 
 int32_t objects_see(struct objects *objects, const struct kind *kind)
 {
-    struct view view;
+    AUTO_VIEW struct view view;
     bool wanted[KINDS_COUNT] = { false };
     wanted[kind_index(kind)] = true;
     int32_t code = view_open(&view, azure_of(objects), objects->call, objects->home, wanted, VIEW_COMPARE);
     array_each(objects->items, objects->count, object)
         object->seen = json_ref(view_find(&view, kind, json_get_string(object->outputs, "id")));
-    view_clear(&view);
     return code;
 }
 
@@ -218,7 +217,7 @@ static int32_t look_together(struct objects *objects, const struct view *view, c
 
 static int32_t look_at_rest(struct objects *objects)
 {
-    struct view view = { 0 };
+    AUTO_VIEW struct view view = { 0 };
     bool wanted[KINDS_COUNT] = { false }, any = false;
     for (size_t i = 0; i < objects->count; i++) {
         wanted[kind_index(objects->items[i].kind)] |= !objects->items[i].answered;
@@ -231,7 +230,6 @@ static int32_t look_at_rest(struct objects *objects)
         if (!object->answered)
             code = object->kind->look_all ? look_together(objects, &view, object->kind)
                                           : answer_look(objects, object, &view);
-    view_clear(&view);
     return code;
 }
 

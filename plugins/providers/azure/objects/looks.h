@@ -60,6 +60,7 @@ int32_t view_open_partly(struct view *view, const struct objects *batch, const b
 /* Why nothing can be told of a kind; NULL: it can. */
 const struct memories_error_detail *view_error(const struct view *view, const struct kind *kind);
 void view_clear(struct view *view);
+#define AUTO_VIEW __attribute__((cleanup(view_clear)))
 
 /* Borrowed; NULL: it is not there. */
 json_object *view_find(const struct view *view, const struct kind *kind, const char *id);

@@ -139,18 +139,15 @@ static int32_t write_record(const struct launch *launch, pid_t pid, struct probl
 /* Forwards the supervisor's line. 0: the node is up; 1: the line has the reason why not. */
 static int32_t await_supervisor(pid_t pid, int answer, struct problem *error)
 {
-    FILE *lines = fdopen(answer, "r");
+    AUTO_FILE FILE *lines = fdopen(answer, "r");
     char line[8192];
     if (lines && fgets(line, sizeof line, lines)) {
-        fclose(lines);
         write_all(STDOUT_FILENO, line, strlen(line));
         bool ready = !strncmp(line, "{\"ready\":true", 13);
         if (!ready)
             waitpid(pid, NULL, 0);
         return ready ? MEMORIES_OK : 1;
     }
-    if (lines)
-        fclose(lines);
     int status = 0;
     waitpid(pid, &status, 0);
     problem_set(error, MEMORIES_FAILED, "the node's supervisor ended before it was up");

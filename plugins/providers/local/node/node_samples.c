@@ -63,8 +63,8 @@ int32_t node_metrics_read(const char *directory, int64_t start_ms, int64_t end_m
     AUTO_FD int opened = open(directory, O_PATH | O_DIRECTORY | O_CLOEXEC);
     if (opened < 0)
         return problem_set_errno(error, errno, "can't use the node's directory %s", directory);
-    FILE *present = open_file_in(opened, NODE_METRICS_FILE);
-    FILE *former = open_file_in(opened, NODE_METRICS_FILE ".1");
+    AUTO_FILE FILE *present = open_file_in(opened, NODE_METRICS_FILE);
+    AUTO_FILE FILE *former = open_file_in(opened, NODE_METRICS_FILE ".1");
     if (same_file(present, former)) { /* the file was rotated in between, so that the first one is the former */
         fclose(present);
         present = open_file_in(opened, NODE_METRICS_FILE);
@@ -72,9 +72,5 @@ int32_t node_metrics_read(const char *directory, int64_t start_ms, int64_t end_m
     int stop = former ? read_samples(former, start_ms, end_ms, each, context) : 0;
     if (!stop && present)
         read_samples(present, start_ms, end_ms, each, context);
-    if (former)
-        fclose(former);
-    if (present)
-        fclose(present);
     return MEMORIES_OK;
 }

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
+
 /* Parses "user:100000:65536". Other lines are ignored, as newuidmap does. */
 static bool parse_line(char *line, const char **owner, struct subid_range *range)
 {
@@ -43,11 +45,7 @@ bool subid_find(FILE *lines, const char *name, uid_t uid, struct subid_range *ra
 
 bool subid_read(const char *path, const char *name, uid_t uid, struct subid_range *range)
 {
-    FILE *lines = fopen(path, "re");
+    AUTO_FILE FILE *lines = fopen(path, "re");
     *range = (struct subid_range){ 0, 0 };
-    if (!lines)
-        return false;
-    bool found = subid_find(lines, name, uid, range);
-    fclose(lines);
-    return found;
+    return lines && subid_find(lines, name, uid, range);
 }

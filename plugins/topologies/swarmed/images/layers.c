@@ -137,7 +137,7 @@ static void add_entry(struct tar_stream *layer, const char *place, const char *o
 /* Returns 0 or errno. */
 static int add_manifest(struct tar_stream *layer, const char *place, json_object *directory)
 {
-    FILE *manifest = fopen(json_get_string(directory, "manifest"), "re");
+    AUTO_FILE FILE *manifest = fopen(json_get_string(directory, "manifest"), "re");
     if (!manifest)
         return errno;
     AUTO_FREE char *line = NULL;
@@ -152,7 +152,6 @@ static int add_manifest(struct tar_stream *layer, const char *place, json_object
     }
     if (!error && !feof(manifest))
         error = errno;
-    fclose(manifest);
     return error;
 }
 
