@@ -34,15 +34,6 @@ bool confirm_was_typed(void)
     return getpgrp() == getpid() && getsid(0) != getpid();
 }
 
-/* The whole line is read, so that its rest does not answer the next question. */
-static bool read_yes(void)
-{
-    int first = getc(answers());
-    for (int next = first; next != '\n' && next != EOF;)
-        next = getc(answers());
-    return first == 'y' || first == 'Y';
-}
-
 bool confirm_ask(const char *format, ...)
 {
     char *question = VARIADIC_TEXT(format);
@@ -55,5 +46,9 @@ bool confirm_ask(const char *format, ...)
     fputs(" [y/N] ", out);
     wrap_end(&wrap);
     free(question);
-    return read_yes();
+    /* The whole line is read, so that its rest does not answer the next question. */
+    int first = getc(answers());
+    for (int next = first; next != '\n' && next != EOF;)
+        next = getc(answers());
+    return first == 'y' || first == 'Y';
 }

@@ -10,6 +10,7 @@
 #include "cli/report.h"
 #include "cli/terminal/screen.h"
 #include "cli/work.h"
+#include "common/base/array.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "common/base/fnv.h"
@@ -248,13 +249,9 @@ static void *thread_main(void *user_data)
 
 static bool keep_failure(struct progress *progress, const char *line, const char *text)
 {
-    struct progress_failure *more = reallocarray(progress->failures, progress->failure_count + 1, sizeof *more);
     struct progress_failure failure = { strdup(line), strdup(text) };
-    progress->failures = more ? more : progress->failures;
-    if (more && failure.line && failure.text) {
-        more[progress->failure_count++] = failure;
+    if (failure.line && failure.text && ARRAY_APPEND(progress->failures, progress->failure_count, failure))
         return true;
-    }
     free(failure.line);
     free(failure.text);
     return false;

@@ -380,12 +380,8 @@ char *memories_error_json(const memories_error *error)
     AUTO_JSON json_object *json = error ? whole_json(error) : json_object_new_object();
     if (!json)
         return NULL;
-    if (error && error->next) {
-        json_object *others = json_object_new_array();
-        for (const memories_error *one = error->next; one; one = one->next)
-            json_add(others, whole_json(one));
-        json_set(json, "others", others);
-    }
+    for (const memories_error *one = error ? error->next : NULL; one; one = one->next)
+        json_add(json_ensure_array(json, "others"), whole_json(one));
     return json_text(json);
 }
 

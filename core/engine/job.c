@@ -308,13 +308,6 @@ static void complete(struct job *job)
     pthread_cond_signal(&executor->completion);
 }
 
-static void lose_answers(struct job *job)
-{
-    struct losses *losses = job->executor->engine->losses;
-    if (losses && !job->poll && job->tasks[0]->operation->kind == OPERATION_CREATE)
-        losses_take(losses, job->tasks[0]->type, job->answers, job->count);
-}
-
 /* A refresh changes nothing, so it needs no journal. */
 void *job_run(void *argument)
 {
@@ -325,7 +318,9 @@ void *job_run(void *argument)
     if (!job->failed)
         job->failed = call_provider(job, &job->error);
     if (!job->failed && journalled) {
-        lose_answers(job);
+        struct losses *losses = job->executor->engine->losses;
+        if (losses && !job->poll && job->tasks[0]->operation->kind == OPERATION_CREATE)
+            losses_take(losses, job->tasks[0]->type, job->answers, job->count);
         judge_answers(job);
         job->failed = write_outcomes(job, &job->error);
     }

@@ -16,15 +16,11 @@ struct losses {
 
 struct losses *losses_new(void)
 {
-    struct losses *losses = calloc(1, sizeof *losses);
-    json_object *types = losses ? json_object_new_object() : NULL;
-    if (!types) {
-        free(losses);
+    AUTO_FREE struct losses *losses = calloc(1, sizeof *losses);
+    if (!losses || !(losses->types = json_object_new_object()))
         return NULL;
-    }
-    losses->types = types;
     pthread_mutex_init(&losses->lock, NULL);
-    return losses;
+    return STEAL(losses);
 }
 
 void losses_free(struct losses *losses)

@@ -152,13 +152,10 @@ struct schema *schema_compile(json_object *document, const char *name, memories_
 {
     struct schema *schema = calloc(1, sizeof *schema);
     struct compiler compiler = { .schema = schema, .name = name, .error = error };
-    compiler.by_text = lh_kptr_table_new(256, NULL);
-    if (!schema || !compiler.by_text) {
-        error_no_memory(error);
+    compiler.by_text = schema ? lh_kptr_table_new(256, NULL) : NULL;
+    if (!compiler.by_text) {
         free(schema);
-        if (compiler.by_text)
-            lh_table_free(compiler.by_text);
-        return NULL;
+        return error_null(error);
     }
     schema->document = json_ref(document);
     int failed = FIRST_FAILURE(compiler_compile(&compiler, document, &schema->root), resolve_references(&compiler),

@@ -132,12 +132,10 @@ static int read_value(const char *text, json_object **value, bool *is_open, memo
 static int note_typed(memories_config *config, const char *path, json_object *steps, const char *text,
                       json_object *value)
 {
-    AUTO_JSON json_object *entry = json_object_new_object();
     if (!config->typed)
         config->typed = json_object_new_array();
-    return !config->typed || !entry || json_set_string(entry, "path", path) ||
-           json_set(entry, "steps", json_ref(steps)) || json_set_string(entry, "text", text) ||
-           json_set_int(entry, "type", json_object_get_type(value)) || json_add(config->typed, STEAL(entry));
+    return json_add_object(config->typed, JSON_TEXT("path", path), JSON_REF("steps", steps), JSON_TEXT("text", text),
+                           JSON_INT("type", json_object_get_type(value)));
 }
 
 /* ---- Assignments ---- */

@@ -14,18 +14,13 @@
 #include "operations/context/answers.h"
 #include "operations/context/context.h"
 
-/* Whether the configuration's "isolate" is true or names this kind of plugin. */
-static bool config_isolates(json_object *config, const char *kind)
-{
-    return json_get_bool(config, "isolate", false) || json_says(config, "isolate", kind);
-}
-
 static bool is_isolated(const memories_context *context, uint32_t kind, const char *name, json_object *config)
 {
     const char *kind_name = plugin_kind_name(kind);
     AUTO_FREE char *whole = text_format("%s-%s", kind_name, name);
-    return config_isolates(config, kind_name) || json_get(context->isolated, name) ||
-           (whole && json_get(context->isolated, whole));
+    /* Whether the configuration's "isolate" is true or names this kind of plugin. */
+    return json_get_bool(config, "isolate", false) || json_says(config, "isolate", kind_name) ||
+           json_get(context->isolated, name) || (whole && json_get(context->isolated, whole));
 }
 
 /* The loader has one copy of each plugin for all threads of the process, but json-c's counters of references are not

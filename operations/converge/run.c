@@ -189,15 +189,10 @@ int session_run_engine_except(struct session *session, json_object *desired, boo
 
 json_object *desired_as_recorded(json_object *recorded)
 {
-    static const char *const members[] = { "key", "type", "node", "inputs", "depends_on" };
+    static const char *const members[] = { "key", "type", "node", "inputs", "depends_on", NULL };
     AUTO_JSON json_object *desired = json_object_new_array();
-    for (size_t i = 0; i < json_count(recorded); i++) {
-        json_object *resource = json_add_new_object(desired);
-        for (size_t k = 0; k < ARRAY_COUNT(members); k++) {
-            json_object *value = json_get(json_at(recorded, i), members[k]);
-            if (value && json_set(resource, members[k], json_ref(value)))
-                return NULL;
-        }
-    }
+    json_each(recorded, resource)
+        if (json_take_members(json_add_new_object(desired), resource, members))
+            return NULL;
     return STEAL(desired);
 }

@@ -103,16 +103,13 @@ int service_logs_ask(struct service_logs *services, const atomic_bool *is_stoppe
     int failed = services->wanted->follow ? read_nodes(services, error) : 0;
     if (failed)
         return failed;
-    json_object *next = json_object_new_object();
+    AUTO_JSON json_object *next = json_object_new_object();
     failed = next ? 0 : error_no_memory(error);
     for (size_t i = 0; !failed && i < json_count(services->nodes) && !atomic_load(is_stopped); i += NODES_AT_ONCE)
         failed = ask_some(services, i, next, error);
-    if (failed) {
-        json_object_put(next);
-        return failed;
-    }
-    json_replace(&services->cursor, next);
-    return 0;
+    if (!failed)
+        json_replace(&services->cursor, STEAL(next));
+    return failed;
 }
 
 /* Engines come and go meanwhile: what fails now may work in the next round. */

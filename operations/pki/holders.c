@@ -27,8 +27,7 @@ static int add_holder(json_object *holders, const char *kind, const char *name, 
 /* Returns "worker" for "secret:group/worker/key", as a new string; NULL for other kinds of secrets. */
 static char *group_of(const char *reference)
 {
-    static const char prefix[] = "secret:group/";
-    const char *begin = reference && !strncmp(reference, prefix, strlen(prefix)) ? reference + strlen(prefix) : NULL;
+    const char *begin = text_after(reference, "secret:group/");
     return begin ? strndup(begin, strcspn(begin, "/")) : NULL;
 }
 

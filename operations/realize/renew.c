@@ -47,12 +47,6 @@ int renew_if_expired(struct session *session, memories_error **error)
     return !failed && all ? settle_renewal(session, error) : failed;
 }
 
-static const char *describe(enum rotation step)
-{
-    return step == ROTATION_SIGN ? "all nodes get certificates of the new authority"
-                                 : "the old certificate authority is trusted no longer";
-}
-
 int renew_finish_rotation(struct session *session, memories_error **error)
 {
     int failed = 0;
@@ -64,7 +58,9 @@ int renew_finish_rotation(struct session *session, memories_error **error)
         enum rotation step = secrets_rotation(session->secrets);
         if (failed || step == ROTATION_NONE)
             break;
-        session_say(session, MEMORIES_EVENT_PHASE, "rotate", describe(step));
+        session_say(session, MEMORIES_EVENT_PHASE, "rotate",
+                    step == ROTATION_SIGN ? "all nodes get certificates of the new authority"
+                                          : "the old certificate authority is trusted no longer");
         failed = FIRST_FAILURE(session_prepare_secrets(session, error), create_all(session, error),
                                session_certify_gateways(session, error), session_converge(session, error));
         json_object_put(STEAL(session->shipped)); /* they have the certificate of the round before */

@@ -72,12 +72,9 @@ json_object *balancer_site_urls(json_object *record)
 {
     AUTO_JSON json_object *urls = json_object_new_array();
     json_each(json_get_array(balancer_of(record), "sites"), site) {
-        const char *path = json_get_string(site, "path");
-        json_each_string(json_get_array(site, "names"), name) {
-            AUTO_FREE char *url = text_format("https://%s%s", name, path ? path : "");
-            if (!url || (*name != '*' && json_add_string(urls, url)))
+        json_each_string(json_get_array(site, "names"), name)
+            if (*name != '*' && json_add_format(urls, "https://%s%s", name, json_get_string_or(site, "path", "")))
                 return NULL;
-        }
     }
     return STEAL(urls);
 }

@@ -5,12 +5,6 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 
-static json_object *new_request(const char *deployment, json_object *resources)
-{
-    return json_build(JSON_INT("version", 1), JSON_TEXT("deployment", deployment),
-                      JSON_OPTIONAL_REF("resources", resources));
-}
-
 json_object *provider_discover(const struct plugin *provider, void *instance,
                                const struct call_environment *environment, json_object *resources,
                                memories_error **error)
@@ -21,16 +15,15 @@ json_object *provider_discover(const struct plugin *provider, void *instance,
                    "bring memories' state directory back from a backup, or remove the deployment by other means");
         return NULL;
     }
-    AUTO_JSON json_object *request = new_request(environment->deployment, resources);
-    json_object *answer = NULL;
+    AUTO_JSON json_object *request =
+        json_build(JSON_INT("version", 1), JSON_TEXT("deployment", environment->deployment),
+                   JSON_OPTIONAL_REF("resources", resources));
+    AUTO_JSON json_object *answer = NULL;
     if (!request)
         error_no_memory(error);
     else if (!call_instance_question(provider, environment, "discover", provider->ops.provider.discover, instance,
                                      request, &answer, error) &&
              !json_get_array(answer, "resources"))
         error_set(error, MEMORIES_INTERNAL, "provider %s: discover gave no resources", provider->name);
-    if (json_get_array(answer, "resources"))
-        return answer;
-    json_object_put(answer);
-    return NULL;
+    return json_get_array(answer, "resources") ? STEAL(answer) : NULL;
 }

@@ -9,7 +9,7 @@
 int filter_learn(struct session *session, json_object *more)
 {
     json_object *tokens = tokens_of(record_spec(session->record));
-    pthread_mutex_lock(&session->context->event_lock);
+    LOCK_SCOPE(&session->context->event_lock);
     int failed = !session->mask && !(session->mask = json_object_new_array());
     json_each_member(record_secrets(session->record), name, value)
         failed |= value && mask_add(session->mask, json_object_get_string(value), MASK_BYTES_MIN);
@@ -21,7 +21,6 @@ int filter_learn(struct session *session, json_object *more)
         AUTO_FREE char *token = path ? file_read(path, BUFSIZ, &(size_t){ 0 }, NULL) : NULL;
         failed |= !path || (token && mask_add(session->mask, token, MASK_BYTES_MIN));
     }
-    pthread_mutex_unlock(&session->context->event_lock);
     return failed;
 }
 

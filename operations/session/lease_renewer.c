@@ -5,6 +5,7 @@
 #include <pthread.h>
 #include <stdlib.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "core/base/error.h"
@@ -28,13 +29,11 @@ struct lease_renewer {
 static bool pause_for(struct lease_renewer *renewer, int64_t ms)
 {
     struct timespec until = condition_deadline(ms);
-    pthread_mutex_lock(&renewer->lock);
+    LOCK_SCOPE(&renewer->lock);
     int woken = 0;
     while (!renewer->stopping && woken != ETIMEDOUT)
         woken = pthread_cond_timedwait(&renewer->wake, &renewer->lock, &until);
-    bool goes_on = !renewer->stopping;
-    pthread_mutex_unlock(&renewer->lock);
-    return goes_on;
+    return !renewer->stopping;
 }
 
 /* Renews the lease when a third of its time is over. Interrupted work keeps its lease until it has ended. */
@@ -74,11 +73,9 @@ struct lease_renewer *lease_renewer_new(struct store *store, const struct lease 
     struct lease_renewer *renewer = calloc(1, sizeof *renewer);
     if (!renewer)
         return error_null(error);
-    renewer->store = store;
-    renewer->lease = lease;
-    renewer->ttl_ms = ttl_ms;
-    renewer->on_end = on_end;
-    renewer->user_data = user_data;
+    *renewer = (struct lease_renewer){
+        .store = store, .lease = lease, .ttl_ms = ttl_ms, .on_end = on_end, .user_data = user_data
+    };
     pthread_mutex_init(&renewer->lock, NULL);
     condition_init(&renewer->wake);
     if (!pthread_create(&renewer->thread, NULL, keep, renewer))

@@ -86,11 +86,10 @@ json_object *session_refreshed_request(struct session *session, const char *reas
 /* The status of a deployment without nodes: none is created yet, or all are deleted. */
 static json_object *without_nodes(memories_error **error)
 {
-    AUTO_JSON json_object *answer = json_build(JSON_TEXT("status", "unavailable"));
-    if (answer && !json_set_string(answer, "message", "it has no nodes now") &&
-        !json_set(answer, "members", json_object_new_array()) && !json_set(answer, "services", json_object_new_array()))
-        return STEAL(answer);
-    return error_null(error);
+    json_object *answer =
+        json_build(JSON_TEXT("status", "unavailable"), JSON_TEXT("message", "it has no nodes now"),
+                   JSON_NEW("members", json_object_new_array()), JSON_NEW("services", json_object_new_array()));
+    return answer ? answer : error_null(error);
 }
 
 /* Adds "up_ms" to each node in the topology's request: how long its youngest program has been running. */

@@ -41,12 +41,9 @@ static json_object *list_entries(const struct session *session, json_object *nam
 {
     AUTO_JSON json_object *list = json_object_new_array();
     int failed = !list;
-    json_each_while(names, name, !failed) {
-        json_object *entry = json_object_new_object();
-        failed = json_add(list, entry) || json_set(entry, "node", json_ref(name)) || json_set(entry, "address", NULL) ||
-                 json_set(entry, "health", NULL) || json_set(entry, "reason", NULL) ||
-                 json_set_string(entry, "gateway", "down");
-    }
+    json_each_while(names, name, !failed)
+        failed = json_add_object(list, JSON_REF("node", name), JSON_REF("address", NULL), JSON_REF("health", NULL),
+                                 JSON_REF("reason", NULL), JSON_TEXT("gateway", "down"));
     AUTO_JSON json_object *by_node = failed ? NULL : json_index(list, "node");
     json_each_while(resources, resource, by_node && !failed)
         failed = take_resource(session, by_node, resource);

@@ -105,12 +105,9 @@ int members_doubt(const struct session *session, json_object *resources, json_ob
 
 static int add_missing(json_object *members, json_object *node)
 {
-    json_object *member = json_object_new_object();
-    if (json_add(members, member) || json_set_string(member, "name", json_get_string(node, "name")) ||
-        json_set_string(member, "role", "unreachable") || json_set_bool(member, "healthy", false) ||
-        json_set(member, "address", NULL) || json_set_string(member, "message", "the node has not been created"))
-        return MEMORIES_NO_MEMORY;
-    return json_set_string(member, "state", "planned");
+    return json_add_object(members, JSON_TEXT("name", json_get_string(node, "name")), JSON_TEXT("role", "unreachable"),
+                           JSON_BOOL("healthy", false), JSON_REF("address", NULL),
+                           JSON_TEXT("message", "the node has not been created"), JSON_TEXT("state", "planned"));
 }
 
 static int tell_missing(const struct session *session, json_object *status, const char *first, size_t count)

@@ -18,10 +18,10 @@
 json_object *programs_ask(struct session *session, json_object *resources, uint32_t lines, json_object **whole)
 {
     const struct plugin *provider = session->provider;
-    AUTO_JSON json_object *request = json_object_new_object();
+    AUTO_JSON json_object *request =
+        json_build(JSON_INT("version", 1), JSON_INT("lines", lines), JSON_REF("resources", resources));
     AUTO_JSON json_object *answer = NULL;
-    if (json_set_int(request, "version", 1) || json_set_int(request, "lines", lines) ||
-        json_set(request, "resources", json_ref(resources)))
+    if (!request)
         return NULL;
     /* a provider that fails to answer counts like one that has no answer: nothing depends on this alone */
     if (provider->ops.provider.programs)

@@ -182,7 +182,7 @@ static int take_node(struct tunnels *tunnels, json_object *node)
 /* A node that leaves may have the address of one that comes, and is later in the list. */
 int tunnels_learn(struct tunnels *tunnels, json_object *nodes, json_object *redirects)
 {
-    pthread_mutex_lock(&tunnels->lock);
+    LOCK_SCOPE(&tunnels->lock);
     int failed = take_redirects(tunnels, redirects);
     AUTO_JSON json_object *taken = json_object_new_object();
     json_each_while(nodes, node, !failed) {
@@ -190,7 +190,6 @@ int tunnels_learn(struct tunnels *tunnels, json_object *nodes, json_object *redi
         if (address && !json_get(taken, address))
             failed = json_set_bool(taken, address, true) || take_node(tunnels, node);
     }
-    pthread_mutex_unlock(&tunnels->lock);
     return failed;
 }
 

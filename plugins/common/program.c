@@ -70,8 +70,7 @@ int program_run(struct program *program, struct memories_call *call, const char 
     close(ends[1]);
     if (!number) {
         listen_to(call, ends[0], pid, program);
-        while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-        }
+        TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
     }
     close(ends[0]);
     return number ? number : WIFEXITED(status) && !WEXITSTATUS(status) ? 0 : -1;

@@ -39,8 +39,10 @@ static int64_t revision_of_tag(const char *tag)
     return digits <= REVISION_DIGITS_MAX && !strcmp(tag + digits, is_quoted ? "\"" : "") ? strtoll(tag, NULL, 10) : 0;
 }
 
-static int read_expectation(struct request *request, int64_t *expected)
+static int read_head(struct request *request, int64_t *expected)
 {
+    if (api_check_parameters(request, NULL) || note_check_id(request->argument, &request->problem))
+        return request->problem.status;
     const char *match = request_header(request, "If-Match"), *none_match = request_header(request, "If-None-Match");
     *expected = match ? revision_of_tag(match) : none_match ? EXPECT_ABSENT : EXPECT_ANYTHING;
     if (none_match && (match || strcmp(none_match, "*")))
@@ -48,13 +50,6 @@ static int read_expectation(struct request *request, int64_t *expected)
     if (match && !*expected)
         return problem_invalid(&request->problem, "If-Match", "one revision is expected, such as \"812\", or *");
     return 0;
-}
-
-static int read_head(struct request *request, int64_t *expected)
-{
-    if (api_check_parameters(request, NULL) || note_check_id(request->argument, &request->problem))
-        return request->problem.status;
-    return read_expectation(request, expected);
 }
 
 static int answer_receipt(struct request *request, int64_t revision, bool is_deletion)

@@ -115,12 +115,6 @@ static bool is_fixed_host(const char *host)
            (length == strlen("localhost") && !strncasecmp(host, "localhost", length));
 }
 
-static bool came_by_tls(const struct exchange *exchange)
-{
-    const char *scheme = request_header(&exchange->request, "X-Forwarded-Proto");
-    return exchange->service->settings.is_behind_gateway && scheme && !strcmp(scheme, "https");
-}
-
 /* A browser sends no Origin with a GET to the page's own site, nor for another site's pictures, scripts and links. With
  * those it does send a password that it remembers. */
 static int check_private(struct exchange *exchange, const char *host)
@@ -142,7 +136,8 @@ static int check_site(struct exchange *exchange)
     const char *host = request_header(request, "Host"), *origin = request_header(request, "Origin");
     if (!host || !host_name_bytes(host))
         return problem_invalid(&request->problem, "Host", "expected a header Host with NAME or NAME:PORT");
-    bool is_tls = came_by_tls(exchange);
+    const char *scheme = request_header(&exchange->request, "X-Forwarded-Proto");
+    bool is_tls = exchange->service->settings.is_behind_gateway && scheme && !strcmp(scheme, "https");
     char url[sizeof "https://" + HOST_BYTES_MAX];
     snprintf(url, sizeof url, "%s://%s", is_tls ? "https" : "http", host);
     const char *relayed = exchange->service->settings.is_relayed ? request_header(request, BASE_URL_HEADER) : NULL;

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "common/base/clock.h"
 #include "common/base/text.h"
@@ -42,9 +43,8 @@ struct decision {
 
 static int not_scaled(json_object *record, const char *what, const char *hint, memories_error **error)
 {
-    error_set(error, MEMORIES_INVALID, "%s can't be scaled by its load: %s", record_id(record), what);
-    error_hint(error, "%s", hint);
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, hint, "%s can't be scaled by its load: %s", record_id(record),
+                           what);
 }
 
 /* A time in the future is from before the clock was set back. It would hold up all scaling until it has come again. */
@@ -101,10 +101,8 @@ static double mean_of(json_object *points)
 /* Measures the load since the last change: earlier values say nothing about the nodes that exist now. */
 static int measure(struct session *session, struct decision *decision, memories_error **error)
 {
-    int64_t begin = decision->now_ms - (int64_t)decision->period_s * 1000;
-    int64_t changed = decision->up_ms > decision->down_ms ? decision->up_ms : decision->down_ms;
-    if (begin < changed)
-        begin = changed;
+    int64_t changed = MAX(decision->up_ms, decision->down_ms);
+    int64_t begin = MAX(decision->now_ms - (int64_t)decision->period_s * 1000, changed);
     if (begin >= decision->now_ms)
         return 0;
     AUTO_JSON json_object *names = group_nodes(session->record, decision->group);
@@ -141,19 +139,12 @@ static void decide(struct decision *decision)
 {
     double ratio = decision->utilization / decision->target;
     int64_t last = decision->up_ms > decision->down_ms ? decision->up_ms : decision->down_ms;
-    if (!decision->measured) {
-        none(decision, "nothing is measured yet");
-        return;
-    }
-    if (fabs(ratio - 1) <= TOLERANCE) {
-        none(decision, "the load is near the target");
+    if (!decision->measured || fabs(ratio - 1) <= TOLERANCE) {
+        none(decision, decision->measured ? "the load is near the target" : "nothing is measured yet");
         return;
     }
     decision->wanted = (int64_t)ceil((double)decision->count * ratio);
-    if (decision->wanted < decision->min)
-        decision->wanted = decision->min;
-    if (decision->wanted > decision->max)
-        decision->wanted = decision->max;
+    decision->wanted = MIN(MAX(decision->wanted, decision->min), decision->max);
     if (decision->wanted == decision->count)
         none(decision, ratio > 1
                            ? "the load is above the target, at the largest number of nodes"
@@ -289,11 +280,6 @@ static int take_turn(struct loop *loop, struct session *session, memories_error 
     return !failed && acts(&decision) && !is_dry_run(loop) ? act(loop, &decision, error) : failed;
 }
 
-static bool is_cancelled(const struct loop *loop)
-{
-    return atomic_load(&loop->context->cancel) != 0;
-}
-
 int memories_autoscale(memories_context *context, const char *id, const struct memories_autoscale_options *options,
                        memories_error **error)
 {
@@ -315,7 +301,7 @@ int memories_autoscale(memories_context *context, const char *id, const struct m
         if (!last)
             session_wait(session, (int64_t)loop.options.interval_s * 1000);
         session_free(session);
-        if (last || is_cancelled(&loop)) {
+        if (last || atomic_load(&loop.context->cancel) != 0) {
             free(loop.refusal);
             return failed;
         }

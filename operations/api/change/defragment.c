@@ -55,26 +55,9 @@ static void note_failure(struct session *session, memories_error *problem, memor
 static char *describe(struct session *session, json_object *told, memories_error **error)
 {
     AUTO_JSON json_object *result = json_build(JSON_TEXT("deployment_id", session->id));
-    int failed = !result;
-    json_each_member(told, name, value)
-        failed = failed || json_set(result, name, json_ref(value));
+    int failed = !result || json_set_all(result, told);
     session_audit(session, "defragmented", json_ref(told));
     return failed ? error_null(error) : json_result(result, error);
-}
-
-static char *defragment(struct session *session, uint32_t flags, memories_error **error)
-{
-    if (refuse_unable(session, error) || session_enter(session, error) || session_refuse_deleted(session, error) ||
-        session_require_running(session, error) || restore_refuse_pending(session, error) ||
-        session_refuse_lost_secrets(session, error))
-        return NULL;
-    AUTO_JSON json_object *answer = NULL;
-    memories_error *problem = NULL;
-    session_audit(session, "defragment", NULL);
-    if (!take_steps(session, flags, &answer, &problem))
-        return describe(session, json_get_object(answer, "result"), error);
-    note_failure(session, problem, error);
-    return NULL;
 }
 
 char *memories_defragment(memories_context *context, const char *id, uint32_t flags, memories_error **error)
@@ -83,5 +66,15 @@ char *memories_defragment(memories_context *context, const char *id, uint32_t fl
     if (argument_flags(flags, MEMORIES_DEFRAGMENT_KEEP_REVISIONS, error))
         return NULL;
     AUTO_SESSION struct session *session = session_find(context, id, error);
-    return session ? defragment(session, flags, error) : NULL;
+    if (!session || refuse_unable(session, error) || session_enter(session, error) ||
+        session_refuse_deleted(session, error) || session_require_running(session, error) ||
+        restore_refuse_pending(session, error) || session_refuse_lost_secrets(session, error))
+        return NULL;
+    AUTO_JSON json_object *answer = NULL;
+    memories_error *problem = NULL;
+    session_audit(session, "defragment", NULL);
+    if (!take_steps(session, flags, &answer, &problem))
+        return describe(session, json_get_object(answer, "result"), error);
+    note_failure(session, problem, error);
+    return NULL;
 }

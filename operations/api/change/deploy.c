@@ -69,10 +69,8 @@ int memories_validate(memories_context *context, const memories_config *given, c
     PACKING(context, PACK_TO_LOOK);
     AUTO_ERROR memories_error *problem = NULL;
     AUTO_CONFIG memories_config *config = config_copy_to_deploy(given, &problem);
-    if (!config || export_fill(context, config, &problem))
-        return error_move(error, STEAL(problem));
     const struct plugin *topology, *provider;
-    if (load_pair(context, config, &topology, &provider, &problem))
+    if (!config || export_fill(context, config, &problem) || load_pair(context, config, &topology, &provider, &problem))
         return error_move(error, STEAL(problem));
     AUTO_FREE char *id = make_id(config->topology, config->provider, clock_now_ms(), 1);
     const struct call_environment environment = plan_environment(context, id);
@@ -101,9 +99,7 @@ char *memories_schema(memories_context *context, const char *topology, const cha
                         : NULL;
     AUTO_JSON json_object *file = config ? config_schema_file(topology, provider, config, error) : NULL;
     char *text = file ? json_pretty(file) : NULL;
-    if (file && !text)
-        error_no_memory(error);
-    return text;
+    return file && !text ? error_null(error) : text;
 }
 
 /* Whether a deployment has this id or name, or once had this id: the audit trails of two deployments must not mix. */

@@ -43,16 +43,11 @@ static char *topology_of(const char *id, const char *provider)
 
 static json_object *new_entry(memories_context *context, const char *id, const char *provider)
 {
-    AUTO_JSON json_object *entry = json_object_new_object();
     AUTO_JSON json_object *record = find_record(context, id, NULL);
     AUTO_FREE char *topology = topology_of(id, provider);
     bool recorded = record && !strcmp(record_id(record), id);
-    json_object *resources = json_object_new_array();
-    if (json_set(entry, "resources", resources) || json_set_string(entry, "deployment_id", id) ||
-        json_set_string(entry, "type", topology) || json_set_string(entry, "provider", provider) ||
-        json_set_bool(entry, "recorded", recorded))
-        return NULL;
-    return STEAL(entry);
+    return json_build(JSON_NEW("resources", json_object_new_array()), JSON_TEXT("deployment_id", id),
+                      JSON_TEXT("type", topology), JSON_TEXT("provider", provider), JSON_BOOL("recorded", recorded));
 }
 
 static int by_id(const void *one, const void *other)
@@ -64,9 +59,8 @@ static int by_id(const void *one, const void *other)
 /* For the resources in a plugin's answer. Those without a key come first. */
 static int by_key(const void *one, const void *other)
 {
-    const char *keys[] = { json_get_string(*(json_object *const *)one, "key"),
-                           json_get_string(*(json_object *const *)other, "key") };
-    return strcmp(keys[0] ? keys[0] : "", keys[1] ? keys[1] : "");
+    return strcmp(json_get_string_or(*(json_object *const *)one, "key", ""),
+                  json_get_string_or(*(json_object *const *)other, "key", ""));
 }
 
 /* [{"deployment_id", "type", "provider", "recorded", "resources"}], sorted by id, and the resources by key. */
@@ -104,22 +98,15 @@ static json_object *discover_all(memories_context *context, const memories_confi
         provider_discover(questions.provider, questions.instance, &questions.environment, NULL, error);
     context_close_provider(&questions);
     json_object *list = answer ? by_deployment(context, json_get_array(answer, "resources"), config->provider) : NULL;
-    if (answer && !list)
-        error_no_memory(error);
-    return list;
+    return answer && !list ? error_null(error) : list;
 }
 
 char *memories_discover(memories_context *context, const memories_config *given, memories_error **error)
 {
     context_begin(context);
     AUTO_CONFIG memories_config *config = config_copy(given, error);
-    if (!config)
-        return NULL;
-    AUTO_JSON json_object *list = discover_all(context, config, error);
-    char *text = list ? json_text(list) : NULL;
-    if (list && !text)
-        error_no_memory(error);
-    return text;
+    AUTO_JSON json_object *list = config ? discover_all(context, config, error) : NULL;
+    return json_result(list, error);
 }
 
 /* ---- Recovering one ---- */
@@ -163,8 +150,8 @@ static int refuse_wrong(memories_context *context, const char *id, const memorie
     if (!prefix)
         return error_no_memory(error);
     /* directories are named after the id, which may come from a tag that somebody else has set */
-    size_t length = strlen(prefix);
-    if (!strncmp(id, prefix, length) && id[length] && !id[length + strspn(id + length, "0123456789-")])
+    const char *stamp = text_after(id, prefix);
+    if (stamp && *stamp && !stamp[strspn(stamp, "0123456789-")])
         return 0;
     error_set(error, MEMORIES_INVALID,
               "%s is not a deployment of topology %s on provider %s, as the configuration has it", id, config->topology,
@@ -273,20 +260,12 @@ static int note_changed(struct recovery *recovery, json_object *resource, json_o
 
 /* ---- Certificates ---- */
 
-static bool is_there(const struct recovery *recovery, const char *node)
-{
-    json_each(recovery->adopted, resource)
-        if (node && json_says(resource, "node", node))
-            return true;
-    return false;
-}
-
 /* Whether an existing node has certificates. If none has, new ones can be made. */
 static bool has_secrets(const struct recovery *recovery)
 {
     json_each(json_get_array(recovery->blueprint.spec, "nodes"), node)
         json_each(json_get_array(json_get_object(node, "bootstrap"), "files"), file)
-            if (json_get_string(file, "secret") && is_there(recovery, json_get_string(node, "name")))
+            if (json_get_string(file, "secret") && json_find(recovery->adopted, "node", json_get_string(node, "name")))
                 return true;
     return false;
 }
@@ -294,8 +273,6 @@ static bool has_secrets(const struct recovery *recovery)
 static int keep_secrets(struct recovery *recovery, json_object *found)
 {
     int failed = 0;
-    if (!found)
-        return 0;
     json_each_member(found, reference, text)
         if (!failed)
             failed = secrets_put(recovery->session->secrets, reference, json_object_get_string(text), recovery->error);

@@ -137,7 +137,7 @@ static int rotate_login_key(struct session *session, memories_error **error)
  * nodes are switched off. */
 static int begin(struct session *session, bool authority, memories_error **error)
 {
-    json_object *detail = json_object_new_object();
+    AUTO_JSON json_object *detail = json_object_new_object();
     if (is_at_once(session, authority))
         say_at_once(session);
     int failed =
@@ -148,9 +148,7 @@ static int begin(struct session *session, bool authority, memories_error **error
     if (!failed && json_set_bool(detail, "authority", authority))
         failed = error_no_memory(error);
     if (!failed)
-        session_audit(session, "rotate", detail);
-    else
-        json_object_put(detail);
+        session_audit(session, "rotate", STEAL(detail));
     return failed;
 }
 

@@ -63,10 +63,8 @@ static json_object *scale_detail(json_object *record, const struct memories_grou
 {
     AUTO_JSON json_object *detail = json_object_new_object();
     for (size_t i = 0; i < count; i++) {
-        json_object *change = json_object_new_object();
         int64_t before = json_get_int(json_get(groups_of(record), sizes[i].group), "count", 0);
-        if (json_set(detail, sizes[i].group, change) || json_set_int(change, "from", before) ||
-            json_set_int(change, "to", sizes[i].count))
+        if (json_fill(detail, JSON_OBJECT(sizes[i].group, JSON_INT("from", before), JSON_INT("to", sizes[i].count))))
             return NULL;
     }
     return STEAL(detail);

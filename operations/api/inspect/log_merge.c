@@ -66,12 +66,10 @@ static void forget_file(struct log_merge *merge)
 {
     for (size_t i = 0; i < merge->piece_count; i++)
         free(merge->pieces[i].bytes);
-    free(merge->pieces);
+    free(STEAL(merge->pieces));
     cleanup_fd(&merge->fd);
-    merge->pieces = NULL;
     merge->piece_count = 0;
     merge->file_bytes = 0;
-    merge->fd = -1;
 }
 
 void log_merge_free(struct log_merge *merge)

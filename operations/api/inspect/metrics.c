@@ -145,8 +145,7 @@ static json_object *group_by_node(json_object *resources, size_t nodes_max)
         failed = failed || json_add(json_get(group_of, node), json_ref(resource));
     }
     json_each_while(groups, group, !failed)
-        for (size_t k = 0; !failed && k < json_count(shared); k++)
-            failed = json_add(group, json_ref(json_object_array_get_idx(shared, k)));
+        failed = json_add_all(group, shared);
     return failed ? NULL : STEAL(groups);
 }
 

@@ -76,14 +76,6 @@ static int begin_call(struct model_call *call, size_t bytes_max, struct problem 
 
 /* ---- Whole replies ---- */
 
-static void pass_retry_after(struct model_call *call, struct request *request)
-{
-    const char *seconds = fetch_header(&call->fetch, "Retry-After");
-    size_t digits = seconds ? strspn(seconds, "0123456789") : 0;
-    if (digits && digits <= RETRY_AFTER_DIGITS_MAX && !seconds[digits])
-        request_add_header(request, "Retry-After", "%s", seconds);
-}
-
 /* Fails unless the reply is a success. */
 static int read_rest(struct model_call *call, struct request *request)
 {
@@ -93,7 +85,10 @@ static int read_rest(struct model_call *call, struct request *request)
             return blame_model(call, &request->problem);
     if (fetch->status == 200 && !refusal_is_in(reply_of(call)))
         return 0;
-    pass_retry_after(call, request);
+    const char *seconds = fetch_header(&call->fetch, "Retry-After");
+    size_t digits = seconds ? strspn(seconds, "0123456789") : 0;
+    if (digits && digits <= RETRY_AFTER_DIGITS_MAX && !seconds[digits])
+        request_add_header(request, "Retry-After", "%s", seconds);
     return refusal_explain(call->translation.model, fetch->status, reply_of(call), &request->arena, &request->problem);
 }
 

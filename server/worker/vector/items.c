@@ -37,11 +37,6 @@ static bool parse_id(const char *text, int64_t *id)
     return json_reader_integer(&reader, id) && reader.at == reader.end;
 }
 
-static bool is_own(const char *name)
-{
-    return text_is_among(name, own_parameters, ARRAY_COUNT(own_parameters));
-}
-
 static int refuse_name(const struct fields *fields, struct problem *problem)
 {
     AUTO_BUFFER struct buffer names = { 0 };
@@ -102,8 +97,9 @@ static int read_parameters(struct page *page, struct walk *walk)
         for (size_t earlier = 0; earlier < i; earlier++)
             if (!strcmp(parameter->name, request->parameters[earlier].name))
                 return problem_invalid(&request->problem, parameter->name, "this parameter comes twice; give it once");
-        if (is_own(parameter->name) ? read_own(page, parameter, walk)
-                                    : read_condition(page, parameter, &conditions[walk->condition_count++]))
+        if (text_is_among(parameter->name, own_parameters, ARRAY_COUNT(own_parameters))
+                ? read_own(page, parameter, walk)
+                : read_condition(page, parameter, &conditions[walk->condition_count++]))
             return problem_within(&request->problem, "%s", parameter->name);
     }
     return api_read_limit(request, PAGE_LIMIT_DEFAULT, &page->limit);

@@ -24,17 +24,12 @@ struct doubts {
 
 struct doubts *doubts_new(int64_t consistent_after_ms)
 {
-    struct doubts *doubts = calloc(1, sizeof *doubts);
-    json_object *known = json_object_new_object();
-    if (!doubts || !known) {
-        json_object_put(known);
-        free(doubts);
+    AUTO_FREE struct doubts *doubts = calloc(1, sizeof *doubts);
+    if (!doubts || !(doubts->known = json_object_new_object()))
         return NULL;
-    }
     pthread_mutex_init(&doubts->lock, NULL);
-    doubts->known = known;
     doubts->consistent_after_ms = consistent_after_ms;
-    return doubts;
+    return STEAL(doubts);
 }
 
 void doubts_free(struct doubts *doubts)

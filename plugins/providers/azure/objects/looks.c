@@ -63,16 +63,6 @@ static json_object *outputs_of(const struct view *view, const struct kind *kind,
     return failed ? NULL : STEAL(outputs);
 }
 
-static void judge_provisioning(json_object *seen, struct observed *observed)
-{
-    const char *state = json_get_string(json_get_object(seen, "properties"), "provisioningState");
-    if (!state || !strcasecmp(state, "Succeeded"))
-        observed->state = MEMORIES_STATE_READY;
-    else
-        observed->state = azure_state_goes_on(state) ? MEMORIES_STATE_PENDING : MEMORIES_STATE_BROKEN;
-    observed->poll_ms = POLL_MS;
-}
-
 bool object_is_under_way(const struct object *object)
 {
     return object->operation->generation;
@@ -86,7 +76,12 @@ bool object_is_new(const struct object *object)
 /* An object whose creation has failed is broken, whatever else it shows. */
 static void judge(const struct object *object, json_object *seen, struct observed *observed)
 {
-    judge_provisioning(seen, observed);
+    const char *state = json_get_string(json_get_object(seen, "properties"), "provisioningState");
+    if (!state || !strcasecmp(state, "Succeeded"))
+        observed->state = MEMORIES_STATE_READY;
+    else
+        observed->state = azure_state_goes_on(state) ? MEMORIES_STATE_PENDING : MEMORIES_STATE_BROKEN;
+    observed->poll_ms = POLL_MS;
     if (object->kind->judge && !(object_is_new(object) && observed->state == MEMORIES_STATE_BROKEN))
         object->kind->judge(seen, observed);
 }

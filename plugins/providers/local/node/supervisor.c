@@ -252,15 +252,6 @@ static int32_t start_first_services(struct supervisor *supervisor, struct proble
 
 /* --- time ------------------------------------------------------------------------------------------------------- */
 
-static void expire_logs(struct supervisor *supervisor)
-{
-    int64_t now = clock_monotonic_ms(), keep_ms = supervisor->monitoring.log_keep_ms;
-    if (!keep_ms || now < supervisor->expire_at_ms)
-        return;
-    supervisor->expire_at_ms = now + EXPIRE_EVERY_MS;
-    log_expire(supervisor->setup.directory, "log", keep_ms, clock_now_ms());
-}
-
 static void measure(struct supervisor *supervisor)
 {
     struct monitoring *monitoring = &supervisor->monitoring;
@@ -269,7 +260,11 @@ static void measure(struct supervisor *supervisor)
         metrics_skip(&supervisor->metrics);
     else if (metrics_sample(&supervisor->metrics))
         monitoring_judge(monitoring, &supervisor->metrics.last, &supervisor->log);
-    expire_logs(supervisor);
+    int64_t now = clock_monotonic_ms(), keep_ms = supervisor->monitoring.log_keep_ms;
+    if (!keep_ms || now < supervisor->expire_at_ms)
+        return;
+    supervisor->expire_at_ms = now + EXPIRE_EVERY_MS;
+    log_expire(supervisor->setup.directory, "log", keep_ms, clock_now_ms());
 }
 
 static void run_timers(struct supervisor *supervisor)

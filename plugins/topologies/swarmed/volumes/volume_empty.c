@@ -128,12 +128,10 @@ static int32_t finish_earlier(struct swarm *swarm, struct kept *kept, size_t cou
     int32_t code = volume_ask(swarm, places, count, &told);
     for (size_t i = 0; !code && i < count; i++) {
         const char *text = label_in(json_at(told, i), KEPT_LABEL);
-        json_object *volumes = text ? json_tokener_parse(text) : json_object_new_object();
-        if (!json_object_is_type(volumes, json_type_object)) {
-            json_object_put(volumes);
+        AUTO_JSON json_object *volumes = text ? json_tokener_parse(text) : json_object_new_object();
+        if (!json_object_is_type(volumes, json_type_object))
             return plugin_no_memory(swarm->call);
-        }
-        json_replace(&kept[i].volumes, volumes);
+        json_replace(&kept[i].volumes, STEAL(volumes));
     }
     return code ? code : create_again(swarm, kept, count);
 }
