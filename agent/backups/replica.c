@@ -151,8 +151,7 @@ static const char *what_is_known(const struct replica *replica)
 
 static void explain_unplanned(struct replica *replica, const memories_error *error)
 {
-    const char *where = memories_error_where(error);
-    if (!where || strcmp(where, "config.isolation") != 0) {
+    if (!text_equals(memories_error_where(error), "config.isolation")) {
         replica->why = text_of_error(error);
         return;
     }

@@ -209,9 +209,8 @@ static bool confirms_heal(struct program *program, const struct memories_heal_op
     json_object *losses = json_get_array(plan, "data_loss"), *first = json_at(losses, 0);
     bool confirmed = true;
     if (first)
-        confirmed =
-            confirm_ask("what %s stores%s will be deleted: %s; go on?", json_get_string(first, "node"),
-                        json_object_array_length(losses) > 1 ? ", and more," : "", json_get_string(first, "reason"));
+        confirmed = confirm_ask("what %s stores%s will be deleted: %s; go on?", json_get_string(first, "node"),
+                                json_count(losses) > 1 ? ", and more," : "", json_get_string(first, "reason"));
     else if (error && memories_error_code(error) != MEMORIES_NOT_FOUND)
         confirmed = confirm_ask("what would be lost is not known (%s); go on?", memories_error_message(error));
     if (first && confirmed)

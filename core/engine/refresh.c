@@ -45,8 +45,7 @@ static const char *found_state(json_object *resource, uint32_t state, bool wante
 /* Whether the record says that an earlier operation has not ended. */
 static bool is_unfinished(json_object *resource)
 {
-    return is_unmade(resource) || json_get_string(resource, "doubt") ||
-           !strcmp(json_get_string(resource, "state"), "pending");
+    return is_unmade(resource) || json_get_string(resource, "doubt") || json_says(resource, "state", "pending");
 }
 
 struct refresh {

@@ -48,8 +48,7 @@ static const char *architecture_of(const struct knowledge *known, json_object *n
     const char *chosen = json_get_string(json_get(known->chosen, json_get_string(node, "name")), "architecture");
     if (chosen || !known->rules)
         return chosen;
-    const char *key = json_get_string(known->rules, "type_key");
-    const char *type = key ? json_get_string(json_get(node, "machine"), key) : NULL;
+    const char *type = json_get_string(json_get(node, "machine"), json_get_string(known->rules, "type_key"));
     const char *asked = json_get_string(json_get(json_get(node, "hardware"), "cpu"), "architecture");
     return asked ? asked : type ? by_machine_type(known->rules, type) : json_get_string(known->rules, "default");
 }

@@ -113,8 +113,7 @@ json_object *way_back_to(struct session *session, uint32_t number, memories_erro
     if (!list)
         return NULL;
     json_object *origins = json_get_array(list, "releases");
-    int64_t present =
-        has_worked ? json_get_int(json_object_array_get_idx(origins, json_count(origins) - 1), "number", 0) : 0;
+    int64_t present = has_worked ? json_get_int(json_at(origins, json_count(origins) - 1), "number", 0) : 0;
     /* Whoever answers a failed update with a roll-back does not mean the release before the one that works. */
     int64_t wanted = number ? number : pending_get(session->record, PENDING_ROLLED_BACK) ? present : present - 1;
     if (!wanted)

@@ -19,10 +19,9 @@ static json_object *follow(json_object *value, const char **at)
     if (in_brackets)
         *at += strspn(*at, "\"]");
     if (is_index)
-        return json_object_is_type(value, json_type_array) ? json_object_array_get_idx(value, strtoul(begin, NULL, 10))
-                                                           : NULL;
+        return json_object_is_type(value, json_type_array) ? json_at(value, strtoul(begin, NULL, 10)) : NULL;
     AUTO_FREE char *key = strndup(begin, length);
-    return key ? json_get(value, key) : NULL;
+    return json_get(value, key);
 }
 
 /* A null or a number with a fraction has no line of its own. Then it is the line of the mapping or list that contains

@@ -78,9 +78,7 @@ int rotation_clear(const char *directory, memories_error **error)
 static int copy(const char *directory, const char *from, const char *to, memories_error **error)
 {
     char *text = read_file(directory, from, error), *present = text ? read_file(directory, to, NULL) : NULL;
-    int failed = !text                               ? MEMORIES_FAILED
-                 : present && !strcmp(present, text) ? 0
-                                                     : write_file(directory, to, text, error);
+    int failed = !text ? MEMORIES_FAILED : text_equals(present, text) ? 0 : write_file(directory, to, text, error);
     text_wipe(&text);
     text_wipe(&present);
     return failed;

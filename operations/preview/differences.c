@@ -186,8 +186,7 @@ static bool compare_named(const struct comparison *comparison, const char *path,
 static struct version item_of(struct version version, size_t index)
 {
     bool has = json_count(version.shown) > index;
-    return (struct version){ json_object_array_get_idx(version.real, index),
-                             has ? json_object_array_get_idx(version.shown, index) : NULL };
+    return (struct version){ json_at(version.real, index), has ? json_at(version.shown, index) : NULL };
 }
 
 static int compare_lists(const struct comparison *comparison, const char *path, struct version before,

@@ -40,8 +40,7 @@ int filter_learn_former(struct session *session, memories_error **error)
 size_t filter_bytes(const struct session *session, char *bytes, size_t count)
 {
     LOCK_SCOPE(&session->context->event_lock);
-    count = bytes && json_count(session->mask) ? mask_apply(session->mask, bytes, count) : count;
-    return count;
+    return bytes && json_count(session->mask) ? mask_apply(session->mask, bytes, count) : count;
 }
 
 char *filter_text(const struct session *session, char *text)

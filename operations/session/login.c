@@ -86,8 +86,7 @@ static int ask_slot(struct session *session, const char *name, instance_document
     if (!json_get_array(*answer, "command"))
         return error_set(error, MEMORIES_INTERNAL, "provider %s: %s gave no command", session->provider->name, name);
     LOCK_SCOPE(&schema_lock);
-    failed = document_check(schema_enter, *answer, session->provider, name, error);
-    return failed;
+    return document_check(schema_enter, *answer, session->provider, name, error);
 }
 
 int login_ask(struct login *login, struct session *session, const struct login_request *asked, memories_error **error)

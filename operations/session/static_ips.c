@@ -59,9 +59,7 @@ json_object *static_ips_choices(struct session *session, json_object *choices, m
     AUTO_JSON json_object *recorded = session_recorded(session, error);
     json_object *types = json_get_object(session->provider->description, "resource_types");
     json_object *completed = holders && recorded ? with_addresses(types, choices, holders, recorded) : NULL;
-    if (recorded && !completed)
-        error_no_memory(error);
-    return completed;
+    return recorded && !completed ? error_null(error) : completed;
 }
 
 int static_ips_check(struct session *session, json_object *holders, memories_error **error)

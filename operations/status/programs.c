@@ -190,13 +190,12 @@ static int blame_members(json_object *status, json_object *troubled)
     AUTO_JSON json_object *by_node = json_object_new_object();
     for (size_t i = json_count(troubled);
          i-- > 0;) { /* from the end, so that the first program of each node is what remains */
-        json_object *program = json_object_array_get_idx(troubled, i);
+        json_object *program = json_at(troubled, i);
         if (json_set(by_node, json_get_string(program, "node"), json_ref(program)))
             return MEMORIES_NO_MEMORY;
     }
     json_each(json_get_array(status, "members"), member) {
-        const char *name = json_get_string(member, "name");
-        json_object *program = name ? json_get(by_node, name) : NULL;
+        json_object *program = json_get(by_node, json_get_string(member, "name"));
         AUTO_FREE char *why = program ? program_describe(program, true) : NULL;
         if (program && verdict_blame(member, why))
             return MEMORIES_NO_MEMORY;

@@ -154,8 +154,7 @@ void renewal_info_follow(struct session *session, json_object *items, int64_t no
             file_write(path, next, strlen(next), 0600, false, NULL);
     }
     json_each(items, item) {
-        const char *id = json_get_string(item, "id");
-        json_object *answer = id ? json_get(answers, id) : NULL;
+        json_object *answer = json_get(answers, json_get_string(item, "id"));
         json_set_bool(item, "is_unwanted", json_get_int(answer, "end", INT64_MAX) <= now);
         if (answer)
             advise(session, item, answer, urls);

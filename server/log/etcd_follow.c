@@ -121,8 +121,7 @@ static int take_page(struct etcd *etcd, json_object *reply, struct load *load, s
     json_object *pairs = json_get_array(reply, "kvs");
     struct pair pair = { 0 };
     for (size_t i = 0; i < json_count(pairs); i++) {
-        if (read_pair(json_object_array_get_idx(pairs, i), &batch.arena, &pair, problem) ||
-            add_pair(&pair, false, &batch, problem))
+        if (read_pair(json_at(pairs, i), &batch.arena, &pair, problem) || add_pair(&pair, false, &batch, problem))
             return problem->status;
         if (is_head(&pair))
             load->head_revision = pair.revision;

@@ -71,10 +71,9 @@ static json_object *describe_programs(json_object *spec, json_object *status, js
     }
     if (failed)
         return NULL;
-    json_each_member(services, name, service) {
-        if (judge(service, whole && !strcmp(whole, "stopped")) || json_add(list, json_ref(service)))
+    json_each_member(services, name, service)
+        if (judge(service, text_equals(whole, "stopped")) || json_add(list, json_ref(service)))
             return NULL;
-    }
     return STEAL(list);
 }
 

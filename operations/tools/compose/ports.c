@@ -105,7 +105,6 @@ void ports_carry(struct import_service *service)
     struct import *import = service->import;
     json_object *ports = import_take_list(import, service->from, "ports");
     for (size_t i = 0; i < json_count(ports); i++)
-        carry_port(service, json_object_array_get_idx(ports, i),
-                   import_format(import, "%s.ports[%zu]", service->key, i));
+        carry_port(service, json_at(ports, i), import_format(import, "%s.ports[%zu]", service->key, i));
     import_take(import, service->from, "expose"); /* services reach all ports of each other */
 }

@@ -48,8 +48,7 @@ static json_object *find_target(const struct snapshot *snapshot, const char *gro
     json_each_while(snapshot->lists[LIST_TARGETS].items, target, group && address) {
         json_object *told = json_get_object(target, "TargetHealth");
         if (text_equals(json_get_string(json_get_object(target, "Target"), "Id"), address) &&
-            text_equals(json_get_string(target, "listed_by"), group) &&
-            !text_equals(json_get_string(told, "State"), "draining"))
+            text_equals(json_get_string(target, "listed_by"), group) && !json_says(told, "State", "draining"))
             return told;
     }
     return NULL;

@@ -188,8 +188,7 @@ static void add_subnets(struct discovery *discovery, const struct view *view)
     json_each(view->items[kind_index(&kind_network)], network) {
         const char *owner = tag(network, TAG_DEPLOYMENT);
         json_object *properties = json_get_object(network, "properties");
-        json_object *list =
-            owner && !strcmp(owner, discovery->deployment) ? json_get_array(properties, "subnets") : NULL;
+        json_object *list = text_equals(owner, discovery->deployment) ? json_get_array(properties, "subnets") : NULL;
         json_each(list, element) {
             const char *name = json_get_string(element, "name");
             const char *cidr = json_get_string(json_get_object(element, "properties"), "addressPrefix");

@@ -23,8 +23,7 @@
 
 bool plan_port_is_balanced(const struct spec *spec, json_object *port)
 {
-    return !text_equals(json_get_string(port, "protocol"), "udp") &&
-           balancer_takes(spec, (int)json_get_int(port, "published", 0));
+    return !json_says(port, "protocol", "udp") && balancer_takes(spec, (int)json_get_int(port, "published", 0));
 }
 
 static struct balancer_offer offer_of(struct spec *spec, json_object *service, json_object *port)
@@ -76,8 +75,7 @@ static int32_t check_service(struct spec *spec, json_object *service, size_t ind
                            "give the volume another name",
                            "the volume " GATEWAY_VOLUME " belongs to the gateways of %s", sites_where(spec));
     json_each(json_get_array(service, "ports"), port)
-        if (json_get_int(port, "published", 0) == GATEWAY_CHECK_PORT &&
-            text_equals(json_get_string(port, "protocol"), "tcp"))
+        if (json_get_int(port, "published", 0) == GATEWAY_CHECK_PORT && json_says(port, "protocol", "tcp"))
             return plugin_fail(spec->call, MEMORIES_INVALID,
                                plugin_format(spec->call, "config.services[%zu].ports", index), "publish another port",
                                "port %d/tcp is where the load balancer checks the nodes", GATEWAY_CHECK_PORT);

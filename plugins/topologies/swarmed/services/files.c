@@ -49,8 +49,7 @@ int32_t files_check_size(struct memories_call *call, const char *where, const ch
 /* Where the core has the file's source; NULL if it has none, or has lost it. */
 static const char *source_path(json_object *request, json_object *file)
 {
-    const char *source = json_get_string(file, "source");
-    return source ? json_get_string(json_get_object(request, "bundle_files"), source) : NULL;
+    return json_get_string(json_get_object(request, "bundle_files"), json_get_string(file, "source"));
 }
 
 /* A source that is lost hinders no work as long as the swarm has its content. */

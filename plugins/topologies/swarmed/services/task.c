@@ -42,8 +42,7 @@ const char *task_problem(json_object *task)
 
 bool task_is_ending(json_object *task)
 {
-    return !task_has_ended(task) && !task_is_wanted(task) &&
-           !text_equals(json_get_string(task, "DesiredState"), "ready");
+    return !task_has_ended(task) && !task_is_wanted(task) && !json_says(task, "DesiredState", "ready");
 }
 
 bool task_is_lost(const struct swarm *swarm, json_object *task)
