@@ -200,9 +200,7 @@ static int run(const struct plugin *plugin, const struct call_environment *envir
                                   .operations = invocation->operations,
                                   .answers = answers,
                                   .count = invocation->count };
-    int failed = call_check_lease(call.environment, error);
-    if (!failed)
-        failed = call_object_init(&call, error);
+    int failed = FIRST_FAILURE(call_check_lease(call.environment, error), call_object_init(&call, error));
     if (failed)
         return failed;
     call.observer = plugin->kind == MEMORIES_PLUGIN_PROVIDER ? http_observer(call.environment->http) : NULL;

@@ -178,9 +178,7 @@ int channel_send_descriptor(int fd, int descriptor)
     *header = (struct cmsghdr){ CMSG_LEN(sizeof descriptor), SOL_SOCKET, SCM_RIGHTS };
     memcpy(CMSG_DATA(header), &descriptor, sizeof descriptor);
     ssize_t sent;
-    do
-        sent = sendmsg(fd, &message, MSG_NOSIGNAL);
-    while (sent < 0 && errno == EINTR);
+    sent = TEMP_FAILURE_RETRY(sendmsg(fd, &message, MSG_NOSIGNAL));
     return sent == 1 ? 0 : -1;
 }
 
@@ -193,9 +191,7 @@ int channel_receive_descriptor(int fd)
         .msg_iov = &part, .msg_iovlen = 1, .msg_control = control.bytes, .msg_controllen = sizeof control.bytes
     };
     ssize_t got;
-    do
-        got = recvmsg(fd, &message, MSG_CMSG_CLOEXEC);
-    while (got < 0 && errno == EINTR);
+    got = TEMP_FAILURE_RETRY(recvmsg(fd, &message, MSG_CMSG_CLOEXEC));
     struct cmsghdr *header = got == 1 ? CMSG_FIRSTHDR(&message) : NULL;
     int descriptor;
     if (!header || header->cmsg_type != SCM_RIGHTS || header->cmsg_len != CMSG_LEN(sizeof descriptor))

@@ -94,10 +94,8 @@ static void host_release(struct memories_call *call, const void *first)
     struct call_memory *newest = call->memory, *last = newest;
     while (last && last->content != first)
         last = last->next;
-    if (last) {
-        call->memory = last->next;
-        last->next = NULL;
-    }
+    if (last)
+        call->memory = STEAL(last->next);
     pthread_mutex_unlock(&call->lock);
     if (last)
         free_memory(newest);
@@ -265,14 +263,11 @@ static void learn_time(struct memories_call *call, const struct memories_http_re
 {
     int64_t date_ms = call->plugin->kind == MEMORIES_PLUGIN_PROVIDER && !request->identity ? http_date_ms(request, response) : 0;
     enum clock_lesson lesson = date_ms ? clock_learn(date_ms) : CLOCK_AGREES;
-    char told[CLOCK_TEXT_BYTES], own[CLOCK_TEXT_BYTES];
     if (lesson == CLOCK_AGREES)
         return;
-    clock_format(date_ms, false, told);
-    clock_format(clock_now_ms(), false, own);
     AUTO_FREE char *text =
-        text_format("the clocks differ: it is %s for this machine and %s for provider %s%s", own, told,
-                    call->plugin->name,
+        text_format("the clocks differ: it is %s for this machine and %s for provider %s%s",
+                    CLOCK_TEXT(clock_now_ms(), false), CLOCK_TEXT(date_ms, false), call->plugin->name,
                     lesson == CLOCK_LEARNT ? ", by which certificates are dated; set this machine's"
                                            : ", which is too far off to be believed; see which of them is wrong");
     host_log(call, MEMORIES_LOG_WARNING, text);
@@ -349,10 +344,9 @@ static int32_t host_result(struct memories_call *call, const char *json)
         return MEMORIES_INVALID;
     }
     pthread_mutex_lock(&call->lock);
-    json_object *before = call->result;
+    AUTO_JSON json_object *before = call->result;
     call->result = document;
     pthread_mutex_unlock(&call->lock);
-    json_object_put(before);
     return 0;
 }
 

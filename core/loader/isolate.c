@@ -182,9 +182,8 @@ static int restart(struct remote *remote, memories_error **error)
 {
     AUTO_MESSAGE struct message hello = { 0 };
     remote->initialised = false;
-    int failed = plugin_process_start(&remote->process, remote->plugin->path, error);
-    if (!failed)
-        failed = read_hello(remote, &hello, error);
+    int failed = FIRST_FAILURE(plugin_process_start(&remote->process, remote->plugin->path, error),
+                               read_hello(remote, &hello, error));
     if (!failed && message_number(&hello) != LOAD_OK) {
         const char *message = message_text(&hello);
         failed = error_set(error, MEMORIES_FAILED, "the plugin can't be loaded again: %s", message ? message : "");

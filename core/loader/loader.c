@@ -490,8 +490,5 @@ static int append_decoration(const char *name, decorator_maker *make, void *data
 int loader_decorate(const char *name, decorator_maker *make, void *data, memories_error **error)
 {
     LOCK_SCOPE(&loader_lock);
-    int failed = check_not_loaded(name, error);
-    if (!failed)
-        failed = append_decoration(name, make, data, error);
-    return failed;
+    return FIRST_FAILURE(check_not_loaded(name, error), append_decoration(name, make, data, error));
 }

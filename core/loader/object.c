@@ -91,6 +91,5 @@ int object_check(const char *path, memories_error **error)
         return error_set(error, MEMORIES_FAILED, "not a shared object: it has %zd bytes", got);
     if (got < (ssize_t)sizeof header && !memcmp(header.e_ident, ELFMAG, SELFMAG))
         return cut_short((uint64_t)got, sizeof header, error);
-    int failed = check_header(&header, error);
-    return failed ? failed : check_segments(fd, &header, (uint64_t)info.st_size, error);
+    return FIRST_FAILURE(check_header(&header, error), check_segments(fd, &header, (uint64_t)info.st_size, error));
 }

@@ -261,8 +261,7 @@ static json_object *new_entry(const char *path, enum load_failure failure, const
 
 static int set_abi(json_object *entry, const char *key, unsigned major, unsigned minor)
 {
-    AUTO_FREE char *text = text_format("%u.%u", major, minor);
-    return text ? json_set_string(entry, key, text) : MEMORIES_NO_MEMORY;
+    return json_set_format(entry, key, "%u.%u", major, minor);
 }
 
 static int describe_plugin(json_object *entry, const struct plugin *plugin)

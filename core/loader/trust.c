@@ -170,8 +170,7 @@ static int check_root(memories_error **error)
     struct stat info;
     if (stat("/", &info))
         return error_set_errno(error, errno, "can't look at /");
-    int failed = check_owner("/", &info, error);
-    return failed ? failed : check_mode("/", &info, error);
+    return FIRST_FAILURE(check_owner("/", &info, error), check_mode("/", &info, error));
 }
 
 int trust_check(const char *path, memories_error **error)

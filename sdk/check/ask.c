@@ -43,9 +43,8 @@ static void say_finding(struct check *check, const char *severity, const char *r
     AUTO_FREE char *text = buffer_take(&message);
     AUTO_JSON json_object *line = json_object_new_object();
     json_object *finding = json_object_new_object();
-    int failed = json_set_string(finding, "severity", severity) || json_set_string(finding, "rule", rule) ||
-                 json_set_string(finding, "slot", slot) || json_set_string(finding, "message", text) ||
-                 json_set_string(finding, "hint", hint);
+    int failed = json_fill(finding, JSON_TEXT("severity", severity), JSON_TEXT("rule", rule), JSON_TEXT("slot", slot),
+                           JSON_TEXT("message", text), JSON_TEXT("hint", hint));
     failed |= json_set(line, "finding", finding);
     say(check, failed ? NULL : line);
 }
@@ -236,10 +235,7 @@ json_object *check_ask(struct check *check, const char *slot, void *instance, js
 
 json_object *check_request(struct check *check, const char *deployment)
 {
-    AUTO_JSON json_object *request = json_object_new_object();
-    if (json_set_int(request, "version", 1) || json_set_string(request, "deployment", deployment))
-        return NULL;
-    return STEAL(request);
+    return json_build(JSON_INT("version", 1), JSON_TEXT("deployment", deployment));
 }
 
 json_object *check_plan_request(struct check *check, const char *deployment)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/http/http.h"
@@ -63,9 +64,8 @@ bool case_process_begin(struct check *check, const struct check_subject *subject
 /* A case that is named after a slot does not apply to a plugin without that slot. */
 static void run_case(struct check *check, const struct check_case *check_case)
 {
-    char reason[64];
     const struct slot *slot = check->plugin ? slot_find(check->plugin->kind, check_case->name) : NULL;
-    snprintf(reason, sizeof reason, "it has no %s", check_case->name);
+    const char *reason = SHORT_TEXT(64, "it has no %s", check_case->name);
     if (slot && !slot_is_filled(check->plugin, slot))
         check_not_applicable(check, reason);
     else if (check_case->needs_library && plugin_is_program(check->subject->file))
@@ -126,16 +126,13 @@ int case_process_run(int report, void *data)
 
 static json_object *describe_plugin(const struct plugin *plugin)
 {
-    AUTO_JSON json_object *facts = json_object_new_object();
-    char abi[32], needs[32];
-    snprintf(abi, sizeof abi, "%u.%u", plugin->abi_major, plugin->abi_minor);
-    snprintf(needs, sizeof needs, "%u.%u", plugin->abi_major, plugin->abi_minor_needed);
-    if (json_set_string(facts, "kind", plugin_kind_name(plugin->kind)) ||
-        json_set_string(facts, "name", plugin->name) || json_set_string(facts, "version", plugin->version) ||
-        json_set_string(facts, "abi", abi) || json_set_string(facts, "needs", needs) ||
-        json_set_string(facts, "threads",
-                        plugin->thread_model == MEMORIES_THREADS_CONCURRENT ? "concurrent" : "serialised") ||
-        json_set(facts, "slots", check_slots(plugin)))
+    const char *abi = SHORT_TEXT(32, "%u.%u", plugin->abi_major, plugin->abi_minor);
+    const char *needs = SHORT_TEXT(32, "%u.%u", plugin->abi_major, plugin->abi_minor_needed);
+    AUTO_JSON json_object *facts = json_build(
+        JSON_TEXT("kind", plugin_kind_name(plugin->kind)), JSON_TEXT("name", plugin->name),
+        JSON_TEXT("version", plugin->version), JSON_TEXT("abi", abi), JSON_TEXT("needs", needs),
+        JSON_TEXT("threads", plugin->thread_model == MEMORIES_THREADS_CONCURRENT ? "concurrent" : "serialised"));
+    if (!facts || json_set(facts, "slots", check_slots(plugin)))
         return NULL;
     return STEAL(facts);
 }

@@ -87,10 +87,8 @@ static void take_report(struct outcome *outcome, char *report)
 int outcome_add_failure(struct outcome *outcome, const char *rule, const char *slot, const char *message,
                         const char *hint)
 {
-    json_object *finding = json_object_new_object();
-    return json_add(outcome->findings, finding) || json_set_string(finding, "severity", "failure") ||
-           json_set_string(finding, "rule", rule) || json_set_string(finding, "slot", slot) ||
-           json_set_string(finding, "message", message) || json_set_string(finding, "hint", hint);
+    return json_add_object(outcome->findings, JSON_TEXT("severity", "failure"), JSON_TEXT("rule", rule),
+                           JSON_TEXT("slot", slot), JSON_TEXT("message", message), JSON_TEXT("hint", hint));
 }
 
 /* The last lines that were printed: they may explain a crash. */

@@ -46,13 +46,10 @@ json_object *rehearsal_lower_request(struct rehearsal *rehearsal)
 json_object *rehearsal_resources(struct rehearsal *rehearsal)
 {
     AUTO_JSON json_object *list = json_object_new_array();
-    array_each(rehearsal->objects, rehearsal->count, object) {
-        json_object *entry = json_object_new_object();
-        if (json_add(list, entry) || json_set_string(entry, "key", object->key) ||
-            json_set_string(entry, "type", object->type) || json_set_string(entry, "node", object->node) ||
-            json_set(entry, "outputs", json_ref(object->outputs)))
+    array_each(rehearsal->objects, rehearsal->count, object)
+        if (json_add_object(list, JSON_TEXT("key", object->key), JSON_TEXT("type", object->type),
+                            JSON_TEXT("node", object->node), JSON_REF("outputs", object->outputs)))
             return NULL;
-    }
     return STEAL(list);
 }
 
@@ -146,8 +143,7 @@ static void find_levels(struct rehearsal *rehearsal)
         for (size_t i = 0; i < rehearsal->count; i++) {
             struct object *object = &rehearsal->objects[i];
             struct level_search search = { rehearsal, 0 };
-            json_object *depends_on = json_get_array(json_object_array_get_idx(rehearsal->resources, i), "depends_on");
-            json_each_string(depends_on, dependency)
+            json_each_string(json_get_array(json_at(rehearsal->resources, i), "depends_on"), dependency)
                 raise_level(dependency, &search);
             reference_each(object->lowered, raise_level, &search);
             object->level = search.level;

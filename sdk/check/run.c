@@ -204,15 +204,8 @@ json_object *check_run(const char *file, const struct check_options *options, ch
             error_hint(error, "check takes a file; `memories-plugin doctor %s` tells where a plugin is", file);
     }
     if (!failed)
-        failed = subject_read(&run.subject, options, error);
-    if (!failed)
-        failed = make_directory(&run);
-    if (!failed)
-        failed = begin_document(&run);
-    if (!failed)
-        failed = run_cases(&run, on_case, user_data);
-    if (!failed)
-        failed = end_document(&run);
+        failed = FIRST_FAILURE(subject_read(&run.subject, options, error), make_directory(&run), begin_document(&run),
+                               run_cases(&run, on_case, user_data), end_document(&run));
     for (size_t i = 0; i < run.count; i++)
         outcome_clear(&run.outcomes[i]);
     free(run.outcomes);

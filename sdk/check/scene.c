@@ -103,14 +103,13 @@ static int change_nodes(json_object *spec, unsigned number)
     json_each(json_get_array(spec, "nodes"), node) {
         json_object *bootstrap = json_get_object(node, "bootstrap");
         json_object *files = json_get_array(bootstrap, "files"), *file = json_object_new_object();
-        char content[32];
-        snprintf(content, sizeof content, "number %u", number);
+        const char *content = SHORT_TEXT(32, "number %u", number);
         if (!files && json_set(bootstrap, "files", files = json_object_new_array())) {
             json_object_put(file);
             return MEMORIES_NO_MEMORY;
         }
-        if (json_add(files, file) || json_set_string(file, "path", "%c/number") ||
-            json_set_string(file, "content", content) || json_set_string(file, "mode", "0644"))
+        if (json_add(files, file) ||
+            json_fill(file, JSON_TEXT("path", "%c/number"), JSON_TEXT("content", content), JSON_TEXT("mode", "0644")))
             return MEMORIES_NO_MEMORY;
     }
     return 0;
@@ -264,8 +263,7 @@ static json_object *metrics_request(struct scene *scene)
 static json_object *logs_request(struct scene *scene)
 {
     AUTO_JSON json_object *request = check_request(scene->check, scene->rehearsal.deployment);
-    if (json_set_string(request, "node", NULL) || json_set_int(request, "lines", 10) ||
-        json_set_bool(request, "follow", false) ||
+    if (json_fill(request, JSON_TEXT("node", NULL), JSON_INT("lines", 10), JSON_BOOL("follow", false)) ||
         json_set(request, "resources", rehearsal_resources(&scene->rehearsal)))
         return NULL;
     return STEAL(request);

@@ -6,9 +6,7 @@
 
 json_object *memories_kit_answer_done(json_object *result)
 {
-    AUTO_JSON json_object *answer = json_object_new_object();
-    return json_set_bool(answer, "done", true) || json_set_optional_ref(answer, "result", result) ? NULL
-                                                                                                  : STEAL(answer);
+    return json_build(JSON_BOOL("done", true), JSON_OPTIONAL_REF("result", result));
 }
 
 json_object *memories_kit_answer_wait(const char *message, int poll_after_ms)

@@ -16,11 +16,10 @@ void balancer_add_to_node(const struct balancer_setup *plan, struct spec *spec, 
     if (balancer_is_direct(spec) || balancer_has_sites_on_nodes(spec))
         spec->failed |= json_set_bool(gateway, "low_ports", true);
     json_object *files = json_set_new_array(gateway, "files");
-    for (size_t i = 0; i < plan->file_count; i++) {
-        json_object *file = json_add_new_object(files);
-        spec->failed |= json_set_string(file, "path", plan->files[i].path);
-        spec->failed |= json_set_string(file, plan->files[i].is_source ? "source" : "content", plan->files[i].content);
-    }
+    for (size_t i = 0; i < plan->file_count; i++)
+        spec->failed |=
+            json_add_object(files, JSON_TEXT("path", plan->files[i].path),
+                            JSON_TEXT(plan->files[i].is_source ? "source" : "content", plan->files[i].content));
     /* Other nodes install these when they get the gateway. On this machine memories installs nothing. */
     if (!json_get_bool(spec->request, "on_this_machine", false))
         return;

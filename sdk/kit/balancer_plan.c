@@ -282,10 +282,9 @@ static void add_route(struct planner *planner, json_object *asked, const struct 
 /* The user's program has the port that clients are given. So the provider swaps it with the gateway's. */
 static void swap_ports(struct spec *spec, const int ports[2])
 {
-    for (int i = 0; i < 2; i++) {
-        json_object *redirect = json_add_new_object(json_ensure_array(spec->document, "redirects"));
-        spec->failed |= json_set_int(redirect, "port", ports[i]) || json_set_int(redirect, "to", ports[1 - i]);
-    }
+    for (int i = 0; i < 2; i++)
+        spec->failed |= json_add_object(json_ensure_array(spec->document, "redirects"), JSON_INT("port", ports[i]),
+                                        JSON_INT("to", ports[1 - i]));
     spec_open_bypass(spec, ports[1], ports[0]);
 }
 
@@ -326,15 +325,14 @@ static int32_t add_port(struct planner *planner, json_object *asked, const char 
     const int ports[] = { outer_port(asked), choose_node_port(planner, outer_port(asked)) };
     AUTO_JSON json_object *sources = find_sources(spec, ports[0], offer->port);
     json_object *entry = json_add_new_object(planner->ports);
-    spec->failed |= json_set_int(entry, "port", ports[0]) | json_set_int(entry, "node_port", ports[1]);
-    spec->failed |= json_set_int(entry, "to", offer->port) | json_set_string(entry, "scheme", scheme_of(asked, offer));
+    spec->failed |= json_fill(entry, JSON_INT("port", ports[0]), JSON_INT("node_port", ports[1]),
+                              JSON_INT("to", offer->port), JSON_TEXT("scheme", scheme_of(asked, offer)));
     if (offer->primary) {
         json_object *steps = offer->primary->check_steps;
         json_object *check = json_set_new_object(entry, steps ? "primary_steps" : "primary_check");
         spec->failed |= json_set_int(check, "port", offer->primary->check_port);
-        spec->failed |=
-            steps ? json_set(check, "steps", json_ref(steps)) || json_set_bool(check, "tls", offer->primary->check_tls)
-                  : json_set_string(check, "path", offer->check);
+        spec->failed |= steps ? json_fill(check, JSON_REF("steps", steps), JSON_BOOL("tls", offer->primary->check_tls))
+                              : json_set_string(check, "path", offer->check);
     }
     if (!offer->primary || !open_to_operators(spec, entry, ports, offer->port))
         open_port(spec, entry, ports, sources, false);

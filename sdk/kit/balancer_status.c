@@ -71,10 +71,8 @@ static int add_site(struct memories_call *call, json_object *endpoints, json_obj
 {
     const char *path = json_get_string(site, "path");
     int failed = 0;
-    json_each_string(json_get_array(site, "names"), name) {
-        const char *url = plugin_format(call, "https://%s%s", name, path ? path : "");
-        failed |= !url || json_add_string(endpoints, url);
-    }
+    json_each_string(json_get_array(site, "names"), name)
+        failed |= json_add_format(endpoints, "https://%s%s", name, path ? path : "");
     return failed;
 }
 

@@ -45,9 +45,8 @@ static void add_certificate(struct spec *spec, json_object *certificates, json_o
     uint64_t hash = FNV1A_64_START;
     for (size_t i = 0; i < count; i++)
         hash = fnv1a_64(hash, names[i], strlen(names[i]) + 1);
-    const char *id = plugin_format(spec->call, "%016" PRIx64, hash);
     json_object *certificate = json_add_new_object(certificates);
-    spec->failed |= !id || json_set_string(certificate, "id", id);
+    spec->failed |= json_set_format(certificate, "id", "%016" PRIx64, hash);
     spec_add_words(spec, json_set_new_array(certificate, "names"), names, count);
 }
 

@@ -22,8 +22,7 @@ int32_t spec_begin(struct spec *spec, struct memories_call *call, const char *re
     if (!spec->deployment)
         return plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the request of plan names no deployment");
     spec->document = json_object_new_object();
-    spec->failed |= json_set_int(spec->document, "version", DOCUMENT_VERSION);
-    spec->failed |= json_set_string(spec->document, "topology", topology);
+    spec->failed |= json_fill(spec->document, JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("topology", topology));
     spec->failed |= json_set(spec->document, "network", NULL); /* keeps the place: documents are read by people too */
     spec->nodes = json_set_new_array(spec->document, "nodes");
     spec->warnings = json_object_new_array();
@@ -54,8 +53,7 @@ json_object *spec_add_node(struct spec *spec, const char *name, const char *role
     for (size_t i = 0; i < ARRAY_COUNT(machine_keys); i++)
         spec->failed |= copy_member(machine, machine_keys[i], node_spec, spec->config);
     spec->failed |= copy_member(node, "hardware", node_spec, spec->config);
-    spec->failed |= json_set_string(node, "subnet", spec->subnet);
-    spec->failed |= json_set_bool(node, "public_ip", spec->public_ip);
+    spec->failed |= json_fill(node, JSON_TEXT("subnet", spec->subnet), JSON_BOOL("public_ip", spec->public_ip));
     return json_set_new_object(node, "bootstrap");
 }
 

@@ -23,12 +23,9 @@ static json_object *enabled_subnet(json_object *network, const char *key)
 
 static void add_subnet(struct spec *spec, json_object *list, const char *name, json_object *subnet, bool is_public)
 {
-    json_object *entry = json_add_new_object(list);
-    spec->failed |= json_set_string(entry, "name", name);
-    spec->failed |= json_set_string(entry, "cidr", json_get_string(subnet, "cidr"));
-    spec->failed |= json_set_bool(entry, "public", is_public);
-    spec->failed |= json_set_string(entry, "zone", json_get_string(subnet, "zone"));
-    spec->failed |= json_set_optional_string(entry, "region", json_get_string(subnet, "region"));
+    spec->failed |= json_add_object(list, JSON_TEXT("name", name), JSON_TEXT("cidr", json_get_string(subnet, "cidr")),
+                                    JSON_BOOL("public", is_public), JSON_TEXT("zone", json_get_string(subnet, "zone")),
+                                    JSON_OPTIONAL_TEXT("region", json_get_string(subnet, "region")));
 }
 
 /* Whether DNS records will point at nodes whose addresses would change when they are stopped or replaced. */
@@ -133,12 +130,11 @@ static bool rules_decide(json_object *network, const char *protocol, int port)
 
 static void add_asked_rule(struct spec *spec, json_object *rules, json_object *asked)
 {
-    json_object *rule = json_add_new_object(rules);
     json_object *ports = json_get_array(asked, "ports");
-    spec->failed |= json_set_string(rule, "name", json_get_string(asked, "name"));
-    spec->failed |= json_set_string(rule, "protocol", json_get_string(asked, "protocol"));
-    spec->failed |= json_set_new(rule, "ports", ports ? json_ref(ports) : json_object_new_array());
-    spec->failed |= json_set(rule, "source_ranges", json_ref(json_get_array(asked, "source_ranges")));
+    spec->failed |= json_add_object(rules, JSON_TEXT("name", json_get_string(asked, "name")),
+                                    JSON_TEXT("protocol", json_get_string(asked, "protocol")),
+                                    JSON_NEW("ports", ports ? json_ref(ports) : json_object_new_array()),
+                                    JSON_REF("source_ranges", json_get_array(asked, "source_ranges")));
 }
 
 /* Apart from the rules, of which some providers make inputs as they are. */
@@ -185,8 +181,7 @@ static void add_opening(struct spec *spec, json_object *rules, const struct spec
     const char *name = free_name(spec, rules, opening->name);
     json_object *rule = json_add_new_object(rules);
     spec->failed |= name ? json_set_string(rule, "name", name) : MEMORIES_NO_MEMORY;
-    spec->failed |= json_set_string(rule, "protocol", opening->protocol);
-    spec->failed |= json_set(rule, "ports", json_ref(ports));
+    spec->failed |= json_fill(rule, JSON_TEXT("protocol", opening->protocol), JSON_REF("ports", ports));
     if (!strcmp(opening->source, SPEC_OPERATORS))
         admit_operators(spec, rule, json_get_array(network, "operators"));
     else
@@ -196,13 +191,12 @@ static void add_opening(struct spec *spec, json_object *rules, const struct spec
 static void add_firewall(struct spec *spec, json_object *network, json_object *document, const char *network_name,
                          const struct spec_opening *openings, size_t count)
 {
-    json_object *asked = json_get_array(json_get_object(network, "security"), "rules");
     const char *name = json_get_string(network, "firewall_name");
     name = name ? name : plugin_format(spec->call, "%s-firewall", network_name);
     json_object *firewall = json_set_new_object(document, "firewall");
     spec->failed |= name ? json_set_string(firewall, "name", name) : MEMORIES_NO_MEMORY;
     json_object *rules = json_set_new_array(firewall, "rules");
-    json_each(asked, rule)
+    json_each(json_get_array(json_get_object(network, "security"), "rules"), rule)
         add_asked_rule(spec, rules, rule);
     for (size_t i = 0; i < count; i++)
         add_opening(spec, rules, &openings[i], network);
@@ -287,8 +281,7 @@ int32_t spec_network(struct spec *spec, const struct spec_opening *openings, siz
     const char *name = asked_name(network);
     name = name ? name : spec->deployment;
     json_object *document = json_set_new_object(spec->document, "network");
-    spec->failed |= json_set_string(document, "name", name);
-    spec->failed |= json_set_string(document, "cidr", json_get_string(network, "cidr"));
+    spec->failed |= json_fill(document, JSON_TEXT("name", name), JSON_TEXT("cidr", json_get_string(network, "cidr")));
     spec->failed |= json_set(document, "nat", NULL);
     int32_t code = add_subnets(spec, network, document, name);
     if (code)

@@ -15,8 +15,7 @@
 
 static int put_machine(json_object *team, const char *name, json_object *blocks, int64_t until_s)
 {
-    json_object *machine = json_set_new_object(team, name);
-    return json_set_new(machine, "blocks", json_copy(blocks)) | json_set_int(machine, "until_s", until_s);
+    return json_fill(team, JSON_OBJECT(name, JSON_NEW("blocks", json_copy(blocks)), JSON_INT("until_s", until_s)));
 }
 
 /* Wider blocks were not one machine's. */

@@ -463,8 +463,7 @@ static void *work_in_thread(void *argument)
 
 static bool prepare_work(struct check *check, struct thread_work *work, size_t number)
 {
-    char name[32];
-    snprintf(name, sizeof name, "thread%zu", number);
+    const char *name = SHORT_TEXT(32, "thread%zu", number);
     work->state = number % 2 ? "ready" : NULL;
     work->check = *check;
     work->check.environment.user_data = &work->check;

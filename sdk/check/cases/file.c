@@ -22,9 +22,7 @@ static void compare(struct check *check, json_object *metadata, const char *key,
 
 static void compare_version(struct check *check, json_object *metadata, const char *key, unsigned major, unsigned minor)
 {
-    char text[32];
-    snprintf(text, sizeof text, "%u.%u", major, minor);
-    compare(check, metadata, key, text);
+    compare(check, metadata, key, SHORT_TEXT(32, "%u.%u", major, minor));
 }
 
 static void compare_description(struct check *check)

@@ -47,10 +47,8 @@ static json_object *ask(struct scene *scene, const char *slot, struct situation 
         else if (situation.unseen)
             json_set_bool(json_at(nodes, i), "unseen", true);
     }
-    if (situation.late) {
-        json_set_int(request, "elapsed_ms", LONG_WAIT_MS);
-        json_set_int(request, "waiting_ms", LONG_WAIT_MS);
-    }
+    if (situation.late)
+        json_fill(request, JSON_INT("elapsed_ms", LONG_WAIT_MS), JSON_INT("waiting_ms", LONG_WAIT_MS));
     json_set_string(request, "reason", !strcmp(slot, "status") ? "status" : situation.late ? "start" : "deploy");
     probe_reset_counts();
     probe.http = situation.http;
@@ -129,11 +127,10 @@ static void judge_status(struct scene *scene, struct situation situation, json_o
 static void judge(struct scene *scene, struct habits habits, struct situation situation)
 {
     const char *name = json_get_string(json_at(nodes_of(scene), situation.node), "name");
-    char when[256];
     if (scene->check->failed)
         return;
-    snprintf(when, sizeof when, "while %s is %s%s%s", name ? name : "each node", situation.state,
-             habits.asks ? " and " : "", habits.asks ? probe_http_text(situation.http) : "");
+    const char *when = SHORT_TEXT(256, "while %s is %s%s%s", name ? name : "each node", situation.state,
+                                  habits.asks ? " and " : "", habits.asks ? probe_http_text(situation.http) : "");
     /* That one ready node fails can only be known by asking that one. */
     bool is_evident = !name || strcmp(situation.state, "ready");
     AUTO_JSON json_object *status = ask(scene, "status", situation);

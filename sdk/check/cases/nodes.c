@@ -201,9 +201,8 @@ static void judge_addresses(struct rehearsal *rehearsal, struct object *node)
 {
     json_object *choice = json_get(json_get(rehearsal->choices, "nodes"), node->node);
     const char *own = json_get_string(choice, "address"), *access = json_get_string(choice, "access_address");
-    const char *reached = json_get_string(node->outputs, "address");
     json_object *certified = json_get_array(choice, "addresses");
-    if (access && !text_equals(access, reached))
+    if (access && !json_says(node->outputs, "address", access))
         check_fail(rehearsal->check, "create", "the node tells its clients that one",
                    "the output address of %s is not its access_address %s", node->key, access);
     if (certified && ((own && !json_has_string(certified, own)) || (access && !json_has_string(certified, access))))

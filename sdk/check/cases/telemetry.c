@@ -50,9 +50,8 @@ static void check_series(struct rehearsal *rehearsal, const char *metric, json_o
     struct check *check = rehearsal->check;
     for (size_t i = 0; i < json_count(list); i++) {
         json_object *series = json_object_array_get_idx(list, i), *points = json_get_array(series, "points");
-        const char *node = json_get_string(series, "node");
         int64_t last_ms = -1;
-        if (!is_node_name(rehearsal, node) || !points)
+        if (!is_node_name(rehearsal, json_get_string(series, "node")) || !points)
             check_fail(check, "metrics", "{\"node\": NAME, \"points\": [{\"timestamp_ms\", \"value\"}]}",
                        "entry %zu of %s has no points, or is for no node of the deployment", i, metric);
         json_each_while(points, point, !check->failed)

@@ -24,8 +24,7 @@ static bool destroy_all(struct rehearsal *rehearsal)
 
 static bool step(struct rehearsal *rehearsal, struct object *node, const char *slot, uint32_t state)
 {
-    char when[256];
-    snprintf(when, sizeof when, "after %s of %s", slot, node->key);
+    const char *when = SHORT_TEXT(256, "after %s of %s", slot, node->key);
     return model_change(rehearsal, node, slot, state) && model_holds(rehearsal, when);
 }
 

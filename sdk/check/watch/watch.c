@@ -107,10 +107,9 @@ void watch_secret(const char *name, const char *value, size_t part_bytes)
     if (!is_new(known_secrets, value))
         return;
     /* The parent searches what this process prints. */
-    AUTO_JSON json_object *line = json_object_new_object();
-    int failed = json_set_string(line, "secret", name) || json_set_string(line, "value", value) ||
-                 json_set_int(line, "part_bytes", (int64_t)part_bytes);
-    AUTO_FREE char *text = failed ? NULL : json_text(line);
+    AUTO_JSON json_object *line =
+        json_build(JSON_TEXT("secret", name), JSON_TEXT("value", value), JSON_INT("part_bytes", (int64_t)part_bytes));
+    AUTO_FREE char *text = line ? json_text(line) : NULL;
     LOCK_SCOPE(&lock);
     needles_add(needles, name, value, part_bytes);
     check_report(watched->report, "%s", text ? text : "");

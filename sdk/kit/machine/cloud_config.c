@@ -174,11 +174,9 @@ const char *cloud_config_large_parts(struct memories_call *call, const struct cl
         const char *content = json_get_string(file, "content");
         tell_large(&text, "", json_get_string(file, "path"), content ? strlen(content) : 0);
     }
-    for (size_t i = 0; i < json_count(commands); i++) {
-        char number[32];
-        snprintf(number, sizeof number, "%zu", i + 1);
-        tell_large(&text, "command ", number, strlen(json_object_to_json_string(json_at(commands, i))));
-    }
+    for (size_t i = 0; i < json_count(commands); i++)
+        tell_large(&text, "command ", SHORT_TEXT(32, "%zu", i + 1),
+                   strlen(json_object_to_json_string(json_at(commands, i))));
     json_each(services, service)
         tell_large(&text, "service ", setup_name_of(service), strlen(json_object_to_json_string(service)));
     for (size_t i = 0; i < config->file_count; i++)

@@ -34,10 +34,9 @@ static const char rules[] =
  * no account (node/updater/sandbox.py). A swarm's nodes build nothing, so their containers are services. */
 static void append_openings(struct buffer *text, json_object *bootstrap)
 {
-    json_object *services = json_get_array(bootstrap, "services");
     char account[SETUP_ACCOUNT_BYTES];
     buffer_add(text, "service=" METADATA "\nfor account in");
-    json_each(services, service)
+    json_each(json_get_array(bootstrap, "services"), service)
         if (!setup_account_is_apart(service) && setup_account_of(&layout_default, service, account))
             buffer_printf(text, " %s", account);
     buffer_add(text, "; do\n"

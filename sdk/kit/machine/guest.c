@@ -23,8 +23,7 @@ int32_t linux_choose(struct memories_call *call, const char *name, json_object *
     int32_t code = layout_init(call, name, &layout);
     if (code)
         return code;
-    const char *units = plugin_format(call, "%s-", layout.stem);
-    if (!units || json_set_string(choices, "service_units", units) ||
+    if (json_set_format(choices, "service_units", "%s-", layout.stem) ||
         json_set_string(choices, "service_logs", layout.logs) || json_set_bool(choices, "accounts", true))
         return plugin_no_memory(call);
     return MEMORIES_OK;

@@ -86,9 +86,8 @@ static void append_fences(struct buffer *text, const struct layout *layout, json
 static void append_dependencies(struct buffer *text, const struct layout *layout, json_object *service,
                                 bool has_data_disk)
 {
-    json_object *needed = json_get_array(service, "system_services");
     buffer_add(text, "Wants=network-online.target\nAfter=network-online.target\n");
-    json_each_string(needed, name)
+    json_each_string(json_get_array(service, "system_services"), name)
         buffer_printf(text, "Wants=%s.service\nAfter=%s.service\n", name, name);
     if (json_get_string(service, "stops_before")) /* systemd stops units in the opposite order */
         layout_printf(text, layout, "After=@stem@-%s.service\n", json_get_string(service, "stops_before"));
