@@ -39,8 +39,7 @@ static bool run(const char *const *arguments, struct output *output)
         snprintf(output->line, sizeof output->line, "can't run %s: %s", arguments[0], strerror(failed));
         return false;
     }
-    while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-        ;
+    TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
     read_output(fd, output);
     return status == 0;
 }

@@ -247,8 +247,7 @@ static void reap(struct run *run)
 {
     struct child_result *result = run->result;
     int status = -1;
-    while (waitpid(run->pid, &status, 0) < 0 && errno == EINTR) {
-    }
+    TEMP_FAILURE_RETRY(waitpid(run->pid, &status, 0));
     result->code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
     result->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
     if (result->end == CHILD_WELL && result->code)

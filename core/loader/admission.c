@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/store/members.h"
 
@@ -46,9 +47,8 @@ static char *advice_of(json_object *record, bool is_new)
 
 void admission_clear(struct admission *admission)
 {
-    free(admission->blocks);
-    free(admission->advice);
-    admission->blocks = admission->advice = NULL;
+    free(STEAL(admission->blocks));
+    free(STEAL(admission->advice));
 }
 
 void admission_learn(struct admission *admission, json_object *record)

@@ -117,9 +117,7 @@ const char *message_text(struct message *message)
 static bool send_all(int fd, const void *bytes, size_t count)
 {
     for (const char *at = bytes; count;) {
-        ssize_t sent = send(fd, at, count, MSG_NOSIGNAL);
-        if (sent < 0 && errno == EINTR)
-            continue;
+        ssize_t sent = TEMP_FAILURE_RETRY(send(fd, at, count, MSG_NOSIGNAL));
         if (sent < 0)
             return false;
         at += sent;
@@ -131,9 +129,7 @@ static bool send_all(int fd, const void *bytes, size_t count)
 static bool receive_all(int fd, void *bytes, size_t count)
 {
     for (char *at = bytes; count;) {
-        ssize_t got = recv(fd, at, count, 0);
-        if (got < 0 && errno == EINTR)
-            continue;
+        ssize_t got = TEMP_FAILURE_RETRY(recv(fd, at, count, 0));
         if (got <= 0)
             return false;
         at += got;
@@ -177,9 +173,7 @@ int channel_send_descriptor(int fd, int descriptor)
     struct cmsghdr *header = CMSG_FIRSTHDR(&message);
     *header = (struct cmsghdr){ CMSG_LEN(sizeof descriptor), SOL_SOCKET, SCM_RIGHTS };
     memcpy(CMSG_DATA(header), &descriptor, sizeof descriptor);
-    ssize_t sent;
-    sent = TEMP_FAILURE_RETRY(sendmsg(fd, &message, MSG_NOSIGNAL));
-    return sent == 1 ? 0 : -1;
+    return TEMP_FAILURE_RETRY(sendmsg(fd, &message, MSG_NOSIGNAL)) == 1 ? 0 : -1;
 }
 
 int channel_receive_descriptor(int fd)
@@ -190,8 +184,7 @@ int channel_receive_descriptor(int fd)
     struct msghdr message = {
         .msg_iov = &part, .msg_iovlen = 1, .msg_control = control.bytes, .msg_controllen = sizeof control.bytes
     };
-    ssize_t got;
-    got = TEMP_FAILURE_RETRY(recvmsg(fd, &message, MSG_CMSG_CLOEXEC));
+    ssize_t got = TEMP_FAILURE_RETRY(recvmsg(fd, &message, MSG_CMSG_CLOEXEC));
     struct cmsghdr *header = got == 1 ? CMSG_FIRSTHDR(&message) : NULL;
     int descriptor;
     if (!header || header->cmsg_type != SCM_RIGHTS || header->cmsg_len != CMSG_LEN(sizeof descriptor))

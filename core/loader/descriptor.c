@@ -127,11 +127,8 @@ enum load_failure descriptor_take(const struct memories_plugin_descriptor *descr
                                   const struct plugin_file_name *file, struct plugin *plugin, memories_error **error)
 {
     const char *path = plugin->path;
-    enum load_failure failure = check_head(path, descriptor, error);
-    if (!failure)
-        failure = check_texts(path, descriptor, error);
-    if (!failure)
-        failure = copy_ops(path, descriptor, plugin, error);
+    enum load_failure failure = FIRST_FAILURE(check_head(path, descriptor, error), check_texts(path, descriptor, error),
+                                              copy_ops(path, descriptor, plugin, error));
     if (failure)
         return failure;
     plugin->kind = descriptor->kind;
@@ -154,9 +151,8 @@ enum load_failure descriptor_take(const struct memories_plugin_descriptor *descr
 
 void descriptor_clear(struct plugin *plugin)
 {
-    free(plugin->name);
-    free(plugin->version);
-    free(plugin->licence);
-    free(plugin->homepage);
-    plugin->name = plugin->version = plugin->licence = plugin->homepage = NULL;
+    free(STEAL(plugin->name));
+    free(STEAL(plugin->version));
+    free(STEAL(plugin->licence));
+    free(STEAL(plugin->homepage));
 }

@@ -12,8 +12,7 @@ int document_check(const char *schema_text, json_object *document, const struct 
     if (!schema)
         return MEMORIES_INTERNAL;
     AUTO_ERROR memories_error *problem = NULL;
-    int failed = schema_require(schema, document, what, &problem);
-    if (!failed)
+    if (!schema_require(schema, document, what, &problem))
         return 0;
     error_set(error, MEMORIES_INTERNAL, "plugin %s returned a wrong document: %s", plugin->name,
               memories_error_message(problem));

@@ -343,10 +343,8 @@ static int32_t host_result(struct memories_call *call, const char *json)
         call_defect(call, "gave a bad result: %s", memories_error_message(reason));
         return MEMORIES_INVALID;
     }
-    pthread_mutex_lock(&call->lock);
-    AUTO_JSON json_object *before = call->result;
-    call->result = document;
-    pthread_mutex_unlock(&call->lock);
+    LOCK_SCOPE(&call->lock);
+    json_replace(&call->result, document);
     return 0;
 }
 

@@ -102,11 +102,7 @@ static int32_t fail_silent(struct remote *remote, uint64_t generation, struct me
 static bool stays_silent(int fd, int64_t silence_ms)
 {
     struct pollfd socket = { .fd = fd, .events = POLLIN };
-    int ready = 1;
-    while (silence_ms && (ready = poll(&socket, 1, silence_ms < INT_MAX ? (int)silence_ms : -1)) < 0 &&
-           errno == EINTR) {
-    }
-    return !ready;
+    return silence_ms && !TEMP_FAILURE_RETRY(poll(&socket, 1, silence_ms < INT_MAX ? (int)silence_ms : -1));
 }
 
 /* Gives the process its end of a call's socket, and closes that here. false: that process has ended. */
@@ -213,10 +209,9 @@ static int32_t ensure_started(struct remote *remote, bool is_init, struct memori
     if (failed)
         return fail_with(remote, call, error);
     int32_t code = needs_init ? initialise(remote, *process, call) : MEMORIES_OK;
-    pthread_mutex_lock(&remote->lock);
+    LOCK_SCOPE(&remote->lock);
     if (!code && remote->process.generation == process->generation)
         remote->initialised = true;
-    pthread_mutex_unlock(&remote->lock);
     return code;
 }
 
@@ -249,19 +244,15 @@ static int32_t ensure(struct remote *remote, const struct invocation *invocation
 static int32_t open_remote(struct remote *remote, const struct invocation *invocation, struct target process,
                            struct memories_call *call)
 {
-    struct remote_instance *instance = calloc(1, sizeof *instance);
-    if (!instance || !(instance->request = strdup(invocation->request))) {
-        free(instance);
+    AUTO_FREE struct remote_instance *instance = calloc(1, sizeof *instance);
+    if (!instance || !(instance->request = strdup(invocation->request)))
         return MEMORIES_NO_MEMORY;
-    }
     instance->target = process;
     int32_t code = carry(remote, invocation, process, call, &instance->target.instance);
-    if (!code) {
-        *invocation->opened = instance;
-        return code;
-    }
-    free(instance->request);
-    free(instance);
+    if (code)
+        free(instance->request);
+    else
+        *invocation->opened = STEAL(instance);
     return code;
 }
 

@@ -91,8 +91,7 @@ void plugin_process_bury(struct plugin_process *process)
     int status = 0;
     close(process->control);
     kill(process->pid, SIGKILL);
-    while (waitpid(process->pid, &status, 0) < 0 && errno == EINTR) {
-    }
+    TEMP_FAILURE_RETRY(waitpid(process->pid, &status, 0));
     process->pid = 0;
     free(process->ending);
     process->ending = ending_of(status);

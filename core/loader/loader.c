@@ -62,17 +62,12 @@ extern const char schema_actions[];
 
 static struct module *module_new(const char *path, memories_error **error)
 {
-    struct module *module = calloc(1, sizeof *module);
-    if (!module || !(module->plugin.path = strdup(path)) || pthread_mutex_init(&module->lock, NULL)) {
-        if (module)
-            free(module->plugin.path);
-        free(module);
-        error_no_memory(error);
-        return NULL;
-    }
+    AUTO_FREE struct module *module = calloc(1, sizeof *module);
+    if (!module || pthread_mutex_init(&module->lock, NULL) || !(module->plugin.path = strdup(path)))
+        return error_null(error);
     module->next = modules;
     modules = module;
-    return module;
+    return STEAL(module);
 }
 
 /* ---- From path to code ------------------------------------------------------------------------------------------- */
@@ -211,10 +206,8 @@ static enum load_failure refuse_init(const struct plugin *plugin, const char *wh
 static int check_document(const char *text, json_object *value, const char *root, memories_error **error)
 {
     AUTO_JSON json_object *document = json_parse(text, "the schema of descriptions", error);
-    struct schema *schema = document ? schema_compile(document, "the schema of descriptions", error) : NULL;
-    int failed = schema ? schema_require(schema, value, root, error) : MEMORIES_INTERNAL;
-    schema_free(schema);
-    return failed;
+    AUTO_SCHEMA struct schema *schema = document ? schema_compile(document, "the schema of descriptions", error) : NULL;
+    return schema ? schema_require(schema, value, root, error) : MEMORIES_INTERNAL;
 }
 
 static int check_actions(const struct plugin *plugin, json_object *actions, memories_error **error)
@@ -225,10 +218,9 @@ static int check_actions(const struct plugin *plugin, json_object *actions, memo
         json_object *document = json_get(action, "schema");
         if (!plugin->ops.topology.act)
             return error_set(error, MEMORIES_INVALID, "it has the action %s, but not the slot act", name);
-        struct schema *schema = document ? schema_compile(document, name, error) : NULL;
+        AUTO_SCHEMA struct schema *schema = document ? schema_compile(document, name, error) : NULL;
         if (document && !schema)
             return MEMORIES_INVALID;
-        schema_free(schema);
     }
     return 0;
 }
@@ -248,10 +240,8 @@ static int check_description(const struct plugin *plugin, json_object *descripti
 /* Whether a name of the form "NAME" or "provider-NAME" means the plugin. */
 static bool is_called(const struct plugin *plugin, const char *name)
 {
-    const char *kind = plugin_kind_name(plugin->kind);
-    size_t length = strlen(kind);
-    return !strcmp(name, plugin->name) ||
-           (!strncmp(name, kind, length) && name[length] == '-' && !strcmp(name + length + 1, plugin->name));
+    const char *rest = text_after(name, plugin_kind_name(plugin->kind));
+    return !strcmp(name, plugin->name) || text_equals(text_after(rest, "-"), plugin->name);
 }
 
 static int decorate(struct module *module, memories_error **error)
@@ -296,9 +286,7 @@ static enum load_failure make_ready(struct module *module, const struct plugin_f
                                     ? descriptor_check_name(plugin->path, plugin->kind, plugin->name, file, error)
                                     : query_module(module, file, error);
     if (!failure)
-        failure = check_duplicate(module, error);
-    if (!failure)
-        failure = start_plugin(module, error);
+        failure = FIRST_FAILURE(check_duplicate(module, error), start_plugin(module, error));
     if (failure)
         isolate_end_unused(plugin);
     return failure;
@@ -405,9 +393,8 @@ static const struct plugin *open_as(const char *path, enum opening opening, enum
                                     memories_error **error)
 {
     struct module *module = NULL;
-    pthread_mutex_lock(&loader_lock);
+    LOCK_SCOPE(&loader_lock);
     enum load_failure result = open_file(path, opening, &module, error);
-    pthread_mutex_unlock(&loader_lock);
     return opened(module, result, failure);
 }
 
@@ -453,9 +440,8 @@ const struct plugin *loader_open_builtin(const struct builtin_plugin *builtin, e
                                          memories_error **error)
 {
     struct module *module = NULL;
-    pthread_mutex_lock(&loader_lock);
+    LOCK_SCOPE(&loader_lock);
     enum load_failure result = open_builtin(builtin, &module, error);
-    pthread_mutex_unlock(&loader_lock);
     return opened(module, result, failure);
 }
 

@@ -118,9 +118,7 @@ static json_object *scan(int fd, struct window *window, int *number)
 {
     const size_t tail = BLOCK_BYTES_MAX + MARKER_BYTES;
     for (size_t seen = 0; seen < SCAN_BYTES_MAX;) {
-        ssize_t got = read(fd, window->bytes + window->count, sizeof window->bytes - window->count);
-        if (got < 0 && errno == EINTR)
-            continue;
+        ssize_t got = TEMP_FAILURE_RETRY(read(fd, window->bytes + window->count, sizeof window->bytes - window->count));
         if (got < 0)
             *number = errno;
         if (got <= 0)
@@ -160,13 +158,6 @@ json_object *metadata_read(const char *path, memories_error **error)
 
 /* ---- The description --------------------------------------------------------------------------------------------- */
 
-/* Parses the text after a marker, if it is a JSON object. The bytes have a NUL at their end. */
-static json_object *parse_description(const char *text)
-{
-    AUTO_JSON json_object *description = json_parse(text, "the description", NULL);
-    return json_object_is_type(description, json_type_object) ? STEAL(description) : NULL;
-}
-
 json_object *metadata_description(const char *path, memories_error **error)
 {
     static const char description_marker[] = MEMORIES_DESCRIPTION_MARKER;
@@ -178,9 +169,9 @@ json_object *metadata_description(const char *path, memories_error **error)
     const char *at = content, *end = content + bytes;
     while ((at = memmem(at, (size_t)(end - at), description_marker, marker_bytes))) {
         at += marker_bytes;
-        json_object *description = parse_description(at);
-        if (description)
-            return description;
+        AUTO_JSON json_object *description = json_parse(at, "the description", NULL);
+        if (json_object_is_type(description, json_type_object))
+            return STEAL(description);
     }
     error_set(error, MEMORIES_NOT_FOUND, "%s carries no description", path);
     return NULL;

@@ -1,6 +1,7 @@
 /* name.c - kinds and names of plugins and their files */
 #include "core/loader/name.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -49,10 +50,8 @@ bool plugin_file_name_parse(const char *path, struct plugin_file_name *file)
     if (!dot || (strcmp(dot, ".so") && strcmp(dot, PROGRAM_SUFFIX)) || (size_t)(dash - base) >= sizeof kind ||
         (size_t)(dot - dash - 1) >= sizeof file->name)
         return false;
-    memcpy(kind, base, (size_t)(dash - base));
-    kind[dash - base] = '\0';
-    memcpy(file->name, dash + 1, (size_t)(dot - dash - 1));
-    file->name[dot - dash - 1] = '\0';
+    snprintf(kind, sizeof kind, "%.*s", (int)(dash - base), base);
+    snprintf(file->name, sizeof file->name, "%.*s", (int)(dot - dash - 1), dash + 1);
     file->kind = plugin_kind_of(kind);
     return file->kind && plugin_name_is_valid(file->name);
 }

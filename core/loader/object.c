@@ -22,24 +22,11 @@ extern const ElfW(Ehdr) __ehdr_start __attribute__((visibility("hidden")));
 
 static const char *machine_name(unsigned machine)
 {
-    switch (machine) {
-    case EM_386:
-        return "i386";
-    case EM_X86_64:
-        return "x86-64";
-    case EM_ARM:
-        return "arm";
-    case EM_AARCH64:
-        return "aarch64";
-    case EM_PPC64:
-        return "ppc64";
-    case EM_RISCV:
-        return "riscv";
-    case EM_S390:
-        return "s390";
-    default:
-        return "unknown";
-    }
+    static const char *const names[] = {
+        [EM_386] = "i386",    [EM_X86_64] = "x86-64", [EM_ARM] = "arm",  [EM_AARCH64] = "aarch64",
+        [EM_PPC64] = "ppc64", [EM_RISCV] = "riscv",   [EM_S390] = "s390"
+    };
+    return machine < ARRAY_COUNT(names) && names[machine] ? names[machine] : "unknown";
 }
 
 static int check_header(const ElfW(Ehdr) *header, memories_error **error)

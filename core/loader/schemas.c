@@ -25,17 +25,15 @@ static const struct schema *add(struct known_schema **schemas, const void *sourc
                                 json_object *document, const char *name, memories_error **error)
 {
     AUTO_JSON json_object *owned = document;
-    struct schema *schema = owned ? schema_compile(owned, name, error) : NULL;
+    AUTO_SCHEMA struct schema *schema = owned ? schema_compile(owned, name, error) : NULL;
     if (!schema)
         return NULL;
     struct known_schema *known = malloc(sizeof *known);
-    if (!known) {
-        schema_free(schema);
+    if (!known)
         return error_null(error);
-    }
     *known = (struct known_schema){ *schemas, source, other_source, schema };
     *schemas = known;
-    return schema;
+    return STEAL(schema);
 }
 
 const struct schema *schemas_of_pair(const struct plugin *topology, const struct plugin *provider,

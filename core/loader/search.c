@@ -65,13 +65,10 @@ static enum load_failure refuse_relative(const char *directory, memories_error *
 
 static enum load_failure check_search_path(const char *search_path, memories_error **error)
 {
-    for (char *directory; (directory = search_path_next(&search_path));) {
-        enum load_failure failure = directory[0] == '/' ? LOAD_OK : refuse_relative(directory, error);
-        free(directory);
-        if (failure)
-            return failure;
-    }
-    return LOAD_OK;
+    enum load_failure failure = LOAD_OK;
+    for (char *directory; !failure && (directory = search_path_next(&search_path)); free(directory))
+        failure = directory[0] == '/' ? LOAD_OK : refuse_relative(directory, error);
+    return failure;
 }
 
 /* ---- One plugin by name ------------------------------------------------------------------------------------------ */
@@ -80,12 +77,11 @@ static enum load_failure check_search_path(const char *search_path, memories_err
 static char *find_file(uint32_t kind, const char *name, const char *search_path)
 {
     for (char *directory; (directory = search_path_next(&search_path));) {
-        char *path = plugin_path_in(directory, kind, name);
+        AUTO_FREE char *path = plugin_path_in(directory, kind, name);
         struct stat info;
         free(directory);
         if (path && (!lstat(path, &info) || (errno != ENOENT && errno != ENOTDIR)))
-            return path;
-        free(path);
+            return STEAL(path);
     }
     return NULL;
 }
@@ -259,19 +255,15 @@ static json_object *new_entry(const char *path, enum load_failure failure, const
     return STEAL(entry);
 }
 
-static int set_abi(json_object *entry, const char *key, unsigned major, unsigned minor)
-{
-    return json_set_format(entry, key, "%u.%u", major, minor);
-}
-
 static int describe_plugin(json_object *entry, const struct plugin *plugin)
 {
     const char *summary = json_get_string(plugin->description, "summary");
     return json_set_string(entry, "kind", plugin_kind_name(plugin->kind)) ||
            json_set_string(entry, "name", plugin->name) || json_set_string(entry, "version", plugin->version) ||
            json_set_string(entry, "licence", plugin->licence) || json_set_string(entry, "homepage", plugin->homepage) ||
-           json_set_string(entry, "summary", summary) || set_abi(entry, "abi", plugin->abi_major, plugin->abi_minor) ||
-           set_abi(entry, "needs", plugin->abi_major, plugin->abi_minor_needed);
+           json_set_string(entry, "summary", summary) ||
+           json_set_format(entry, "abi", "%u.%u", plugin->abi_major, plugin->abi_minor) ||
+           json_set_format(entry, "needs", "%u.%u", plugin->abi_major, plugin->abi_minor_needed);
 }
 
 /* Describes a file that was not loaded, by its name and metadata. */
@@ -379,8 +371,5 @@ json_object *loader_list(const char *search_path, memories_error **error)
     search_path = search_path_or_default(search_path);
     for (char *directory; !failed && (directory = search_path_next(&search_path)); free(directory))
         failed = list_directory(&listing, directory);
-    if (!failed)
-        return STEAL(entries);
-    error_no_memory(error);
-    return NULL;
+    return failed ? error_null(error) : STEAL(entries);
 }

@@ -52,12 +52,10 @@ bool trust_is_group_of_others(gid_t id, const char *user, const char *accounts)
 {
     struct passwd entry, *found;
     AUTO_FREE char *text = malloc(NAMES_BYTES_MAX);
-    FILE *file = text ? fopen(accounts, "re") : NULL;
+    AUTO_FILE FILE *file = text ? fopen(accounts, "re") : NULL;
     bool shared = !text;
     while (file && !shared && fgetpwent_r(file, &entry, text, NAMES_BYTES_MAX, &found) == 0)
         shared = entry.pw_gid == id && strcmp(entry.pw_name, user) != 0;
-    if (file)
-        fclose(file);
     return shared;
 }
 
@@ -148,12 +146,9 @@ static int walk_all(struct walk *walk, memories_error **error)
         char *start = walk->rest + strspn(walk->rest, "/");
         size_t length = strcspn(start, "/");
         AUTO_FREE char *name = strndup(start, length);
-        char *rest = strdup(start + length);
-        if (!name || !rest) {
-            free(rest);
+        replace(&walk->rest, strdup(start + length));
+        if (!name || !walk->rest)
             return error_no_memory(error);
-        }
-        replace(&walk->rest, rest);
         if (!strcmp(name, ".."))
             step_up(walk);
         else if (strcmp(name, ".")) {

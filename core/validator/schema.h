@@ -12,11 +12,15 @@
 
 #include <memories/memories.h>
 
+#include "common/base/cleanup.h"
+
 struct schema;
 
 /* name: whose schema it is, for errors. The document must not change as long as the schema is used. */
 struct schema *schema_compile(json_object *document, const char *name, memories_error **error);
 void schema_free(struct schema *schema);
+DEFINE_CLEANUP(cleanup_schema, struct schema, schema_free)
+#define AUTO_SCHEMA __attribute__((cleanup(cleanup_schema)))
 /* What it was compiled from. Borrowed. */
 json_object *schema_document(const struct schema *schema);
 

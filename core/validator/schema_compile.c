@@ -150,21 +150,16 @@ static int check_chains(struct compiler *compiler)
 
 struct schema *schema_compile(json_object *document, const char *name, memories_error **error)
 {
-    struct schema *schema = calloc(1, sizeof *schema);
+    AUTO_SCHEMA struct schema *schema = calloc(1, sizeof *schema);
     struct compiler compiler = { .schema = schema, .name = name, .error = error };
     compiler.by_text = schema ? lh_kptr_table_new(256, NULL) : NULL;
-    if (!compiler.by_text) {
-        free(schema);
+    if (!compiler.by_text)
         return error_null(error);
-    }
     schema->document = json_ref(document);
     int failed = FIRST_FAILURE(compiler_compile(&compiler, document, &schema->root), resolve_references(&compiler),
                                check_chains(&compiler));
     lh_table_free(compiler.by_text);
     free(compiler.waiting);
     buffer_clear(&compiler.path);
-    if (!failed)
-        return schema;
-    schema_free(schema);
-    return NULL;
+    return failed ? NULL : STEAL(schema);
 }

@@ -10,6 +10,7 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
+#include "core/loader/slot.h"
 #include "core/validator/schema.h"
 #include "operations/config/config.h"
 #include "operations/pki/pki.h"
@@ -19,13 +20,11 @@
 
 void check_report(int report, const char *format, ...)
 {
-    struct buffer line = { 0 };
+    AUTO_BUFFER struct buffer line = { 0 };
     VARIADIC_CALL(format, buffer_vprintf, &line);
     buffer_add(&line, "\n");
-    size_t length = line.length;
-    AUTO_FREE char *text = buffer_take(&line);
-    if (text)
-        write_all(report, text, length); /* it fails if the parent process has ended */
+    if (!line.failed)
+        write_all(report, line.data, line.length); /* it fails if the parent process has ended */
 }
 
 static void say(struct check *check, json_object *line)
@@ -38,15 +37,11 @@ PRINTF_LIKE(6, 0)
 static void say_finding(struct check *check, const char *severity, const char *rule, const char *slot, const char *hint,
                         const char *format, va_list arguments)
 {
-    struct buffer message = { 0 };
-    buffer_vprintf(&message, format, arguments);
-    AUTO_FREE char *text = buffer_take(&message);
-    AUTO_JSON json_object *line = json_object_new_object();
-    json_object *finding = json_object_new_object();
-    int failed = json_fill(finding, JSON_TEXT("severity", severity), JSON_TEXT("rule", rule), JSON_TEXT("slot", slot),
-                           JSON_TEXT("message", text), JSON_TEXT("hint", hint));
-    failed |= json_set(line, "finding", finding);
-    say(check, failed ? NULL : line);
+    AUTO_FREE char *text = text_vformat(format, arguments);
+    AUTO_JSON json_object *line =
+        json_build(JSON_OBJECT("finding", JSON_TEXT("severity", severity), JSON_TEXT("rule", rule),
+                               JSON_TEXT("slot", slot), JSON_TEXT("message", text), JSON_TEXT("hint", hint)));
+    say(check, line);
 }
 
 void check_fail(struct check *check, const char *slot, const char *hint, const char *format, ...)
@@ -202,10 +197,7 @@ json_object *check_call(struct check *check, const struct check_document_slot *s
 
 bool check_has_slot(const struct check *check, const struct check_document_slot *slot)
 {
-    void (*function)(void) = NULL;
-    if (slot->kind == check->plugin->kind)
-        memcpy(&function, (const char *)&check->plugin->ops + slot->offset, sizeof function);
-    return function;
+    return slot->kind == check->plugin->kind && slot_is_filled(check->plugin, slot_find(slot->kind, slot->name));
 }
 
 void check_try(struct check *check, const struct check_document_slot *slot, void *instance, json_object *request)
@@ -309,13 +301,11 @@ bool check_schema(struct check *check, const char *slot, const char *schema_text
 {
     memories_error *error = NULL;
     AUTO_JSON json_object *parsed = json_parse(schema_text, name, &error);
-    struct schema *schema = parsed ? schema_compile(parsed, name, &error) : NULL;
+    AUTO_SCHEMA struct schema *schema = parsed ? schema_compile(parsed, name, &error) : NULL;
     if (!schema) {
         check_fail_error(check, slot, error);
         return false;
     }
     struct problems problems = { check, slot };
-    unsigned count = schema_check(schema, document, name, on_problem, &problems);
-    schema_free(schema);
-    return count == 0;
+    return !schema_check(schema, document, name, on_problem, &problems);
 }

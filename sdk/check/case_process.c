@@ -128,13 +128,11 @@ static json_object *describe_plugin(const struct plugin *plugin)
 {
     const char *abi = SHORT_TEXT(32, "%u.%u", plugin->abi_major, plugin->abi_minor);
     const char *needs = SHORT_TEXT(32, "%u.%u", plugin->abi_major, plugin->abi_minor_needed);
-    AUTO_JSON json_object *facts = json_build(
+    return json_build(
         JSON_TEXT("kind", plugin_kind_name(plugin->kind)), JSON_TEXT("name", plugin->name),
         JSON_TEXT("version", plugin->version), JSON_TEXT("abi", abi), JSON_TEXT("needs", needs),
-        JSON_TEXT("threads", plugin->thread_model == MEMORIES_THREADS_CONCURRENT ? "concurrent" : "serialised"));
-    if (!facts || json_set(facts, "slots", check_slots(plugin)))
-        return NULL;
-    return STEAL(facts);
+        JSON_TEXT("threads", plugin->thread_model == MEMORIES_THREADS_CONCURRENT ? "concurrent" : "serialised"),
+        JSON_NEW("slots", check_slots(plugin)));
 }
 
 int case_process_load(int report, void *data)

@@ -39,12 +39,11 @@ static char *crash_text(json_object *crash)
 
 static void take_crash(struct outcome *outcome, json_object *crash)
 {
-    const char *slot = json_get_string(crash, "slot"), *waits = json_get_string(crash, "waits");
     if (outcome->crash)
         return;
-    outcome->waits = waits ? strdup(waits) : NULL;
+    text_keep(&outcome->waits, json_get_string(crash, "waits"));
     outcome->crash = crash_text(crash);
-    outcome->crash_slot = slot ? strdup(slot) : NULL;
+    text_keep(&outcome->crash_slot, json_get_string(crash, "slot"));
 }
 
 static void take_line(struct outcome *outcome, json_object *line)
@@ -165,16 +164,11 @@ static int complete_failures(const struct outcome *outcome, const char *rule)
     return failed;
 }
 
-static bool has_failure(json_object *findings)
-{
-    return json_find(findings, "severity", "failure");
-}
-
 /* The outcome as a word, with the reason if there is one. */
 static const char *outcome_word(const struct outcome *outcome, const char **reason)
 {
     *reason = NULL;
-    if (has_failure(outcome->findings))
+    if (json_find(outcome->findings, "severity", "failure"))
         return "failed";
     *reason = outcome->skip ? outcome->skip : outcome->inapplicable;
     return outcome->skip ? "skipped" : outcome->inapplicable ? "inapplicable" : "passed";
@@ -183,11 +177,11 @@ static const char *outcome_word(const struct outcome *outcome, const char **reas
 int outcome_record(const struct outcome *outcome, json_object *document)
 {
     const struct check_case *check_case = outcome->check_case;
-    json_object *entry = json_object_new_object();
     const char *reason, *word = outcome_word(outcome, &reason);
-    return json_add(json_get(document, "cases"), entry) || json_set_string(entry, "name", check_case->name) ||
-           json_set_string(entry, "title", check_case->title) || json_set_string(entry, "rule", check_case->rule) ||
-           complete_failures(outcome, check_case->rule) || json_set_string(entry, "outcome", word) ||
-           json_set_string(entry, "reason", reason) || json_set(entry, "findings", json_ref(outcome->findings)) ||
+    return complete_failures(outcome, check_case->rule) ||
+           json_add_object(json_get(document, "cases"), JSON_TEXT("name", check_case->name),
+                           JSON_TEXT("title", check_case->title), JSON_TEXT("rule", check_case->rule),
+                           JSON_TEXT("outcome", word), JSON_TEXT("reason", reason),
+                           JSON_REF("findings", outcome->findings)) ||
            json_set_int(document, word, json_get_int(document, word, 0) + 1);
 }

@@ -28,9 +28,7 @@ void rehearsal_select(struct rehearsal *rehearsal)
 static json_object *request_with(struct rehearsal *rehearsal, json_object *spec, json_object *choices)
 {
     AUTO_JSON json_object *request = check_request(rehearsal->check, rehearsal->deployment);
-    if (json_set(request, "spec", json_ref(spec)) || json_set(request, "choices", json_ref(choices)))
-        return NULL;
-    return STEAL(request);
+    return json_fill(request, JSON_REF("spec", spec), JSON_REF("choices", choices)) ? NULL : STEAL(request);
 }
 
 json_object *rehearsal_prepare_request(struct rehearsal *rehearsal, json_object *choices)
@@ -155,7 +153,6 @@ static void find_levels(struct rehearsal *rehearsal)
 
 static bool take_resources(struct rehearsal *rehearsal)
 {
-    json_object *types = json_get_object(rehearsal->check->plugin->description, "resource_types");
     rehearsal->count = json_count(rehearsal->resources);
     rehearsal->objects = calloc(rehearsal->count + 1, sizeof *rehearsal->objects);
     if (!rehearsal->objects)
@@ -168,7 +165,7 @@ static bool take_resources(struct rehearsal *rehearsal)
                                    .node = json_get_string(resource, "node"),
                                    .lowered = json_get_object(resource, "inputs"),
                                    .generation = 1 };
-        json_object *type = json_get_object(types, object->type);
+        json_object *type = engine_type_of(rehearsal->check->plugin, object->type);
         object->is_node = json_get_bool(type, "is_node", false);
         object->power = json_get_bool(type, "power", false);
         engine_token(rehearsal->deployment, object->key, object->generation, 1, object->token);

@@ -63,6 +63,7 @@ bool rehearsal_plan_again(struct rehearsal *rehearsal, const char *const *nodes)
 json_object *rehearsal_spec_with(json_object *spec, const char *const *names);
 /* Deletes everything that exists, and closes the instance. */
 void rehearsal_end(struct rehearsal *rehearsal);
+#define AUTO_REHEARSAL __attribute__((cleanup(rehearsal_end)))
 
 /* Selects this deployment for the next calls. A case may have several deployments. */
 void rehearsal_select(struct rehearsal *rehearsal);

@@ -8,6 +8,7 @@
 #include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/engine/graph.h"
+#include "core/loader/slot.h"
 #include "sdk/check/rehearsal.h"
 
 #define DEFAULT_TIMEOUT_S 300
@@ -15,20 +16,10 @@
 
 static batch_slot *slot_function(const struct check *check, const char *slot)
 {
-    const struct memories_provider_ops *ops = &check->plugin->ops.provider;
-    const struct {
-        const char *name;
-        batch_slot *function;
-    } slots[] = { { "create", ops->create },
-                  { "read", ops->read },
-                  { "update", ops->update },
-                  { "destroy", ops->destroy },
-                  { "forget_secrets", ops->forget_secrets },
-                  { "power", ops->power } };
-    for (size_t i = 0; i < ARRAY_COUNT(slots); i++)
-        if (!strcmp(slots[i].name, slot))
-            return slots[i].function;
-    return NULL;
+    batch_slot *function;
+    memcpy(&function, (const char *)&check->plugin->ops + slot_find(MEMORIES_PLUGIN_PROVIDER, slot)->offset,
+           sizeof function);
+    return function;
 }
 
 bool rehearsal_can(const struct rehearsal *rehearsal, const struct object *object, const char *slot)
@@ -39,10 +30,8 @@ bool rehearsal_can(const struct rehearsal *rehearsal, const struct object *objec
 static json_object *outputs_of(const char *key, void *user_data)
 {
     struct rehearsal *rehearsal = user_data;
-    array_each(rehearsal->objects, rehearsal->count, object)
-        if (!strcmp(object->key, key))
-            return object->outputs;
-    return NULL;
+    const struct object *object = ARRAY_FIND(rehearsal->objects, rehearsal->count, key, key);
+    return object ? object->outputs : NULL;
 }
 
 /* The texts of one operation. They have to live as long as the operation. */
@@ -107,9 +96,8 @@ static void record(struct object *object, const struct operation_answer *answer)
 {
     object->state = answer->state;
     object->poll_after_ms = answer->poll_after_ms;
-    if (!answer->outputs)
-        return;
-    json_replace(&object->outputs, json_ref(answer->outputs));
+    if (answer->outputs)
+        json_replace(&object->outputs, json_ref(answer->outputs));
 }
 
 int64_t rehearsal_timeout_ms(struct rehearsal *rehearsal, const char *type)

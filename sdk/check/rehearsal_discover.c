@@ -8,11 +8,9 @@
 static bool add_sight(struct rehearsal *rehearsal, const struct object *object, const struct operation_answer *answer,
                       json_object *found)
 {
-    json_object *resource = json_object_new_object();
-    return !json_set(found, object->key, resource) && !json_set_string(resource, "deployment", rehearsal->deployment) &&
-           !json_set_string(resource, "key", object->key) && !json_set_string(resource, "type", object->type) &&
-           !json_set_string(resource, "state", state_name(answer->state)) &&
-           !json_set(resource, "outputs", json_ref(answer->outputs));
+    return !json_fill(json_set_new_object(found, object->key), JSON_TEXT("deployment", rehearsal->deployment),
+                      JSON_TEXT("key", object->key), JSON_TEXT("type", object->type),
+                      JSON_TEXT("state", state_name(answer->state)), JSON_REF("outputs", answer->outputs));
 }
 
 static bool is_discovered(struct rehearsal *rehearsal, const struct object *object)

@@ -71,7 +71,7 @@ static json_object *own_properties(const struct check *check)
 
 json_object *sample_config(struct check *check, bool with_numbers)
 {
-    struct schema *schema = check_config_schema(check, NULL);
+    AUTO_SCHEMA struct schema *schema = check_config_schema(check, NULL);
     AUTO_JSON json_object *config = json_copy(check->subject->config);
     json_each_member(schema ? own_properties(check) : NULL, key, property) {
         bool is_documented = json_get(property, "description") || json_get(property, "title") || is_secret(property);
@@ -86,7 +86,6 @@ json_object *sample_config(struct check *check, bool with_numbers)
         if (schema_require(schema, config, "config", &misfit) || !sample_is_taken(check, config, key))
             json_object_object_del(config, key);
     }
-    schema_free(schema);
     return json_equal(config, check->subject->config) ? NULL : STEAL(config);
 }
 

@@ -35,15 +35,13 @@ static void node_address(size_t number, char address[16])
 static json_object *choices_for(json_object *spec)
 {
     AUTO_JSON json_object *choices = json_object_new_object();
-    json_object *chosen = json_object_new_object(), *nodes = json_get_array(spec, "nodes");
-    if (json_set(choices, "nodes", chosen))
+    json_object *chosen = json_set_new_object(choices, "nodes"), *nodes = json_get_array(spec, "nodes");
+    if (!chosen)
         return NULL;
     for (size_t i = 0; i < json_count(nodes); i++) {
         char address[16];
-        json_object *choice = json_object_new_object();
         node_address(i, address);
-        if (json_set(chosen, json_get_string(json_object_array_get_idx(nodes, i), "name"), choice) ||
-            json_set_string(choice, "address", address))
+        if (json_fill(chosen, JSON_OBJECT(json_get_string(json_at(nodes, i), "name"), JSON_TEXT("address", address))))
             return NULL;
     }
     return STEAL(choices);
@@ -53,13 +51,9 @@ static json_object *choices_for(json_object *spec)
 static int add_secret_variables(json_object *spec)
 {
     int failed = 0;
-    json_each(json_get(spec, "nodes"), node) {
-        json_each(json_get(json_get(node, "bootstrap"), "services"), service) {
-            json_object *variables = json_get(service, "environment");
-            failed |= json_set_string(variables ? variables : json_set_new_object(service, "environment"),
-                                      "CHECK_PASSWORD", CHECK_CANARY);
-        }
-    }
+    json_each(json_get(spec, "nodes"), node)
+        json_each(json_get(json_get(node, "bootstrap"), "services"), service)
+            failed |= json_set_string(json_ensure_object(service, "environment"), "CHECK_PASSWORD", CHECK_CANARY);
     return failed;
 }
 
@@ -100,28 +94,18 @@ static bool plan(struct scene *scene)
 /* Changes the bootstrap of each node, because every provider uses it. */
 static int change_nodes(json_object *spec, unsigned number)
 {
-    json_each(json_get_array(spec, "nodes"), node) {
-        json_object *bootstrap = json_get_object(node, "bootstrap");
-        json_object *files = json_get_array(bootstrap, "files"), *file = json_object_new_object();
-        const char *content = SHORT_TEXT(32, "number %u", number);
-        if (!files && json_set(bootstrap, "files", files = json_object_new_array())) {
-            json_object_put(file);
+    json_each(json_get_array(spec, "nodes"), node)
+        if (json_add_object(json_ensure_array(json_get_object(node, "bootstrap"), "files"),
+                            JSON_TEXT("path", "%c/number"), JSON_TEXT("content", SHORT_TEXT(32, "number %u", number)),
+                            JSON_TEXT("mode", "0644")))
             return MEMORIES_NO_MEMORY;
-        }
-        if (json_add(files, file) ||
-            json_fill(file, JSON_TEXT("path", "%c/number"), JSON_TEXT("content", content), JSON_TEXT("mode", "0644")))
-            return MEMORIES_NO_MEMORY;
-    }
     return 0;
 }
 
 /* Changes a key that every topology has. */
 static int change_hardware(json_object *config, unsigned number)
 {
-    json_object *hardware = json_object_new_object(), *cpu = json_object_new_object();
-    int failed = json_set_int(cpu, "vcpus", number + 1);
-    failed |= json_set(hardware, "cpu", cpu);
-    return failed | json_set(config, "hardware", hardware);
+    return json_fill(config, JSON_OBJECT("hardware", JSON_OBJECT("cpu", JSON_INT("vcpus", number + 1))));
 }
 
 const struct check_subject *scene_other_subject(const struct check *check, unsigned number)
@@ -173,26 +157,21 @@ static const char *nth_state(size_t n)
 /* The outputs as a provider would return them. A node that does not exist has none. */
 static json_object *node_outputs(size_t number, const char *state)
 {
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    char address[16], id[32];
     if (!strcmp(state, "absent"))
-        return STEAL(outputs);
+        return json_object_new_object();
+    char address[16];
     node_address(number, address);
-    snprintf(id, sizeof id, "machine-%zu", number);
-    if (json_set_string(outputs, "instance_id", id) || json_set_string(outputs, "address", address) ||
-        json_set_string(outputs, "private_address", address) || json_set_string(outputs, "public_ip", NULL) ||
-        json_set_string(outputs, "zone", NULL) || json_set_string(outputs, "machine_type", "small"))
-        return NULL;
-    return STEAL(outputs);
+    return json_build(JSON_TEXT("instance_id", SHORT_TEXT(32, "machine-%zu", number)), JSON_TEXT("address", address),
+                      JSON_TEXT("private_address", address), JSON_TEXT("public_ip", NULL), JSON_TEXT("zone", NULL),
+                      JSON_TEXT("machine_type", "small"));
 }
 
 static int add_node(json_object *list, json_object *node, size_t number, const char *state)
 {
     AUTO_FREE char *key = text_format("node/%s", json_get_string(node, "name"));
-    json_object *entry = json_object_new_object();
-    return json_add(list, entry) || json_set_string(entry, "name", json_get_string(node, "name")) ||
-           json_set_string(entry, "role", json_get_string(node, "role")) || json_set_string(entry, "state", state) ||
-           json_set_string(entry, "key", key) || json_set(entry, "outputs", node_outputs(number, state));
+    return json_add_object(list, JSON_TEXT("name", json_get_string(node, "name")),
+                           JSON_TEXT("role", json_get_string(node, "role")), JSON_TEXT("state", state),
+                           JSON_TEXT("key", key), JSON_NEW("outputs", node_outputs(number, state)));
 }
 
 json_object *scene_nodes_request(struct scene *scene, const char *state)

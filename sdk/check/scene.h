@@ -25,6 +25,7 @@ const struct check_subject *scene_other_subject(const struct check *check, unsig
 /* False after a failure, which is reported. The caller has to call scene_end in any case. */
 bool scene_begin(struct scene *scene, struct check *check, const char *name);
 void scene_end(struct scene *scene);
+#define AUTO_SCENE __attribute__((cleanup(scene_end)))
 
 /* A valid request for the slot, as the core would send it now. NULL without memory, which is reported. */
 json_object *scene_request(struct scene *scene, const char *slot);

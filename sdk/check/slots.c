@@ -1,6 +1,7 @@
 /* slots.c - how important each slot is, and what does not work without it */
 #include <string.h>
 
+#include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/loader/slot.h"
@@ -53,11 +54,8 @@ static int describe_slot(json_object *entry, const struct plugin *plugin, const 
 json_object *check_slots(const struct plugin *plugin)
 {
     AUTO_JSON json_object *list = json_object_new_array();
-    for (size_t i = 0; i < loader_slot_count; i++) {
-        json_object *entry = loader_slots[i].kind == plugin->kind ? json_object_new_object() : NULL;
-        if (loader_slots[i].kind == plugin->kind &&
-            (json_add(list, entry) || describe_slot(entry, plugin, &loader_slots[i])))
+    array_each(loader_slots, loader_slot_count, slot)
+        if (slot->kind == plugin->kind && describe_slot(json_add_new_object(list), plugin, slot))
             return NULL;
-    }
     return STEAL(list);
 }

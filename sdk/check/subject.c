@@ -65,7 +65,7 @@ static int plan_spec(struct check_subject *subject, const struct check_options *
                      memories_error **error)
 {
     struct planning planning = { subject, options, config };
-    struct child_end end;
+    AUTO_CHILD_END struct child_end end;
     int failed = child_fork(plan_in_child, &planning, options->timeout_ms, &end, error);
     if (failed)
         return failed;
@@ -74,29 +74,23 @@ static int plan_spec(struct check_subject *subject, const struct check_options *
                            *end.report ? end.report : "its process ended");
     else if (!(subject->spec = json_parse(end.report, "the spec", error)))
         failed = MEMORIES_INTERNAL;
-    child_end_clear(&end);
     return failed;
 }
 
 int subject_read(struct check_subject *subject, const struct check_options *options, memories_error **error)
 {
-    memories_config *config = NULL;
+    AUTO_CONFIG memories_config *config = NULL;
     if (!options->config_file)
         subject->config = json_object_new_object();
     else if ((config = memories_config_load(NULL, options->config_file, error)))
         subject->config = json_ref(config->config);
-    if (!subject->config) {
-        memories_config_free(config);
+    if (!subject->config)
         return options->config_file ? MEMORIES_INVALID : error_no_memory(error);
-    }
-    int failed = 0;
     AUTO_JSON json_object *pattern = json_parse(default_spec, "the spec", NULL);
     struct plugin_file_name file;
     bool is_provider = plugin_file_name_parse(subject->file, &file) && file.kind == MEMORIES_PLUGIN_PROVIDER;
     if (is_provider && config && config->topology)
-        failed = plan_spec(subject, options, config, error);
-    else if (!(subject->spec = rehearsal_spec_with(pattern, default_nodes)))
-        failed = error_no_memory(error);
-    memories_config_free(config);
-    return failed;
+        return plan_spec(subject, options, config, error);
+    subject->spec = rehearsal_spec_with(pattern, default_nodes);
+    return subject->spec ? 0 : error_no_memory(error);
 }

@@ -134,8 +134,7 @@ static void listen_to(struct child *child, uint32_t timeout_ms, struct child_end
 static int collect(struct child *child, struct child_end *end, memories_error **error)
 {
     int status;
-    while (waitpid(child->pid, &status, 0) < 0 && errno == EINTR) {
-    }
+    TEMP_FAILURE_RETRY(waitpid(child->pid, &status, 0));
     for (int i = 0; i < PIPE_COUNT; i++) {
         fcntl(child->from[i], F_SETFL, O_NONBLOCK);
         while (read_some(child, i)) {

@@ -28,6 +28,7 @@ typedef int child_work(int report, void *data);
  * Returns 0, or the code of an error if there could be no child. */
 int child_fork(child_work *work, void *data, uint32_t timeout_ms, struct child_end *end, memories_error **error);
 void child_end_clear(struct child_end *end);
+#define AUTO_CHILD_END __attribute__((cleanup(child_end_clear)))
 
 /* How a child has ended that did not end normally: "it was killed by signal 11 (Segmentation fault)". New string. */
 char *child_end_text(const struct child_end *end, uint32_t timeout_ms);

@@ -92,11 +92,10 @@ void case_choices(struct check *check)
         { "after a node was added in front", { "node20", "node4", "node2" } },
         { "after a node has come back", { "node1", "node2", "node20" } },
     };
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     bool good = rehearsal_begin_with(&rehearsal, check, "choices", NULL, first);
     for (size_t i = 0; good && i < ARRAY_COUNT(changes); i++)
         good = change_nodes(&rehearsal, changes[i].names, changes[i].when);
     if (good)
         overfill_network(&rehearsal);
-    rehearsal_end(&rehearsal);
 }

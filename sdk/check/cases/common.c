@@ -83,10 +83,9 @@ void case_describe(struct check *check)
     if (again && !json_equal(again, first))
         check_fail(check, "describe", "make it depend on nothing", "it gave another description the second time");
     memories_error *error = NULL;
-    struct schema *schema = check_config_schema(check, &error);
+    AUTO_SCHEMA struct schema *schema = check_config_schema(check, &error);
     if (!schema)
         check_fail_error(check, "describe", error);
-    schema_free(schema);
     check_narrowed(check, json_get_object(json_get_object(check->plugin->description, "schema"), "properties"));
     check_properties(check, json_get_object(json_get_object(check->plugin->description, "schema"), "properties"));
     if (!json_get_string(check->plugin->description, "summary"))
@@ -169,11 +168,10 @@ static void send_bad_ones(struct check *check, struct scene *scene, const struct
 
 void case_bad_requests(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     probe.sends_nonsense = true;
     if (scene_begin(&scene, check, "bad"))
         for_each_slot(check, &scene, send_bad_ones);
-    scene_end(&scene);
 }
 
 /* ---- old core ---------------------------------------------------------------------------------------------------- */
@@ -198,10 +196,9 @@ static void ask_all(struct check *check, struct scene *scene)
 /* A whole deployment with a core that has plugin ABI 1.0. Reading after the end of that core's table is reported. */
 void case_old_core(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     if (scene_begin(&scene, check, "old"))
         scene_live(&scene, ask_all);
-    scene_end(&scene);
 }
 
 /* ---- borrowed ---------------------------------------------------------------------------------------------------- */
@@ -274,11 +271,9 @@ static void *ask_confined(void *argument)
 
 void case_pure(struct check *check)
 {
-    struct scene scene;
-    if (!scene_begin(&scene, check, "pure")) {
-        scene_end(&scene);
+    AUTO_SCENE struct scene scene;
+    if (!scene_begin(&scene, check, "pure"))
         return;
-    }
     probe_reset_counts();
     AUTO_JSON json_object *first = ask_pure(check, &scene);
     if (probe_counts().clock_reads)
@@ -297,7 +292,6 @@ void case_pure(struct check *check)
     if (!check->failed && !plugin_is_program(check->plugin->path) &&
         !pthread_create(&thread, NULL, ask_confined, &scene))
         pthread_join(thread, NULL);
-    scene_end(&scene);
 }
 
 /* ---- no memory --------------------------------------------------------------------------------------------------- */
@@ -334,11 +328,10 @@ static void starve(struct check *check, struct scene *scene, const struct check_
 
 void case_no_memory(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     probe.http = check->plugin->kind == MEMORIES_PLUGIN_TOPOLOGY ? PROBE_HTTP_RUBBISH : PROBE_HTTP_REAL;
     if (scene_begin(&scene, check, "memory") && scene_starve_life(&scene))
         for_each_slot(check, &scene, starve);
-    scene_end(&scene);
 }
 
 /* ---- cancel ------------------------------------------------------------------------------------------------------ */
@@ -412,13 +405,12 @@ static void interrupt_changes(struct rehearsal *rehearsal)
 
 void case_cancel(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     if (scene_begin(&scene, check, "cancel") && scene_cancel_life(&scene)) {
         for_each_slot(check, &scene, cancel_slot);
         if (check->plugin->kind == MEMORIES_PLUGIN_PROVIDER && watch_is_self_contained())
             interrupt_changes(&scene.rehearsal);
     }
-    scene_end(&scene);
 }
 
 /* ---- threads ----------------------------------------------------------------------------------------------------- */

@@ -68,7 +68,7 @@ static void check_only_own(struct rehearsal *rehearsal, size_t expected)
 
 void case_discover(struct check *check)
 {
-    struct rehearsal rehearsal, other;
+    AUTO_REHEARSAL struct rehearsal rehearsal, other;
     size_t count = 0;
     bool good = rehearsal_begin(&rehearsal, check, "discover");
     if (good)
@@ -85,6 +85,4 @@ void case_discover(struct check *check)
         if (rehearsal_destroy(&rehearsal))
             check_only_own(&rehearsal, 0);
     }
-    rehearsal_end(&other);
-    rehearsal_end(&rehearsal);
 }

@@ -73,7 +73,7 @@ static void judge_creation(struct rehearsal *rehearsal, const struct attempt *ma
 
 static void create_with_bad_operation(struct check *check, const char *input)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     if (begin_without_nodes(&rehearsal, check)) {
         struct object *bad = model_node(&rehearsal, 1);
         json_object_object_del(bad->lowered, input);
@@ -90,7 +90,6 @@ static void create_with_bad_operation(struct check *check, const char *input)
         bad->is_node = false; /* if it was accepted, it need not have a node's outputs */
         judge_creation(&rehearsal, &made, "after a batch with a bad operation");
     }
-    rehearsal_end(&rehearsal);
 }
 
 /* The limits come after prepare, which would have refused them. */
@@ -122,14 +121,13 @@ static void create_at_limits(struct check *check)
 
 static void create_without_files(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     if (begin_without_nodes(&rehearsal, check)) {
         probe.no_files = true;
         AUTO_ATTEMPT struct attempt made = attempt(&rehearsal, create);
         probe.no_files = false;
         judge_creation(&rehearsal, &made, "after no file could be opened");
     }
-    rehearsal_end(&rehearsal);
 }
 
 void case_refusals(struct check *check)
@@ -171,7 +169,7 @@ void case_outage(struct check *check)
     static const enum probe_http ways[] = { PROBE_HTTP_UNREACHABLE, PROBE_HTTP_TIMEOUT, PROBE_HTTP_ERROR,
                                             PROBE_HTTP_DENIED };
     static const char *const slots[] = { "read", "create", "power", "destroy" };
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     bool good =
         rehearsal_begin_with(&rehearsal, check, "outage", NULL, node_names + NODES - 1) && rehearsal_create(&rehearsal);
     if (good && !(good = asks_service(&rehearsal)))
@@ -184,7 +182,6 @@ void case_outage(struct check *check)
     }
     if (good)
         rehearsal_reopen(&rehearsal);
-    rehearsal_end(&rehearsal);
 }
 
 /* ---- secrets ----------------------------------------------------------------------------------------------------- */
@@ -214,7 +211,7 @@ static size_t live(struct check *check)
 
 static void create_without_secrets(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     if (begin_without_nodes(&rehearsal, check)) {
         probe_reset_counts();
         probe.no_secrets = true;
@@ -225,7 +222,6 @@ static void create_without_secrets(struct check *check)
                          made.nodes[0]->key);
         rehearsal_wait(&rehearsal);
     }
-    rehearsal_end(&rehearsal);
 }
 
 void case_secrets(struct check *check)

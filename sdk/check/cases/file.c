@@ -20,11 +20,6 @@ static void compare(struct check *check, json_object *metadata, const char *key,
                    "the file says %s=%s, and its descriptor %s", key, file_says ? file_says : "(nothing)", code_says);
 }
 
-static void compare_version(struct check *check, json_object *metadata, const char *key, unsigned major, unsigned minor)
-{
-    compare(check, metadata, key, SHORT_TEXT(32, "%u.%u", major, minor));
-}
-
 static void compare_description(struct check *check)
 {
     AUTO_JSON json_object *description = metadata_description(check->subject->file, NULL);
@@ -50,8 +45,8 @@ void case_metadata(struct check *check)
     compare(check, metadata, "name", plugin->name);
     compare(check, metadata, "version", plugin->version);
     compare(check, metadata, "licence", plugin->licence);
-    compare_version(check, metadata, "abi", plugin->abi_major, plugin->abi_minor);
-    compare_version(check, metadata, "needs", plugin->abi_major, plugin->abi_minor_needed);
+    compare(check, metadata, "abi", SHORT_TEXT(32, "%u.%u", plugin->abi_major, plugin->abi_minor));
+    compare(check, metadata, "needs", SHORT_TEXT(32, "%u.%u", plugin->abi_major, plugin->abi_minor_needed));
     compare_description(check);
 }
 

@@ -183,7 +183,7 @@ void health_with_failing_requests(struct scene *scene)
 
 void case_health(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     if (scene_begin(&scene, check, "health")) {
         struct habits habits = find_habits(&scene);
         size_t count = json_count(nodes_of(&scene));
@@ -195,7 +195,6 @@ void case_health(struct check *check)
             bring_down(&scene, habits, count - 1);
         }
     }
-    scene_end(&scene);
 }
 
 /* ---- stateless --------------------------------------------------------------------------------------------------- */
@@ -223,7 +222,7 @@ void case_stateless(struct check *check)
                                             all_well,
                                             { .node = 0, .state = "stopped", .http = PROBE_HTTP_UNREACHABLE } };
     AUTO_JSON json_object *first = json_object_new_array();
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     bool good = scene_begin(&scene, check, "stateless");
     for (size_t i = 0; good && !check->failed && i < ROUNDS * ARRAY_COUNT(situations); i++) {
         size_t number = i % ARRAY_COUNT(situations);
@@ -235,7 +234,6 @@ void case_stateless(struct check *check)
                        "the same nodes were first judged as %s, and later as %s",
                        json_object_to_json_string(json_at(first, number)), json_object_to_json_string(now));
     }
-    scene_end(&scene);
 }
 
 /* ---- actions ----------------------------------------------------------------------------------------------------- */

@@ -183,7 +183,7 @@ static void repeat_batches(struct scene *scene, struct object *node)
 
 void case_leaks(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     bool is_provider = check->plugin->kind == MEMORIES_PLUGIN_PROVIDER;
     probe.sends_nonsense = true;
     bool good = scene_begin(&scene, check, "leaks") && (!is_provider || rehearsal_create(&scene.rehearsal));
@@ -192,5 +192,4 @@ void case_leaks(struct check *check)
             repeat_slot(&scene, &check_document_slots[i]);
     if (good && model_node(&scene.rehearsal, 0))
         repeat_batches(&scene, model_node(&scene.rehearsal, 0));
-    scene_end(&scene);
 }

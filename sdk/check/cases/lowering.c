@@ -46,7 +46,7 @@ static void check_kept(struct check *check, struct rehearsal *rehearsal)
 
 void case_prepare(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     size_t count = 0;
     if (rehearsal_begin(&rehearsal, check, "prepare")) {
         check_addresses(check, rehearsal.planned, rehearsal.choices);
@@ -57,7 +57,6 @@ void case_prepare(struct check *check)
                 check_fail(check, "prepare", "prepare reads only: make things in create", "it made %zu objects", count);
         }
     }
-    rehearsal_end(&rehearsal);
 }
 
 /* ---- lower ------------------------------------------------------------------------------------------------------- */
@@ -85,10 +84,9 @@ void check_no_key(struct check *check, const char *slot, const char *what, json_
 
 void case_lower(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     if (rehearsal_begin(&rehearsal, check, "lower")) {
         check_nodes_lowered(check, &rehearsal);
         check_no_key(check, "lower", "inputs", rehearsal.resources);
     }
-    rehearsal_end(&rehearsal);
 }

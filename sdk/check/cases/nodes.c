@@ -22,12 +22,11 @@ typedef void node_fn(struct rehearsal *rehearsal, struct object *node);
 
 static void with_each_node(struct check *check, const char *name, node_fn *judge)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     if (rehearsal_begin(&rehearsal, check, name) && rehearsal_create(&rehearsal))
         array_each_while(rehearsal.objects, rehearsal.count, object, !check->failed)
             if (object->is_node)
                 judge(&rehearsal, object);
-    rehearsal_end(&rehearsal);
 }
 
 /* ---- logins ---- */

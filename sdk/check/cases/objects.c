@@ -9,11 +9,10 @@
 
 void case_read_unknown(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     struct batch_request request = { .slot = "read", .record = true };
     if (rehearsal_begin(&rehearsal, check, "unknown") && rehearsal_all(&rehearsal, &request, false))
         rehearsal_expect(&rehearsal, "read", MEMORIES_STATE_ABSENT, false);
-    rehearsal_end(&rehearsal);
 }
 
 /* ---- create ------------------------------------------------------------------------------------------------------ */
@@ -58,11 +57,10 @@ static void check_node_outputs(struct check *check, struct rehearsal *rehearsal)
 
 void case_create(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     if (rehearsal_begin(&rehearsal, check, "create") && rehearsal_create(&rehearsal) &&
         rehearsal_expect(&rehearsal, "create", MEMORIES_STATE_READY, false))
         check_node_outputs(check, &rehearsal);
-    rehearsal_end(&rehearsal);
 }
 
 /* ---- create again, found again ----------------------------------------------------------------------------------- */
@@ -147,7 +145,7 @@ static bool tokens_stay_apart(struct rehearsal *rehearsal)
 
 void case_create_again(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     bool good = rehearsal_begin(&rehearsal, check, "again");
     rehearsal.every_twice = true;
     if (good)
@@ -160,12 +158,11 @@ void case_create_again(struct check *check)
         if (rehearsal_reopen(&rehearsal))
             create_once_more(&rehearsal, before, "after creating with the same tokens from another instance");
     }
-    rehearsal_end(&rehearsal);
 }
 
 void case_found_again(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     struct batch_request request = { .slot = "read", .record = true };
     bool good = rehearsal_begin(&rehearsal, check, "found") && rehearsal_create(&rehearsal);
     AUTO_JSON json_object *before = good ? remember(&rehearsal) : NULL;
@@ -176,14 +173,13 @@ void case_found_again(struct check *check)
             compare_remembered(&rehearsal, before, "read",
                                "without outputs, look for deployment, key and token, and give the outputs");
     }
-    rehearsal_end(&rehearsal);
 }
 
 /* ---- update, power ----------------------------------------------------------------------------------------------- */
 
 void case_update(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     struct batch_request request = { .slot = "update", .known = true, .record = true, .power_on = true };
     bool good = rehearsal_begin(&rehearsal, check, "update") && rehearsal_create(&rehearsal);
     AUTO_JSON json_object *before = good ? remember(&rehearsal) : NULL;
@@ -192,7 +188,6 @@ void case_update(struct check *check)
         compare_remembered(&rehearsal, before, "update", "what can't be changed in place belongs into replace_on");
         count_objects(&rehearsal, "after an update");
     }
-    rehearsal_end(&rehearsal);
 }
 
 static bool power_all(struct rehearsal *rehearsal, bool on)
@@ -216,11 +211,6 @@ static bool any_power(const struct rehearsal *rehearsal)
     return false;
 }
 
-static const char *identity(const struct object *object)
-{
-    return json_get_string_or(object->outputs, "instance_id", "");
-}
-
 static void switch_and_look(struct rehearsal *rehearsal)
 {
     AUTO_JSON json_object *before = remember(rehearsal);
@@ -229,21 +219,21 @@ static void switch_and_look(struct rehearsal *rehearsal)
         return;
     array_each(rehearsal->objects, rehearsal->count, object) {
         const char *had = json_get_string(json_get(before, object->key), "instance_id");
-        if (had && strcmp(had, identity(object)))
+        const char *has = json_get_string_or(object->outputs, "instance_id", "");
+        if (had && strcmp(had, has))
             check_fail(rehearsal->check, "power", "data and identity are kept",
-                       "%s was %s, and is %s after a stop and start", object->key, had, identity(object));
+                       "%s was %s, and is %s after a stop and start", object->key, had, has);
     }
 }
 
 /* create must accept that the node is to be off. */
 static void create_switched_off(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     bool good = rehearsal_begin(&rehearsal, check, "off");
     rehearsal.power_on = false;
     if (good && rehearsal_create(&rehearsal))
         rehearsal_expect(&rehearsal, "create", MEMORIES_STATE_STOPPED, true);
-    rehearsal_end(&rehearsal);
 }
 
 void case_power(struct check *check)
@@ -265,7 +255,7 @@ void case_power(struct check *check)
 /* The answer of create was lost, and the deployment is deleted. */
 static void destroy_unrecorded(struct check *check)
 {
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     struct batch_request read = { .slot = "read", .record = true };
     if (rehearsal_begin(&rehearsal, check, "lost") && rehearsal_create(&rehearsal)) {
         AUTO_JSON json_object *outputs = remember(&rehearsal);
@@ -275,7 +265,6 @@ static void destroy_unrecorded(struct check *check)
             for (size_t i = 0; i < rehearsal.count; i++) /* set again, so that the end can delete them */
                 rehearsal.objects[i].outputs = json_ref(json_get(outputs, rehearsal.objects[i].key));
     }
-    rehearsal_end(&rehearsal);
 }
 
 void case_destroy(struct check *check)
@@ -317,7 +306,7 @@ static bool is_untouched(struct rehearsal *rehearsal, json_object *before, const
 
 void case_apart(struct check *check)
 {
-    struct rehearsal first, second;
+    AUTO_REHEARSAL struct rehearsal first, second;
     struct batch_request never = { .slot = "destroy", .record = true };
     bool good = rehearsal_begin(&first, check, "first");
     good = rehearsal_begin(&second, check, "second") && good && rehearsal_create(&second);
@@ -326,6 +315,4 @@ void case_apart(struct check *check)
         is_untouched(&second, before, "another was deleted of which nothing was there") && rehearsal_create(&first) &&
         is_untouched(&second, before, "another was made") && rehearsal_destroy(&first))
         is_untouched(&second, before, "another was deleted");
-    rehearsal_end(&second);
-    rehearsal_end(&first);
 }

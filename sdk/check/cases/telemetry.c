@@ -14,14 +14,6 @@
 
 enum { CLOCK_SKEW_MS = 30000 };
 
-static bool is_node_name(const struct rehearsal *rehearsal, const char *name)
-{
-    array_each_while(rehearsal->objects, rehearsal->count, object, name)
-        if (object->node && !strcmp(object->node, name))
-            return true;
-    return false;
-}
-
 static void check_point(struct check *check, const char *metric, json_object *point, json_object *request,
                         int64_t *last_ms)
 {
@@ -48,10 +40,11 @@ static void check_point(struct check *check, const char *metric, json_object *po
 static void check_series(struct rehearsal *rehearsal, const char *metric, json_object *list, json_object *request)
 {
     struct check *check = rehearsal->check;
+    AUTO_JSON json_object *resources = rehearsal_resources(rehearsal);
     for (size_t i = 0; i < json_count(list); i++) {
         json_object *series = json_object_array_get_idx(list, i), *points = json_get_array(series, "points");
         int64_t last_ms = -1;
-        if (!is_node_name(rehearsal, json_get_string(series, "node")) || !points)
+        if (!json_find(resources, "node", json_get_string(series, "node")) || !points)
             check_fail(check, "metrics", "{\"node\": NAME, \"points\": [{\"timestamp_ms\", \"value\"}]}",
                        "entry %zu of %s has no points, or is for no node of the deployment", i, metric);
         json_each_while(points, point, !check->failed)
@@ -61,7 +54,7 @@ static void check_series(struct rehearsal *rehearsal, const char *metric, json_o
 
 void case_metrics(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     if (scene_begin(&scene, check, "metrics") && rehearsal_create(&scene.rehearsal)) {
         AUTO_JSON json_object *request = scene_request(&scene, "metrics");
         AUTO_JSON json_object *answer = request ? check_ask(check, "metrics", scene.rehearsal.instance, request) : NULL;
@@ -74,7 +67,6 @@ void case_metrics(struct check *check)
             check_series(&scene.rehearsal, name, list, request);
         }
     }
-    scene_end(&scene);
 }
 
 /* ---- logs -------------------------------------------------------------------------------------------------------- */
@@ -116,14 +108,13 @@ static void check_logs(struct check *check, struct scene *scene, const char *nod
     probe.cancel = &check->cancel;
     probe.cancel_at = 2;
     AUTO_JSON json_object *followed = left ? ask_logs(check, scene, node, true) : NULL;
-    (void)followed;
     probe.cancel_at = 0;
     atomic_store(&check->cancel, 0);
 }
 
 void case_logs(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     if (scene_begin(&scene, check, "logs") && rehearsal_create(&scene.rehearsal)) {
         const char *node = NULL;
         check->stream_nodes = json_object_new_object();
@@ -135,5 +126,4 @@ void case_logs(struct check *check)
         if (node)
             check_logs(check, &scene, node);
     }
-    scene_end(&scene);
 }

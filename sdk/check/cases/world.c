@@ -54,7 +54,7 @@ static bool stays_gone(struct rehearsal *rehearsal, struct object *node, bool po
 void case_life(struct check *check)
 {
     static const char *const names[] = { "node10", "node1", "node11", NULL };
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     bool good = rehearsal_begin_with(&rehearsal, check, "life", NULL, names) && create_all(&rehearsal);
     struct object *node = good ? model_node(&rehearsal, 1) : NULL;
     if (node && step(&rehearsal, node, "power", MEMORIES_STATE_STOPPED) && rehearsal_reopen(&rehearsal) &&
@@ -63,7 +63,6 @@ void case_life(struct check *check)
         step(&rehearsal, node, "destroy", MEMORIES_STATE_ABSENT) && stays_gone(&rehearsal, node, true) &&
         stays_gone(&rehearsal, node, false) && model_holds(&rehearsal, "after power of a deleted node"))
         destroy_all(&rehearsal);
-    rehearsal_end(&rehearsal);
 }
 
 /* ---- names ------------------------------------------------------------------------------------------------------- */
@@ -215,10 +214,9 @@ static void replace(struct rehearsal *rehearsal, struct object *node)
 void case_generations(struct check *check)
 {
     static const char *const names[] = { "node1", NULL };
-    struct rehearsal rehearsal;
+    AUTO_REHEARSAL struct rehearsal rehearsal;
     bool good = rehearsal_begin_with(&rehearsal, check, "replace", NULL, names) && rehearsal_create(&rehearsal);
     struct object *node = good ? model_node(&rehearsal, 0) : NULL;
     if (node && model_change(&rehearsal, node, "destroy", MEMORIES_STATE_ABSENT))
         replace(&rehearsal, node);
-    rehearsal_end(&rehearsal);
 }

@@ -36,11 +36,9 @@ void *guard_new(size_t bytes, size_t align, const char *what)
         free(piece);
         return NULL;
     }
-    *piece = (struct piece){ NULL, pages, page_bytes, pages + page_bytes - page - rounded, what };
-    pthread_mutex_lock(&lock);
-    piece->next = pieces;
+    LOCK_SCOPE(&lock);
+    *piece = (struct piece){ pieces, pages, page_bytes, pages + page_bytes - page - rounded, what };
     pieces = piece;
-    pthread_mutex_unlock(&lock);
     return piece->start;
 }
 
@@ -84,6 +82,13 @@ static void put_number(struct line *line, unsigned number)
         put(line, (char[]){ digits[--count], '\0' });
 }
 
+static void put_member(struct line *line, const char *key, const char *text)
+{
+    const char *parts[] = { ", \"", key, "\": \"", text, "\"" };
+    for (size_t i = 0; text && i < ARRAY_COUNT(parts); i++)
+        put(line, parts[i]);
+}
+
 static const struct piece *piece_at(const char *address)
 {
     const struct piece *piece = pieces;
@@ -101,26 +106,13 @@ static void on_crash(int number, siginfo_t *info, void *context)
     struct line line = { .length = 0 };
     put(&line, "{\"crash\": {\"signal\": ");
     put_number(&line, (unsigned)number);
-    if (current_slot) {
-        put(&line, ", \"slot\": \"");
-        put(&line, current_slot);
-        put(&line, "\"");
-    }
-    if (awaited) {
-        put(&line, ", \"waits\": \"");
-        put(&line, awaited);
-        put(&line, "\"");
-    }
-    if (number == SIGSYS) {
-        put(&line, ", \"call\": \"");
-        put(&line, purity_call_name(info->si_syscall));
-        put(&line, "\"");
-    }
+    put_member(&line, "slot", current_slot);
+    put_member(&line, "waits", awaited);
+    if (number == SIGSYS)
+        put_member(&line, "call", purity_call_name(info->si_syscall));
     if (piece) {
-        put(&line, ", \"memory\": \"");
-        put(&line, piece->what);
-        put(&line, address >= piece->pages + piece->page_bytes - page ? "\", \"how\": \"overrun\""
-                                                                      : "\", \"how\": \"expired\"");
+        put_member(&line, "memory", piece->what);
+        put_member(&line, "how", address >= piece->pages + piece->page_bytes - page ? "overrun" : "expired");
     }
     put(&line, "}}\n");
     ssize_t ignored = write(report, line.bytes, line.length);

@@ -169,8 +169,7 @@ static int command_run(char **arguments)
     if (!pid)
         _exit(execute(arguments));
     userns_release(go);
-    while (waitpid(pid, &status, 0) < 0 && errno == EINTR)
-        ;
+    TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
