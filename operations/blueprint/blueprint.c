@@ -595,8 +595,7 @@ int blueprint_show(const struct plugin *topology, const struct plugin *provider,
     if (!ask_topology(topology, provider, environment, shown, &problem) &&
         !lower(provider, instance, environment, shown, blueprint->spec, &problem))
         return show_sizes(provider, blueprint->resources, shown->resources) ? error_no_memory(error) : 0;
-    json_object_put(shown->spec);
-    json_object_put(shown->resources);
-    shown->spec = shown->resources = NULL;
+    json_object_put(STEAL(shown->spec));
+    json_object_put(STEAL(shown->resources));
     return memories_error_code(problem) == MEMORIES_NO_MEMORY ? error_move(error, STEAL(problem)) : 0;
 }

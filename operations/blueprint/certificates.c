@@ -26,18 +26,14 @@ typedef int file_fn(json_object *file, const char *reference, void *user_data);
 /* Calls back for each certificate in a resource's inputs, wherever the provider has put the files of the bootstrap. */
 static int each_certificate(json_object *json, file_fn *found, void *user_data)
 {
+    const char *reference = json_get_string(json, "secret");
+    if (reference)
+        return found(json, reference, user_data);
     int failed = 0;
-    if (json_object_is_type(json, json_type_array)) {
-        json_each_while(json, element, !failed)
-            failed = each_certificate(element, found, user_data);
-    } else if (json_object_is_type(json, json_type_object)) {
-        const char *reference = json_get_string(json, "secret");
-        if (reference)
-            return found(json, reference, user_data);
-        json_each_member(json, name, value) {
-            failed = failed ? failed : each_certificate(value, found, user_data);
-        }
-    }
+    json_each_while(json, element, !failed)
+        failed = each_certificate(element, found, user_data);
+    json_each_member(json, name, value)
+        failed = failed ? failed : each_certificate(value, found, user_data);
     return failed;
 }
 
@@ -95,11 +91,8 @@ static int date_file(json_object *file, const char *reference, void *user_data)
         return MEMORIES_NO_MEMORY;
     struct dates dates;
     if (!json_object_object_get_ex(dating->known, reference, NULL)) {
-        char date[CLOCK_TEXT_BYTES];
         bool renewed = secrets_dates(dating->secrets, reference, &dates) && dates.first_until_ms;
-        if (renewed)
-            clock_format(dates.until_ms, false, date);
-        if (json_set_string(dating->known, reference, renewed ? date : NULL))
+        if (json_set_string(dating->known, reference, renewed ? CLOCK_TEXT(dates.until_ms, false) : NULL))
             return MEMORIES_NO_MEMORY;
     }
     json_object *date = json_get(dating->known, reference), *present = json_get(file, DATE);

@@ -1,4 +1,5 @@
 /* needs.c - what a topology needs of a provider, see checks.h */
+#include "common/base/array.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/json.h"
@@ -48,10 +49,8 @@ static char *list_providers(const char *path, const char *feature)
 static int require(const struct plugin *provider, const struct blueprint *blueprint, const char *name,
                    memories_error **error)
 {
-    const struct feature *feature = features, *end = features + ARRAY_COUNT(features);
-    while (feature < end && !text_equals(feature->name, name))
-        feature++;
-    if (feature == end)
+    const struct feature *feature = ARRAY_FIND(features, ARRAY_COUNT(features), name, name);
+    if (!feature)
         return error_with_hint(error, MEMORIES_INVALID, "it is misspelt in the plugin, or comes with a later version",
                                "topology %s needs `%s`, which is not a feature of providers", blueprint->topology->name,
                                name);

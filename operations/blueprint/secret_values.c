@@ -199,16 +199,12 @@ json_object *secret_values_put(json_object *spec, json_object *values)
 
 static bool is_used(const struct place *place, json_object *value, const char *name, bool as_file)
 {
-    if (json_object_is_type(value, json_type_string)) {
-        const char *found = secret_name(json_object_get_string(value));
-        return found && !strcmp(found, name) && place->is_file == as_file;
-    }
-    if (json_object_is_type(value, json_type_object)) {
-        json_each_member(value, key, member) {
-            const struct place below = place_of(place, key, member);
-            if (is_used(&below, member, name, as_file))
-                return true;
-        }
+    if (json_object_is_type(value, json_type_string))
+        return text_equals(secret_name(json_object_get_string(value)), name) && place->is_file == as_file;
+    json_each_member(value, key, member) {
+        const struct place below = place_of(place, key, member);
+        if (is_used(&below, member, name, as_file))
+            return true;
     }
     json_each(value, element)
         if (is_used(place, element, name, as_file))

@@ -117,17 +117,15 @@ static const char *append_specifier(const struct resolver *resolver, struct buff
 
 static char *resolve_string(const struct resolver *resolver, const char *string)
 {
-    struct buffer text = { 0 };
+    AUTO_BUFFER struct buffer text = { 0 };
     for (const char *at = string; *at;) {
         size_t plain = strcspn(at, "%");
         buffer_add_bytes(&text, at, plain);
         at += plain;
         if (*at)
             at = append_specifier(resolver, &text, at + 1);
-        if (!at) {
-            buffer_clear(&text);
+        if (!at)
             return NULL;
-        }
     }
     return buffer_take(&text);
 }

@@ -10,11 +10,9 @@
 static int add_line(json_object *lines, const char *input, const char *effect)
 {
     AUTO_FREE char *text = input ? text_format("%s: %s", input, effect) : NULL;
-    json_object *line = text ? json_object_new_object() : NULL;
-    return !line || json_add(lines, line) || json_set_string(line, "input", input) ||
-                   json_set_string(line, "text", text) || json_set_bool(line, "effect", true)
-               ? MEMORIES_NO_MEMORY
-               : 0;
+    if (!text)
+        return MEMORIES_NO_MEMORY;
+    return json_add_object(lines, JSON_TEXT("input", input), JSON_TEXT("text", text), JSON_BOOL("effect", true));
 }
 
 static int add_commands(json_object *lines, bool follows, json_object *before, json_object *after)

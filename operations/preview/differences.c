@@ -90,13 +90,10 @@ static int add_line(json_object *lines, const char *input, struct version before
                            : !looks_alike ? text_format("%s: %s", input, change)
                            : is_secret    ? text_format("%s: (secret, changed)", input)
                                        : text_format("%s: changed behind its first %d bytes", input, SHOWN_BYTES_MAX);
-    json_object *line = json_object_new_object();
-    return json_add(lines, line) || !text || json_set_string(line, "input", input) ||
-                   (old_value && json_set(line, "before", json_ref(old_value))) ||
-                   (new_value && json_set(line, "after", json_ref(new_value))) ||
-                   (is_secret && json_set_bool(line, "secret", true)) || json_set_string(line, "text", text)
-               ? MEMORIES_NO_MEMORY
-               : 0;
+    json_object *line = text ? json_add_new_object(lines) : NULL;
+    return FIRST_FAILURE(json_fill(line, JSON_TEXT("input", input), JSON_OPTIONAL_REF("before", old_value),
+                                   JSON_OPTIONAL_REF("after", new_value)),
+                         is_secret ? json_set_bool(line, "secret", true) : 0, json_set_string(line, "text", text));
 }
 
 /* ---- Lists of things with names ---- */
@@ -185,8 +182,7 @@ static bool compare_named(const struct comparison *comparison, const char *path,
 
 static struct version item_of(struct version version, size_t index)
 {
-    bool has = json_count(version.shown) > index;
-    return (struct version){ json_at(version.real, index), has ? json_at(version.shown, index) : NULL };
+    return (struct version){ json_at(version.real, index), json_at(version.shown, index) };
 }
 
 static int compare_lists(const struct comparison *comparison, const char *path, struct version before,

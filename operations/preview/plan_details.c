@@ -36,15 +36,12 @@ static int add_changes(json_object *operations, json_object *provider, const str
     AUTO_JSON json_object *shown_new = plan_details_inputs(shown_after->resources);
     int failed = real_old && shown_old && real_new && shown_new ? 0 : MEMORIES_NO_MEMORY;
     json_each_while(operations, operation, !failed) {
-        json_object *changes;
         const char *key = json_get_string(operation, "key"), *kind = json_get_string(operation, "operation");
         if ((strcmp(kind, "update") && strcmp(kind, "create")) || !json_get(real_old, key))
             continue;
-        changes = json_object_new_array();
-        failed = json_set(operation, "changes", changes);
-        if (!failed)
-            failed = differences_add(changes, "", (struct version){ json_get(real_old, key), json_get(shown_old, key) },
-                                     (struct version){ json_get(real_new, key), json_get(shown_new, key) });
+        json_object *changes = json_set_new_array(operation, "changes");
+        failed = differences_add(changes, "", (struct version){ json_get(real_old, key), json_get(shown_old, key) },
+                                 (struct version){ json_get(real_new, key), json_get(shown_new, key) });
         if (!failed && !strcmp(kind, "update"))
             failed = bootstrap_effects_add(changes, provider, json_get_object(json_get(real_old, key), "bootstrap"),
                                            json_get_object(json_get(real_new, key), "bootstrap"));
@@ -161,12 +158,10 @@ json_object *plan_details(struct session *session, const struct blueprint *bluep
     if (!plan)
         return NULL;
     AUTO_JSON json_object *details = json_object_new_object();
-    json_object *operations = plan_json(plan);
-    int failed = json_set(details, "operations", operations) || !operations ? error_no_memory(error) : 0;
+    int failed = json_set_new(details, "operations", plan_json(plan)) ? error_no_memory(error) : 0;
     if (!failed && recorded)
-        failed = describe_change(session, plan, blueprint, shown, details, error);
-    if (!failed && recorded)
-        failed = describe_config(session, blueprint, details, error);
+        failed = FIRST_FAILURE(describe_change(session, plan, blueprint, shown, details, error),
+                               describe_config(session, blueprint, details, error));
     return failed ? NULL : STEAL(details);
 }
 

@@ -54,12 +54,6 @@ static bool restarts(json_object *names)
     return false;
 }
 
-static int add_values(struct version before, struct version after, json_object *change)
-{
-    json_object *lines = json_object_new_array();
-    return json_set(change, "changes", lines) || differences_add(lines, "", before, after);
-}
-
 struct changes {
     json_object *list;
     json_object *shown_before, *shown_after; /* {name: service}, without secrets */
@@ -76,8 +70,9 @@ static int add_change(const char *name, json_object *before, json_object *after,
                                                         : "change"));
     if (!failed && before && after)
         failed = each_difference(before, after, add_name, names) ||
-                 add_values((struct version){ before, json_get(changes->shown_before, name) },
-                            (struct version){ after, json_get(changes->shown_after, name) }, change);
+                 differences_add(json_set_new_array(change, "changes"), "",
+                                 (struct version){ before, json_get(changes->shown_before, name) },
+                                 (struct version){ after, json_get(changes->shown_after, name) });
     return failed || json_set_bool(change, "restarts", before && after && restarts(names));
 }
 

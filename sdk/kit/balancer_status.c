@@ -67,21 +67,13 @@ static int add_endpoint(struct memories_call *call, json_object *endpoints, json
     return authority && (!endpoint || json_add_string(endpoints, endpoint));
 }
 
-static int add_site(struct memories_call *call, json_object *endpoints, json_object *site)
-{
-    const char *path = json_get_string(site, "path");
-    int failed = 0;
-    json_each_string(json_get_array(site, "names"), name)
-        failed |= json_add_format(endpoints, "https://%s%s", name, path ? path : "");
-    return failed;
-}
-
 int balancer_add_endpoints(struct memories_call *call, json_object *request, json_object *endpoints)
 {
     json_object *ports = planned(request, "ports"), *nodes = json_get_array(request, "nodes");
     int failed = 0;
     json_each(planned(request, "sites"), site)
-        failed |= add_site(call, endpoints, site);
+        json_each_string(json_get_array(site, "names"), name)
+            failed |= json_add_format(endpoints, "https://%s%s", name, json_get_string_or(site, "path", ""));
     json_each(ports, entry) {
         if (json_get_bool(entry, "sites", false))
             continue;

@@ -202,25 +202,19 @@ json_object *plugin_parse(struct memories_call *call, const char *text, const ch
     AUTO_JSON json_object *document = NULL;
     struct json_syntax_error syntax;
     int failed = json_parse_strict(text, REQUEST_DEPTH_MAX, &document, &syntax);
-    if (failed == ENOMEM) {
-        plugin_no_memory(call);
-        return NULL;
-    }
-    if (failed) {
-        plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the %s is not JSON: %s", name, syntax.reason);
-        return NULL;
-    }
-    if (!json_object_is_type(document, json_type_object)) {
-        plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the %s is not a JSON object", name);
-        return NULL;
-    }
     int64_t version = json_get_int(document, "version", DOCUMENT_VERSION);
-    if (version > DOCUMENT_VERSION) {
+    if (failed == ENOMEM)
+        plugin_no_memory(call);
+    else if (failed)
+        plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the %s is not JSON: %s", name, syntax.reason);
+    else if (!json_object_is_type(document, json_type_object))
+        plugin_fail(call, MEMORIES_INTERNAL, NULL, NULL, "the %s is not a JSON object", name);
+    else if (version > DOCUMENT_VERSION)
         plugin_fail(call, MEMORIES_UNSUPPORTED, NULL, "use a newer version of this plugin",
                     "the %s has version %lld, this plugin knows up to %d", name, (long long)version, DOCUMENT_VERSION);
-        return NULL;
-    }
-    return STEAL(document);
+    else
+        return STEAL(document);
+    return NULL;
 }
 
 int32_t plugin_result(struct memories_call *call, json_object *document)

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "cli/terminal/screen.h"
+#include "common/base/entries.h"
 #include "common/base/suggest.h"
 #include "common/base/text.h"
 #include "common/product/wrap.h"
@@ -86,7 +87,7 @@ static int report_problems(int report, void *data)
 static void examine_in_child(struct examination examination)
 {
     struct diagnosis *diagnosis = examination.diagnosis;
-    struct child_end end;
+    AUTO_CHILD_END struct child_end end;
     memories_error *error = NULL;
     if (child_fork(report_problems, &examination, LOAD_TIMEOUT_MS, &end, &error)) {
         add_refusal(diagnosis, LOAD_LINK, error);
@@ -101,7 +102,6 @@ static void examine_in_child(struct examination examination)
             text_format("%s does not survive being loaded: %s", examination.culprit, ending ? ending : "");
         add_problem(diagnosis, "crash", text, examination.hint);
     }
-    child_end_clear(&end);
 }
 
 /* ---- Libraries and symbols --------------------------------------------------------------------------------------- */
@@ -259,10 +259,8 @@ static void search_directory(struct diagnosis *diagnosis, const char *directory)
     const struct plugin_file_name *wanted = &diagnosis->wanted;
     AUTO_FREE char *path = plugin_path_in(directory, wanted->kind, wanted->name);
     struct stat info;
-    DIR *entries = directory[0] == '/' ? opendir(directory) : NULL;
+    AUTO_DIR DIR *entries = directory[0] == '/' ? opendir(directory) : NULL;
     int number = errno;
-    if (entries)
-        closedir(entries);
     if (!path)
         diagnosis->no_memory = true;
     else if (directory[0] != '/')
@@ -281,9 +279,8 @@ static void search_all(struct diagnosis *diagnosis)
     const char *at = diagnosis->search_path;
     for (char *directory; (directory = search_path_next(&at)); free(directory))
         search_directory(diagnosis, directory);
-    for (at = diagnosis->search_path; *at;) {
-        AUTO_FREE char *directory = search_path_next(&at);
-        if (directory && directory[0] != '/')
+    json_each(diagnosis->directories, directory) {
+        if (json_says(directory, "state", "relative"))
             add_problem(diagnosis, load_failure_name(LOAD_UNTRUSTED_PATH),
                         "the plugin path has a relative directory, and so is refused as a whole",
                         "write every directory of MEMORIES_PLUGIN_PATH or --plugin-path from / on");
@@ -482,7 +479,7 @@ static struct diagnosis diagnosis_new(const struct tool_request *request)
 
 static int doctor_file(const struct tool_request *request, const char *path, json_object *documents)
 {
-    struct diagnosis diagnosis = diagnosis_new(request);
+    __attribute__((cleanup(diagnosis_clear))) struct diagnosis diagnosis = diagnosis_new(request);
     diagnosis.file = realpath(path, NULL);
     if (diagnosis.file) {
         diagnose_file(&diagnosis);
@@ -490,9 +487,7 @@ static int doctor_file(const struct tool_request *request, const char *path, jso
         AUTO_FREE char *message = text_format("%s: %s", path, strerror(errno));
         add_problem(&diagnosis, load_failure_name(LOAD_NOT_FOUND), message, NULL);
     }
-    int code = tell(request, &diagnosis, documents);
-    diagnosis_clear(&diagnosis);
-    return code;
+    return tell(request, &diagnosis, documents);
 }
 
 /* Handles a name without a kind. If only one kind has such a plugin, that one is meant. */

@@ -184,19 +184,13 @@ static int print_people(const struct dump *dump)
 
 int tool_dump(const struct tool_request *request)
 {
-    struct dump dump = { .path = request->arguments[0] };
+    __attribute__((cleanup(dump_clear))) struct dump dump = { .path = request->arguments[0] };
     memories_error *error = NULL;
-    int code;
     if (dump_read(&dump, &error))
-        code = tool_report(request, error);
-    else if (tool_has(request, TOOL_OPTION_DEPS))
-        code = print_dependency(request, &dump);
-    else if (tool_has(request, TOOL_OPTION_SCHEMA))
-        code = print_schema(request, &dump);
-    else if (tool_has(request, TOOL_OPTION_JSON))
-        code = print_document(request, &dump);
-    else
-        code = print_people(&dump);
-    dump_clear(&dump);
-    return code;
+        return tool_report(request, error);
+    if (tool_has(request, TOOL_OPTION_DEPS))
+        return print_dependency(request, &dump);
+    if (tool_has(request, TOOL_OPTION_SCHEMA))
+        return print_schema(request, &dump);
+    return tool_has(request, TOOL_OPTION_JSON) ? print_document(request, &dump) : print_people(&dump);
 }

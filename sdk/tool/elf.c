@@ -55,16 +55,11 @@ static const char *strings_of(const struct reader *reader, const elf_section *se
     return strings[table->sh_size - 1] ? NULL : strings;
 }
 
-static int append(const char ***names, size_t *count, const char *name)
-{
-    return ARRAY_APPEND(*names, *count, name) ? 0 : MEMORIES_NO_MEMORY;
-}
-
 static int take_dynamic(struct elf *elf, const elf_dynamic *entry, const char *name)
 {
     switch (entry->d_tag) {
     case DT_NEEDED:
-        return append(&elf->needed, &elf->needed_count, name);
+        return !ARRAY_APPEND(elf->needed, elf->needed_count, name);
     case DT_RUNPATH:
     case DT_RPATH:
         elf->search_path = name;
@@ -106,10 +101,10 @@ static int take_symbol(struct elf *elf, const elf_symbol *symbol, const char *na
 {
     unsigned binding = ELF64_ST_BIND(symbol->st_info), visibility = ELF64_ST_VISIBILITY(symbol->st_other);
     if (symbol->st_shndx == SHN_UNDEF)
-        return binding == STB_GLOBAL ? append(&elf->undefined, &elf->undefined_count, name) : 0;
+        return binding == STB_GLOBAL ? !ARRAY_APPEND(elf->undefined, elf->undefined_count, name) : 0;
     if (binding == STB_LOCAL || (visibility != STV_DEFAULT && visibility != STV_PROTECTED))
         return 0;
-    return append(&elf->exported, &elf->exported_count, name);
+    return !ARRAY_APPEND(elf->exported, elf->exported_count, name);
 }
 
 static int read_symbols(struct reader *reader, const elf_section *section)

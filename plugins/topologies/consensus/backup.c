@@ -16,25 +16,18 @@ int32_t cluster_note_compaction(struct cluster *cluster)
     return cluster_post(cluster, cluster->spokesman, "/v3/kv/compaction", CONSENSUS_FIRST_COMPACTION, &response);
 }
 
-static int add_warning(json_object *result, const char *text)
-{
-    json_object *warnings = json_get_array(result, "warnings");
-    return json_add_string(warnings ? warnings : json_set_new_array(result, "warnings"), text);
-}
-
 /* A member needs no majority to give a snapshot of what it has. */
 static int warn_of_survivor(const struct cluster *cluster, const struct member *member, json_object *result)
 {
-    const char *text = plugin_format(
-        cluster->call, "%s has no working majority: the backup has what %s knows, and may lack the latest writes",
-        cluster->deployment, member->name);
-    return add_warning(result, text);
+    return json_add_format(json_ensure_array(result, "warnings"),
+                           "%s has no working majority: the backup has what %s knows, and may lack the latest writes",
+                           cluster->deployment, member->name);
 }
 
 static int warn_of_history(const struct cluster *cluster, const char *why, json_object *result)
 {
-    return add_warning(result,
-                       plugin_format(cluster->call, "the backup may have what was deleted or replaced: %s", why));
+    return json_add_format(json_ensure_array(result, "warnings"),
+                           "the backup may have what was deleted or replaced: %s", why);
 }
 
 /* Where nothing is lost, an etcd that has ended is read only if its disk is full: for any other reason its database may
@@ -193,10 +186,9 @@ static int32_t fail_without_source(struct cluster *cluster)
 
 static int warn_of_corruption(const struct cluster *cluster, const struct member *member, json_object *result)
 {
-    const char *text = plugin_format(
-        cluster->call, "%s has the alarm CORRUPT: the backup has the data of %s, which may be the wrong ones",
-        cluster->deployment, member->name);
-    return add_warning(result, text);
+    return json_add_format(json_ensure_array(result, "warnings"),
+                           "%s has the alarm CORRUPT: the backup has the data of %s, which may be the wrong ones",
+                           cluster->deployment, member->name);
 }
 
 int32_t consensus_backup(struct memories_call *call, const char *request)

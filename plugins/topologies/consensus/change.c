@@ -95,18 +95,10 @@ static int32_t answer(struct cluster *cluster)
 
 int32_t change_check(struct cluster *cluster)
 {
-    static int32_t (*const checks[])(const struct change *) = {
-        check_peer_port,
-        check_client_port,
-        check_staying,
-        check_quota,
-    };
     const struct change change = { cluster, json_get_object(cluster->request, "proven"),
                                    json_get_object(cluster->request, "wanted") };
-    for (size_t i = 0; change.before && i < ARRAY_COUNT(checks); i++) {
-        int32_t code = checks[i](&change);
-        if (code)
-            return code;
-    }
-    return answer(cluster);
+    if (!change.before)
+        return answer(cluster);
+    return FIRST_FAILURE(check_peer_port(&change), check_client_port(&change), check_staying(&change),
+                         check_quota(&change), answer(cluster));
 }

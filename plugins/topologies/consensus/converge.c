@@ -263,9 +263,7 @@ static int32_t defragment(struct cluster *cluster)
                            cluster->deployment, shortage);
     if (!takes_writes)
         return wait_on(cluster, "disarming the alarm NOSPACE", poll_after_ms(cluster));
-    AUTO_JSON json_object *document = json_object_new_object();
-    int failed = json_set_bool(document, "done", true) | json_set(document, "result", json_ref(state.progress));
-    return plugin_result(call, failed ? NULL : STEAL(document));
+    return plugin_result(call, json_build(JSON_BOOL("done", true), JSON_REF("result", state.progress)));
 }
 
 int32_t consensus_converge(struct memories_call *call, const char *request)

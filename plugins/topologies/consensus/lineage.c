@@ -53,12 +53,10 @@ static const char *choose_mark(const struct cluster *cluster, json_object *roles
 {
     const char *first = NULL, *recorded = recorded_mark(cluster);
     json_each_string(roles, role) {
-        if (!role || strncmp(role, ROLE_PREFIX, strlen(ROLE_PREFIX)) != 0)
-            continue;
-        const char *mark = role + strlen(ROLE_PREFIX);
-        if (recorded && !strcmp(mark, recorded))
+        const char *mark = text_after(role, ROLE_PREFIX);
+        if (text_equals(mark, recorded))
             return recorded;
-        if (!first && strspn(mark, "0123456789abcdef") == MARK_DIGITS && !mark[MARK_DIGITS])
+        if (mark && !first && strspn(mark, "0123456789abcdef") == MARK_DIGITS && !mark[MARK_DIGITS])
             first = mark;
     }
     return first;

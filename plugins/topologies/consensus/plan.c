@@ -73,12 +73,10 @@ static int32_t check_name(const struct wish *wish, int index)
 
 static int32_t check_names(const struct wish *wish)
 {
-    for (int i = 0; wish->node_specs && i < wish->count; i++) {
-        int32_t code = check_name(wish, i);
-        if (code)
-            return code;
-    }
-    return MEMORIES_OK;
+    int32_t code = MEMORIES_OK;
+    for (int i = 0; !code && wish->node_specs && i < wish->count; i++)
+        code = check_name(wish, i);
+    return code;
 }
 
 static int32_t check_count(const struct wish *wish)
@@ -154,15 +152,8 @@ static int32_t check_timers(const struct wish *wish)
 
 static int32_t check(const struct wish *wish)
 {
-    static int32_t (*const checks[])(const struct wish *) = {
-        check_algorithm, check_count, check_names, check_quorum, check_ports, check_timers,
-    };
-    for (size_t i = 0; i < ARRAY_COUNT(checks); i++) {
-        int32_t code = checks[i](wish);
-        if (code)
-            return code;
-    }
-    return MEMORIES_OK;
+    return FIRST_FAILURE(check_algorithm(wish), check_count(wish), check_names(wish), check_quorum(wish),
+                         check_ports(wish), check_timers(wish));
 }
 
 static void warn_even(const struct wish *wish)

@@ -10,11 +10,8 @@
 static bool is_taken(const struct spec *spec, int port)
 {
     json_object *ports = json_get_array(json_get(spec->document, "load_balancer"), "ports");
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (json_get_int(json_at(ports, i), "port", 0) == port ||
-            json_get_int(json_at(ports, i), "node_port", 0) == port)
-            return true;
-    return port == SERVER_PROXY_PORT || port == GATEWAY_CHECK_PORT;
+    return json_find_int(ports, "port", port) || json_find_int(ports, "node_port", port) || port == SERVER_PROXY_PORT ||
+           port == GATEWAY_CHECK_PORT;
 }
 
 static int32_t check_port(const struct spec *spec, int port, const char *where)
