@@ -258,10 +258,9 @@ static json_object *new_entry(const char *path, enum load_failure failure, const
 static int describe_plugin(json_object *entry, const struct plugin *plugin)
 {
     const char *summary = json_get_string(plugin->description, "summary");
-    return json_set_string(entry, "kind", plugin_kind_name(plugin->kind)) ||
-           json_set_string(entry, "name", plugin->name) || json_set_string(entry, "version", plugin->version) ||
-           json_set_string(entry, "licence", plugin->licence) || json_set_string(entry, "homepage", plugin->homepage) ||
-           json_set_string(entry, "summary", summary) ||
+    return json_fill(entry, JSON_TEXT("kind", plugin_kind_name(plugin->kind)), JSON_TEXT("name", plugin->name),
+                     JSON_TEXT("version", plugin->version), JSON_TEXT("licence", plugin->licence),
+                     JSON_TEXT("homepage", plugin->homepage), JSON_TEXT("summary", summary)) ||
            json_set_format(entry, "abi", "%u.%u", plugin->abi_major, plugin->abi_minor) ||
            json_set_format(entry, "needs", "%u.%u", plugin->abi_major, plugin->abi_minor_needed);
 }

@@ -28,9 +28,8 @@ struct upload {
 
 static int refuse_clear(const char *hint, memories_error **error)
 {
-    error_set(error, MEMORIES_INVALID, "a backup at a URL is always encrypted, and there is no passphrase");
-    error_hint(error, "%s", hint);
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, hint,
+                           "a backup at a URL is always encrypted, and there is no passphrase");
 }
 
 int offsite_check_config(memories_context *context, const struct plugin *topology, const struct plugin *provider,

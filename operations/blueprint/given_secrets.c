@@ -41,11 +41,9 @@ static int add_found(json_object *found, const struct place *place, json_object 
         buffer_printf(&path, "%s[%zu].", place->list, index);
     buffer_add(&path, place->key);
     AUTO_FREE char *where = buffer_take(&path);
-    json_object *entry = json_object_new_object();
-    return json_add(found, entry) || !where || json_set_string(entry, "where", where) ||
-           json_set(entry, "text", json_ref(json_get(holder, place->key))) ||
-           json_set_bool(entry, "is_certificate", place->is_certificate) ||
-           json_set_bool(entry, "is_site", text_equals(place->list, "sites"));
+    return !where || json_add_object(found, JSON_TEXT("where", where), JSON_REF("text", json_get(holder, place->key)),
+                                     JSON_BOOL("is_certificate", place->is_certificate),
+                                     JSON_BOOL("is_site", text_equals(place->list, "sites")));
 }
 
 /* New reference; NULL without memory. */

@@ -93,9 +93,7 @@ static int move_service(json_object *service, json_object *moved)
 
 static int add_file(json_object *files, const char *path, const char *member, const char *value, const char *mode)
 {
-    json_object *file = json_object_new_object();
-    return json_add(files, file) || !value || json_set_string(file, "path", path) ||
-           json_set_string(file, member, value) || json_set_string(file, "mode", mode);
+    return !value || json_add_object(files, JSON_TEXT("path", path), JSON_TEXT(member, value), JSON_TEXT("mode", mode));
 }
 
 static int add_files(json_object *files, const char *node)

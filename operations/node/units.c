@@ -222,12 +222,9 @@ static int add_unstarted(const struct session *session, const char *node, json_o
         return 0;
     json_object *bootstrap = json_get(json_find(record_nodes(session->record), "name", node), "bootstrap");
     int failed = 0;
-    json_each_while(json_get_array(bootstrap, "services"), service, !failed) {
-        json_object *program = json_object_new_object();
-        failed = json_add(told, program) || json_set_string(program, "node", node) ||
-                 json_set_string(program, "name", json_get_string(service, "name")) ||
-                 json_set_string(program, "state", "waiting");
-    }
+    json_each_while(json_get_array(bootstrap, "services"), service, !failed)
+        failed = json_add_object(told, JSON_TEXT("node", node), JSON_TEXT("name", json_get_string(service, "name")),
+                                 JSON_TEXT("state", "waiting"));
     return failed;
 }
 

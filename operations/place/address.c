@@ -36,9 +36,7 @@ bool place_is_folder(const char *folder)
 
 static int refuse(const char *fault, const char *hint, memories_error **error)
 {
-    error_set(error, MEMORIES_INVALID, "the address of the bucket or directory %s", fault);
-    error_hint(error, "%s", hint);
-    return MEMORIES_INVALID;
+    return error_with_hint(error, MEMORIES_INVALID, hint, "the address of the bucket or directory %s", fault);
 }
 
 /* Adds each part but "." with one slash before it. Returns whether one of them is "..". */

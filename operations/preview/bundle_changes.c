@@ -38,9 +38,7 @@ static int note(struct changes *changes, enum change change, const struct manife
     if (json_count(changes->first) == BUNDLE_CHANGES_NAMED_MAX)
         return 0;
     AUTO_FREE char *path = text_format("%s%s", entry->path, is_directory ? "/" : "");
-    json_object *file = json_object_new_object();
-    return json_add(changes->first, file) || !path || json_set_string(file, "change", change_names[change]) ||
-           json_set_string(file, "path", path);
+    return !path || json_add_object(changes->first, JSON_TEXT("change", change_names[change]), JSON_TEXT("path", path));
 }
 
 static bool is_same(const struct entry *one, const struct entry *other)

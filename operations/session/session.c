@@ -594,8 +594,7 @@ int session_cancelled(struct session *session, memories_error **error)
 {
     if (atomic_load(&session->lease_lost)) {
         store_refresh(session->store, error); /* a shared store knows why */
-        error_set(error, MEMORIES_BUSY, "another process has taken over the work on %s", session->id);
-        return MEMORIES_BUSY;
+        return error_set(error, MEMORIES_BUSY, "another process has taken over the work on %s", session->id);
     }
     error_set(error, MEMORIES_CANCELLED, "stopped on request");
     error_deployment_hint(error, "continue with: memories resume %s", session->id);

@@ -17,9 +17,7 @@ struct reading {
 
 static int refuse(int code, const char *name, const char *reason, const char *hint, memories_error **error)
 {
-    error_set(error, code, "can't use %s: %s", name, reason);
-    error_hint(error, "%s", hint);
-    return code;
+    return error_with_hint(error, code, hint, "can't use %s: %s", name, reason);
 }
 
 /* Only whole ids and names count: the beginning of an id could mean another deployment tomorrow. */

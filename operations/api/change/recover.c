@@ -174,11 +174,9 @@ static int require_found(const struct recovery *recovery, json_object *answer)
     }
     if (!session->provider->ops.provider.prepare || json_get_object(answer, "choices"))
         return 0;
-    error_set(recovery->error, MEMORIES_UNSUPPORTED,
-              "provider %s finds what is there of %s, but can't tell what it has chosen for it",
-              session->provider->name, session->id);
-    error_hint(recovery->error, "bring memories' state directory back from a backup");
-    return MEMORIES_UNSUPPORTED;
+    return error_with_hint(recovery->error, MEMORIES_UNSUPPORTED, "bring memories' state directory back from a backup",
+                           "provider %s finds what is there of %s, but can't tell what it has chosen for it",
+                           session->provider->name, session->id);
 }
 
 /* All values have to be given: with other values the programs could not read their own data. */

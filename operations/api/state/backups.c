@@ -25,9 +25,8 @@ static char *describe(const char *folder, const struct place_request *listing, m
         if (strchr(object->name, '/'))
             continue;
         AUTO_FREE char *url = path_below(folder, object->name);
-        json_object *entry = json_object_new_object();
-        failed = json_add(entries, entry) || !url || json_set_string(entry, "name", object->name) ||
-                 json_set_string(entry, "url", url) || json_set_int(entry, "bytes", object->bytes);
+        failed = !url || json_add_object(entries, JSON_TEXT("name", object->name), JSON_TEXT("url", url),
+                                         JSON_INT("bytes", object->bytes));
     }
     return failed ? error_null(error) : json_result(entries, error);
 }

@@ -41,12 +41,10 @@ char *memories_state(memories_context *context, memories_error **error)
     AUTO_JSON json_object *result = json_build(JSON_TEXT("state_dir", context->state_dir),
                                                JSON_TEXT("address", state ? place_address(state->place) : NULL));
     bool failed = !result || !json_set_new_array(result, "deployments");
-    json_each_while(records, record, !failed) {
-        json_object *row = json_object_new_object();
-        failed = json_add(json_get(result, "deployments"), row) ||
-                 json_fill(row, JSON_TEXT("id", record_id(record)), JSON_TEXT("name", record_name(record)),
-                           JSON_BOOL("shared", store_is_shared(find_store(context, record_id(record)))));
-    }
+    json_each_while(records, record, !failed)
+        failed = json_add_object(json_get(result, "deployments"), JSON_TEXT("id", record_id(record)),
+                                 JSON_TEXT("name", record_name(record)),
+                                 JSON_BOOL("shared", store_is_shared(find_store(context, record_id(record)))));
     return failed ? error_null(error) : json_result(result, error);
 }
 
