@@ -167,6 +167,15 @@ START_TEST(a_failed_build_releases_what_it_took_over)
 }
 END_TEST
 
+START_TEST(steps_end_at_the_first_failure)
+{
+    AUTO_JSON json_object *list = json_object_new_array();
+    int failed = FIRST_FAILURE(json_add_string(list, "a"), json_add_string(NULL, "b"), json_add_string(list, "c"));
+    ck_assert_int_eq(failed, MEMORIES_NO_MEMORY);
+    ck_assert_uint_eq(json_count(list), 1);
+}
+END_TEST
+
 int main(void)
 {
     TCase *tests = tcase_create("json_list");
@@ -182,5 +191,6 @@ int main(void)
     tcase_add_test(tests, a_loop_evaluates_its_array_once_and_sees_it_grow);
     tcase_add_test(tests, an_object_is_built_in_the_order_of_its_members);
     tcase_add_test(tests, a_failed_build_releases_what_it_took_over);
+    tcase_add_test(tests, steps_end_at_the_first_failure);
     return run_tests(tests);
 }
