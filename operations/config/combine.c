@@ -23,9 +23,9 @@ static int check_description(const struct contributor *from, memories_error **er
 {
     memories_error *problem = NULL;
     AUTO_JSON json_object *document = json_parse(from->description_schema, "the schema of descriptions", &problem);
-    struct schema *schema = document ? schema_compile(document, "the schema of descriptions", &problem) : NULL;
+    AUTO_SCHEMA struct schema *schema =
+        document ? schema_compile(document, "the schema of descriptions", &problem) : NULL;
     int failed = schema ? schema_require(schema, from->description, "description", &problem) : MEMORIES_INTERNAL;
-    schema_free(schema);
     if (failed != MEMORIES_INVALID)
         return failed ? error_move(error, problem) : 0;
     error_set(error, MEMORIES_INTERNAL, "%s describes itself wrongly: %s", from->who, memories_error_message(problem));
@@ -39,12 +39,9 @@ static int check_description(const struct contributor *from, memories_error **er
  * not more. */
 static json_object *both(json_object *first, json_object *second)
 {
-    AUTO_JSON json_object *schema = json_object_new_object();
     AUTO_JSON json_object *list = json_object_new_array();
-    if (!schema || !list || json_add(list, json_ref(first)) || json_add(list, json_ref(second)) ||
-        json_set(schema, "allOf", STEAL(list)))
-        return NULL;
-    return STEAL(schema);
+    return json_add(list, json_ref(first)) || json_add(list, json_ref(second)) ? NULL
+                                                                               : json_build(JSON_REF("allOf", list));
 }
 
 static int add_properties(json_object *into, json_object *from)
@@ -89,12 +86,10 @@ static json_object *remaining_keywords(json_object *schema)
 static int add_schema(const struct contributor *contributor, json_object *combined, json_object *schema,
                       memories_error **error)
 {
-    json_object *definitions = json_get_object(schema, "$defs");
-    json_object *properties = json_get_object(schema, "properties");
-    int failed = definitions ? add_definitions(contributor, json_get(combined, "$defs"), definitions, error) : 0;
+    int failed = add_definitions(contributor, json_get(combined, "$defs"), json_get(schema, "$defs"), error);
     if (failed)
         return failed;
-    if ((properties && add_properties(json_get(combined, "properties"), properties)) ||
+    if (add_properties(json_get(combined, "properties"), json_get(schema, "properties")) ||
         json_add_all(json_get(combined, "required"), json_get_array(schema, "required")))
         return error_no_memory(error);
     AUTO_JSON json_object *rest = remaining_keywords(schema);
@@ -161,28 +156,20 @@ static json_object *file_properties(const char *topology, const char *provider, 
                       JSON_NEW("config", json_ref(config)), JSON_NEW("environments", environments_schema()));
 }
 
-/* Fills `file` with the schema of a whole file. The definitions move from `config` to `file`. */
-static int fill_file_schema(json_object *file, json_object *config, const char *topology, const char *provider)
+json_object *config_schema_file(const char *topology, const char *provider, json_object *combined,
+                                memories_error **error)
 {
+    AUTO_JSON json_object *config = json_copy(combined);
+    if (!config)
+        return error_null(error);
     AUTO_FREE char *title = text_format("%s on %s", topology, provider);
     AUTO_JSON json_object *definitions = json_ref(json_get(config, "$defs"));
     /* references have the form #/$defs/…, so the definitions have to be at the top */
     json_object_object_del(config, "$defs");
     json_object_object_del(config, "$schema");
-    if (!title || json_set_string(file, "$schema", "https://json-schema.org/draft/2020-12/schema") ||
-        json_set_string(file, "title", title) || json_set_string(file, "type", "object") ||
-        json_set_new(file, "properties", file_properties(topology, provider, config)) ||
-        json_set_bool(file, "additionalProperties", false) || json_set(file, "$defs", STEAL(definitions)))
-        return MEMORIES_NO_MEMORY;
-    return 0;
-}
-
-json_object *config_schema_file(const char *topology, const char *provider, json_object *combined,
-                                memories_error **error)
-{
-    AUTO_JSON json_object *config = json_copy(combined);
-    AUTO_JSON json_object *file = json_object_new_object();
-    if (config && file && fill_file_schema(file, config, topology, provider) == 0)
-        return STEAL(file);
-    return error_null(error);
+    AUTO_JSON json_object *file =
+        json_build(JSON_TEXT("$schema", "https://json-schema.org/draft/2020-12/schema"), JSON_TEXT("title", title),
+                   JSON_TEXT("type", "object"), JSON_NEW("properties", file_properties(topology, provider, config)),
+                   JSON_BOOL("additionalProperties", false), JSON_REF("$defs", definitions));
+    return title && file ? STEAL(file) : error_null(error);
 }

@@ -22,6 +22,7 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
+#include "core/loader/name.h"
 #include "core/validator/schema_problem.h"
 #include "operations/archive/source.h"
 
@@ -42,12 +43,6 @@ static void add_place(const memories_config *config, json_object *value, const c
 
 /* ---- Names ------------------------------------------------------------------------------------------------------- */
 
-static bool is_plugin_name(const char *name)
-{
-    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789_");
-    return islower((unsigned char)name[0]) && !name[length] && length <= 31;
-}
-
 /* A deployment's name: what a host name's label may be, since providers make names of it. */
 static bool is_deployment_name(const char *name)
 {
@@ -67,7 +62,7 @@ static int replace(char **slot, const char *value, memories_error **error)
 
 static int set_plugin_name(char **slot, const char *what, const char *value, memories_error **error)
 {
-    if (is_plugin_name(value))
+    if (plugin_name_is_valid(value))
         return replace(slot, value, error);
     error_set(error, MEMORIES_INVALID, "\"%s\" can't be the name of a %s", value, what);
     error_hint(error, "such a name has at most 31 lower-case letters, digits and underscores, a letter first");
@@ -238,10 +233,8 @@ static memories_config *parse(const char *text, size_t bytes, const char *name, 
         return NULL;
     AUTO_CONFIG memories_config *config = calloc(1, sizeof *config);
     if (!config || !(config->file = strdup(name)) || !(config->text = encoding_read(text, &bytes)))
-        error_no_memory(error);
-    else if (take_root(config, root, error) == 0)
-        return STEAL(config);
-    return NULL;
+        return error_null(error);
+    return take_root(config, root, error) ? NULL : STEAL(config);
 }
 
 memories_config *memories_config_parse(memories_context *context, const char *text, size_t bytes, const char *name,

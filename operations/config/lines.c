@@ -36,11 +36,10 @@ static struct known_line *find(json_object *value)
 /* json-c calls it when the value is freed; version 0.19 may do so twice. */
 static void forget(json_object *value, void *unused)
 {
-    pthread_mutex_lock(&lock);
+    LOCK_SCOPE(&lock);
     struct known_line *entry = find(value);
     if (entry)
         tdelete(entry, &entries, compare);
-    pthread_mutex_unlock(&lock);
     free(entry);
 }
 

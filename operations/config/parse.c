@@ -341,10 +341,9 @@ static int read_container(struct reader *reader, const yaml_event_t *event, unsi
     if (!container)
         return error_no_memory(reader->error);
     int failed = is_object ? read_members(reader, depth + 1, container) : read_items(reader, depth + 1, container);
-    if (failed)
-        return failed;
-    *value = STEAL(container);
-    return 0;
+    if (!failed)
+        *value = STEAL(container);
+    return failed;
 }
 
 /* Counts one value. depth: 1 for the root. */
@@ -374,15 +373,11 @@ static int spend_tree(struct reader *reader, yaml_mark_t mark, json_object *tree
     int failed = spend_one(reader, mark, depth);
     if (!failed && json_object_is_type(tree, json_type_string))
         failed = spend_text(reader, mark, (size_t)json_object_get_string_len(tree));
-    if (json_object_is_type(tree, json_type_array))
-        json_each_while(tree, element, !failed)
-            failed = spend_tree(reader, mark, element, depth + 1);
-    if (json_object_is_type(tree, json_type_object)) {
-        json_each_member(tree, key, value)
-            if (!failed)
-                failed =
-                    FIRST_FAILURE(spend_text(reader, mark, strlen(key)), spend_tree(reader, mark, value, depth + 1));
-    }
+    json_each_while(tree, element, !failed)
+        failed = spend_tree(reader, mark, element, depth + 1);
+    json_each_member(tree, key, value)
+        if (!failed)
+            failed = FIRST_FAILURE(spend_text(reader, mark, strlen(key)), spend_tree(reader, mark, value, depth + 1));
     return failed;
 }
 

@@ -49,7 +49,8 @@ static int resolve_rule(json_object *rule)
 
 json_object *config_resolve(json_object *config)
 {
-    json_object *copy = json_copy(config), *network = json_get_object(copy, "network");
+    AUTO_JSON json_object *copy = json_copy(config);
+    json_object *network = json_get_object(copy, "network");
     json_object *subnets = json_get_object(network, "subnets");
     json_object *rules = json_get_array(json_get_object(network, "security"), "rules");
     int failed = (copy ? 0 : MEMORIES_NO_MEMORY) | resolve_cidr(network) | resolve_cidr(json_get(subnets, "public")) |
@@ -57,8 +58,5 @@ json_object *config_resolve(json_object *config)
                  (json_get(network, "operators") ? resolve_sources(network, "operators") : 0);
     json_each(rules, rule)
         failed |= resolve_rule(rule);
-    if (!failed)
-        return copy;
-    json_object_put(copy);
-    return NULL;
+    return failed ? NULL : STEAL(copy);
 }

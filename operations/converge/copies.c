@@ -250,14 +250,10 @@ static int add_damaged(json_object *status, json_object *names)
     json_each(json_get_array(status, "programs"), program)
         if (json_get_bool(program, "damaged", false))
             failed |= add_once(damaged, json_get_string(program, "node"));
-    json_each_member(json_get_object(status, "data"), name, set) {
-        json_each_string(json_get_array(set, "damaged"), node)
-            failed |= add_once(damaged, node);
-    }
+    json_each_member(json_get_object(status, "data"), name, set)
+        failed |= json_add_missing(damaged, json_get_array(set, "damaged"));
     bool are_few = 2 * json_count(damaged) < json_count(json_get_array(status, "members"));
-    for (size_t i = 0; are_few && i < json_count(damaged); i++)
-        failed |= add_once(names, json_string_at(damaged, i));
-    return failed;
+    return failed | (are_few ? json_add_missing(names, damaged) : 0);
 }
 
 int copies_add_emptied(struct session *session, bool with_lost, json_object *names, memories_error **error)

@@ -75,7 +75,7 @@ static int grow_once(struct session *session, json_object *resources, const char
                      memories_error **error)
 {
     const char *const words[] = { "sh", "-c", script_grow, "sh", NULL };
-    struct buffer output = { 0 };
+    AUTO_BUFFER struct buffer output = { 0 };
     const struct node_command command = { .node = node,
                                           .resources = resources,
                                           .words = words,
@@ -84,8 +84,7 @@ static int grow_once(struct session *session, json_object *resources, const char
                                           .output = &output,
                                           .timeout_ms = GROWING_MS };
     int failed = node_command_run(session, &command, error);
-    AUTO_FREE char *lines = buffer_take(&output);
-    int64_t size = failed ? 0 : find_unseen(lines, sizes);
+    int64_t size = failed ? 0 : find_unseen(buffer_text(&output), sizes);
     if (!size)
         return failed;
     return error_set(error, MEMORIES_CONFLICT, "%s does not see a disk of %lld GB yet", node, (long long)size);

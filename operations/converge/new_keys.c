@@ -37,13 +37,11 @@ static json_object *spec_of(json_object *spec, json_object *names)
 static json_object *resources_of(const struct plan *plan)
 {
     AUTO_JSON json_object *resources = json_object_new_array();
-    array_each(plan->operations, plan->count, operation) {
-        json_object *resource = operation->inputs ? json_object_new_object() : NULL;
+    array_each(plan->operations, plan->count, operation)
         if (operation->inputs &&
-            (json_add(resources, resource) || json_set(resource, "inputs", json_ref(operation->inputs)) ||
-             json_set_string(resource, "type", operation->type) || json_set_string(resource, "node", operation->node)))
+            json_add_object(resources, JSON_REF("inputs", operation->inputs), JSON_TEXT("type", operation->type),
+                            JSON_TEXT("node", operation->node)))
             return NULL;
-    }
     return STEAL(resources);
 }
 

@@ -21,9 +21,7 @@ static json_object *index_programs(json_object *programs)
     AUTO_JSON json_object *by_node = json_object_new_object();
     json_each_while(programs, program, by_node) {
         const char *node = json_get_string(program, "node"), *name = json_get_string(program, "name");
-        if (!node || !name)
-            continue;
-        if (json_set(json_ensure_object(by_node, node), name, json_ref(program)))
+        if (node && name && json_set(json_ensure_object(by_node, node), name, json_ref(program)))
             return NULL;
     }
     return STEAL(by_node);

@@ -23,9 +23,8 @@ static int check_status(const char *status, memories_error **error)
 {
     if (argument_given(status, "status", error))
         return MEMORIES_INVALID;
-    for (size_t i = 0; i < ARRAY_COUNT(statuses); i++)
-        if (!strcmp(status, statuses[i]))
-            return 0;
+    if (text_is_among(status, statuses, ARRAY_COUNT(statuses)))
+        return 0;
     return error_with_hint(error, MEMORIES_INVALID,
                            "wait for running, stopped, degraded, starting, failed, interrupted or deleted",
                            "\"%s\" is not a status that can be waited for", status);
@@ -39,7 +38,6 @@ static memories_deployment *gone(memories_context *context, const char *id_or_na
     if (store && !id)
         error_no_memory(error);
     AUTO_JSON json_object *trail = id ? store_audit_list(store, id, 1, error) : NULL;
-    AUTO_JSON json_object *json = json_object_new_object();
     if (!trail)
         return NULL;
     if (!json_count(trail)) {
@@ -52,10 +50,8 @@ static memories_deployment *gone(memories_context *context, const char *id_or_na
         error_hint(error, "see by whom with: memories events %s", id);
         return NULL;
     }
-    if (!json_set_string(json, "deployment_id", id) && !json_set_string(json, "id", id) &&
-        !json_set_string(json, "status", "deleted"))
-        return deployment_new(STEAL(json), error);
-    return error_null(error);
+    json_object *json = json_build(JSON_TEXT("deployment_id", id), JSON_TEXT("id", id), JSON_TEXT("status", "deleted"));
+    return json ? deployment_new(json, error) : error_null(error);
 }
 
 /* The status "failed" never changes by itself. As long as somebody works on the deployment, it may still be rolled back
@@ -89,7 +85,7 @@ static int look(memories_context *context, char **id, const char *status, memori
                 memories_deployment **other, int64_t *pause_ms, memories_error **error)
 {
     AUTO_ERROR memories_error *problem = NULL;
-    struct session *session = session_find(context, *id, &problem);
+    AUTO_SESSION struct session *session = session_find(context, *id, &problem);
     if (!session && memories_error_code(problem) == MEMORIES_NOT_FOUND && !strcmp(status, "deleted"))
         return (*deployment = gone(context, *id, error)) ? 0 : MEMORIES_NOT_FOUND;
     if (!session)
@@ -108,7 +104,6 @@ static int look(memories_context *context, char **id, const char *status, memori
         session_printf(session, MEMORIES_EVENT_WARNING, NULL,
                        "nobody works on %s: it stays interrupted until the agent or `memories resume %s` goes on",
                        session->id, session->id);
-    session_free(session);
     if (!seen)
         return MEMORIES_FAILED;
     if (is_reached) {
