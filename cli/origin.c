@@ -8,7 +8,6 @@
 
 #include "cli/passphrase.h"
 #include "cli/report.h"
-#include "cli/terminal/screen.h"
 #include "cli/terminal/when.h"
 #include "common/base/clock.h"
 #include "common/base/encoding.h"

@@ -1,7 +1,6 @@
 /* resume_rules.c - decides what becomes of unfinished work, see resume_rules.h */
 #include "agent/duties/resume_rules.h"
 
-#include "agent/base/document.h"
 #include "common/base/json.h"
 
 bool resume_finds_unwell_node(json_object *status)

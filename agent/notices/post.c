@@ -15,7 +15,6 @@
 #include "agent/notices/notice.h"
 #include "agent/notices/routes.h"
 #include "common/base/cleanup.h"
-#include "common/base/clock.h"
 #include "common/base/json.h"
 
 #define FIRST_PAUSE_MS (5 * SECOND_MS)

@@ -1,6 +1,5 @@
 /* releases.c - the commands releases and rollback */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "cli/command.h"

@@ -1,7 +1,6 @@
 /* work.c - the commands that change a whole deployment: deploy, update, heal, restore, rotate, stop, start,
  * restart, resume, delete */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 

@@ -6,7 +6,6 @@
 
 #include "common/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 
 struct losses {
     pthread_mutex_t lock;

@@ -2,7 +2,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "core/store/database.h"
 
 /* These tables are created when they are first needed. Each row has a document with the member "config". */

@@ -6,7 +6,6 @@
  */
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "core/store/database.h"
 
 static json_object *find(struct store *store, const char *deployment, memories_error **error)

@@ -8,7 +8,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "core/store/database.h"
 
 #define OWN_ROWS "SELECT deployment, number, origin, sealed_content FROM releases"

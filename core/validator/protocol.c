@@ -2,7 +2,6 @@
 #include "core/validator/protocol.h"
 
 #include <netinet/in.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -4,7 +4,6 @@
  * A keyword that is unknown or has a wrong value is an error: a check that silently does nothing is worse than none.
  */
 #include <stddef.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -2,7 +2,6 @@
 #include "node/acme/diagnosis.h"
 
 #include <ctype.h>
-#include <stdio.h>
 
 #include "common/base/variadic.h"
 

@@ -7,7 +7,6 @@
 #include "common/base/path.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/archive/source.h"
 #include "operations/archive/writer.h"
 #include "operations/archiver/step.h"

@@ -9,7 +9,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/backup/hooks.h"
 #include "operations/backup/node_data.h"
 #include "operations/backup/restore.h"

@@ -11,7 +11,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/json.h"
 #include "operations/backup/offsite.h"
 #include "operations/backup/offsite_object.h"
 #include "operations/config/care_keys.h"

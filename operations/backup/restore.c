@@ -7,7 +7,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/archive/source.h"
 #include "operations/backup/restore_record.h"
 #include "operations/session/lineages.h"

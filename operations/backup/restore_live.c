@@ -20,7 +20,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/json.h"
 #include "operations/archive/backup_file.h"
 #include "operations/archive/source.h"
 #include "operations/backup/node_data.h"

@@ -4,7 +4,6 @@
 #include "common/product/gateway.h"
 #include "common/product/names.h"
 #include "common/product/notes.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "operations/bootstrap/shipment.h"
 

@@ -1,7 +1,6 @@
 /* shipment.c - what of a bootstrap reaches its node by way of the receiver, see shipment.h */
 #include "operations/bootstrap/shipment.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/text.h"

@@ -6,7 +6,6 @@
 #include "common/base/hex.h"
 #include "common/base/json_walk.h"
 #include "common/base/text.h"
-#include "core/base/json.h"
 
 bool bundle_is_digest(const char *text)
 {

@@ -10,7 +10,6 @@
 #include "operations/converge/admit.h"
 #include "operations/pki/tokens.h"
 #include "operations/realize/realize.h"
-#include "operations/session/secrets.h"
 #include "operations/session/topology_request.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"

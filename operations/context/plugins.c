@@ -6,7 +6,6 @@
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "core/loader/isolate.h"
 #include "core/loader/name.h"
 #include "core/loader/schemas.h"

@@ -8,7 +8,6 @@
 #include "common/base/text.h"
 #include "common/product/log_header.h"
 #include "core/base/cleanup.h"
-#include "core/base/json.h"
 #include "operations/logs/provider_logs.h"
 #include "operations/record/names.h"
 #include "operations/session/topology_request.h"

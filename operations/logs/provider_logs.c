@@ -1,9 +1,7 @@
 /* provider_logs.c - the nodes' logs as their provider has them, see provider_logs.h */
 #include "operations/logs/provider_logs.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/record/names.h"
 
 int logs_of_nodes(struct session *session, const struct call_environment *environment, const struct log_request *wanted,

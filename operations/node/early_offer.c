@@ -6,7 +6,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 
 struct early_offer {
     struct receiver receiver;

@@ -8,7 +8,6 @@
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 
 /* In the background, because the program waits for this session to end. */
 #define IN_BACKGROUND "{ \"$@\" </dev/null >/dev/null 2>&1 & }\n"

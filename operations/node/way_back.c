@@ -13,7 +13,6 @@
 #include "common/base/clock.h"
 #include "common/base/condition.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/node/node_command.h"
 
 #define SIGN_EVERY_MS 3000

@@ -13,7 +13,6 @@
 #include <errno.h>
 #include <openssl/crypto.h>
 #include <stdbool.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -4,7 +4,6 @@
 #include <errno.h>
 #include <unistd.h>
 
-#include "common/base/text.h"
 #include "common/product/architecture.h"
 #include "common/product/installation.h"
 #include "core/base/cleanup.h"

@@ -5,7 +5,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/shared/shared.h"
 
 struct store *find_store(memories_context *context, const char *id)

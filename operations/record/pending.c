@@ -4,7 +4,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/record/record.h"
 
 /* The names are part of the store's format. */

@@ -6,7 +6,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/record/pending.h"
 
 bool record_is_under_way(const char *status)

@@ -5,7 +5,6 @@
 
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
-#include "core/base/json.h"
 
 static int explain(json_object *document, const char *why)
 {

@@ -3,7 +3,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/shared/cache.h"
 #include "operations/shared/replica.h"
 #include "operations/shared/shared.h"

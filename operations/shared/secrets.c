@@ -15,7 +15,6 @@
 #include "core/base/error.h"
 #include "core/base/file.h"
 #include "core/base/json.h"
-#include "core/store/replica.h"
 #include "operations/place/place.h"
 #include "operations/shared/replica.h"
 #include "operations/shared/shared.h"

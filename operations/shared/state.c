@@ -16,7 +16,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/json.h"
 #include "operations/context/care_lock.h"
 #include "operations/shared/replica.h"
 

@@ -5,7 +5,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "core/store/replica.h"
 
 void summary_clear(struct summary *summary)

@@ -7,7 +7,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/file.h"
-#include "core/base/json.h"
 #include "operations/shared/shared.h"
 #include "operations/team/sharing.h"
 

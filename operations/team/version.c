@@ -2,7 +2,6 @@
 #include <string.h>
 
 #include "common/product/shipped_version.h"
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "core/store/replica.h"
 #include "operations/team/sharing.h"

@@ -5,7 +5,6 @@
 #include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
-#include "core/base/secret.h"
 #include "operations/pki/tokens.h"
 #include "operations/record/find.h"
 #include "operations/session/session.h"

@@ -1,6 +1,5 @@
 /* ask.c - reports of cases, and calls of the plugin's slots */
 #include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/array.h"

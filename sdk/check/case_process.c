@@ -1,7 +1,6 @@
 /* case_process.c - the child process of a case, see run.h */
 #include "sdk/check/run.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/text.h"

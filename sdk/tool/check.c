@@ -6,8 +6,6 @@
 #include "cli/terminal/screen.h"
 #include "cli/terminal/table.h"
 #include "common/product/wrap.h"
-#include "core/base/cleanup.h"
-#include "core/base/error.h"
 #include "core/base/json.h"
 #include "sdk/check/check.h"
 #include "sdk/tool/child.h"

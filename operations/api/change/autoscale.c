@@ -6,7 +6,6 @@
  * below the target afterwards.
  */
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>

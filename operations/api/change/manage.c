@@ -1,10 +1,8 @@
 /* manage.c - stop, start, delete, resume */
 #include <string.h>
 
-#include "common/base/text.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/api/outcome.h"
 #include "operations/change/rollback.h"
 #include "operations/converge/admit.h"

@@ -4,7 +4,6 @@
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/api/outcome.h"
 #include "operations/backup/restore_record.h"
 #include "operations/blueprint/certificates.h"

@@ -3,7 +3,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/api/export.h"
 #include "operations/api/outcome.h"
 #include "operations/backup/offsite.h"

@@ -1,5 +1,4 @@
 /* audit.c - what was done to a deployment and what is being done: the audit trail and the journal as one list */
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/clock.h"

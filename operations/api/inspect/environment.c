@@ -1,7 +1,6 @@
 /* environment.c - memories_environment: the variables with which this machine's programs connect to a deployment */
 #include "operations/session/addresses.h"
 
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 
 char *memories_environment(memories_context *context, const char *id, memories_error **error)

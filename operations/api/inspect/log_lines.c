@@ -18,7 +18,6 @@
 #include "core/base/argument.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/api/inspect/log_merge.h"
 #include "operations/logs/log_names.h"
 #include "operations/logs/provider_logs.h"

@@ -6,7 +6,6 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/record/find.h"
 #include "operations/shared/bundles.h"
 #include "operations/shared/cache.h"

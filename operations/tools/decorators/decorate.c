@@ -2,7 +2,6 @@
 #include "common/base/cleanup.h"
 #include "core/base/argument.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/context/context.h"
 #include "operations/tools/decorators/decorators.h"
 

@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <locale.h>
 #include <openssl/evp.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

@@ -12,7 +12,6 @@
 #include "common/base/child.h"
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
-#include "core/base/json.h"
 #include "operations/config/config.h"
 #include "operations/session/login.h"
 #include "operations/tools/trial/trial_steps.h"

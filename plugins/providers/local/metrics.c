@@ -5,7 +5,6 @@
  * and a point is the mean of its period, weighted by time. Samples are read in the order of time. So a period is
  * complete with the first sample after it, and 30 days of samples take no more memory than one minute.
  */
-#include <string.h>
 #include <unistd.h>
 
 #include "common/base/array.h"

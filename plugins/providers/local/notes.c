@@ -12,7 +12,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "common/base/variadic.h"
-#include "plugins/providers/local/files.h"
 
 #define BYTES_PER_GB 1e9
 #define METRICS_COUNT 4

@@ -9,7 +9,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/text.h"
 #include "common/product/installation.h"
-#include "plugins/providers/local/files.h"
 
 static char *executable(char *path)
 {

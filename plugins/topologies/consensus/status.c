@@ -1,6 +1,5 @@
 /* status.c - reports the state of the cluster */
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

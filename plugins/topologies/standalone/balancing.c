@@ -3,7 +3,6 @@
 #include "plugins/topologies/standalone/standalone.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

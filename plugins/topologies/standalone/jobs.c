@@ -2,7 +2,6 @@
 #include "plugins/topologies/standalone/standalone.h"
 
 #include <limits.h>
-#include <stdio.h>
 #include <sys/stat.h>
 
 #include "common/base/json.h"

@@ -1,7 +1,6 @@
 /* common.c - cases for both providers and topologies */
 #include <malloc.h>
 #include <pthread.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

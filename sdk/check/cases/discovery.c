@@ -1,7 +1,6 @@
 /* discovery.c - cases for what a provider's instances find, of one deployment and of all */
 #include <string.h>
 
-#include "core/base/cleanup.h"
 #include "core/base/json.h"
 #include "sdk/check/rehearsal.h"
 

@@ -1,10 +1,8 @@
 /* file.c - cases that only read the plugin's file */
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/buffer.h"
 #include "core/base/cleanup.h"
-#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/name.h"
 #include "sdk/check/check.h"

@@ -1,5 +1,4 @@
 /* health.c - cases that compare a topology's verdicts with what is true of its nodes */
-#include <stdio.h>
 #include <string.h>
 
 #include "core/base/cleanup.h"

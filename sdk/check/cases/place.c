@@ -4,7 +4,6 @@
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
 #include "core/base/file.h"
-#include "core/base/json.h"
 #include "operations/place/backend.h"
 #include "sdk/check/check.h"
 

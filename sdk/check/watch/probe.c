@@ -13,7 +13,6 @@
 #include "common/base/buffer.h"
 #include "common/base/condition.h"
 #include "core/base/cleanup.h"
-#include "core/base/error.h"
 #include "core/base/json.h"
 #include "core/loader/call_object.h"
 #include "core/loader/decorator.h"

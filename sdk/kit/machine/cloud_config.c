@@ -1,7 +1,6 @@
 /* cloud_config.c - a node's bootstrap as "#cloud-config", see cloud_config.h */
 #include "sdk/kit/machine/cloud_config.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

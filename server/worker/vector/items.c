@@ -2,7 +2,6 @@
 #include "server/worker/vector/map.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -3,7 +3,6 @@
 
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "sdk/kit/plugin.h"
 
 /* What a gp3 has if nothing is asked for. A modification keeps a higher speed unless it names these. */
 #define GP3_IOPS 3000

@@ -1,5 +1,4 @@
 /* instance_look.c - what an instance tells of itself, see instance.h */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

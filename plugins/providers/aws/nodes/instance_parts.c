@@ -14,7 +14,6 @@
 #include "plugins/providers/aws/kinds/kinds.h"
 #include "plugins/providers/aws/nodes/instance.h"
 #include "plugins/providers/aws/nodes/user_data.h"
-#include "sdk/kit/plugin.h"
 
 /* When EC2 is asked again whether it has heard of a new profile, and whether a disk is free. */
 #define PROFILE_POLL_MS 3000

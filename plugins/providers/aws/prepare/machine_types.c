@@ -8,7 +8,6 @@
 #include "common/base/text.h"
 #include "plugins/common/cloud/prepare/machine.h"
 #include "plugins/providers/aws/prepare/prepare.h"
-#include "sdk/kit/plugin.h"
 
 /* ---- What a type has ---- */
 

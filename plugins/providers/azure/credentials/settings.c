@@ -2,7 +2,6 @@
 #include "plugins/providers/azure/credentials/settings.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -5,7 +5,6 @@
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/common/cloud/inspect/discovery.h"
-#include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/azure/kinds/kinds.h"
 #include "plugins/providers/azure/nodes/machines.h"
 #include "plugins/providers/azure/nodes/user_data.h"

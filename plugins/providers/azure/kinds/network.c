@@ -4,7 +4,6 @@
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
 #include "plugins/providers/azure/kinds/kinds.h"
-#include "sdk/kit/plugin.h"
 
 /* ---- Resource group ---- */
 

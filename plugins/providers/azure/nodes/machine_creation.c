@@ -7,7 +7,6 @@
  */
 #include "common/base/json.h"
 #include "plugins/common/cloud/inspect/calls.h"
-#include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/common/cloud/objects/places.h"
 #include "plugins/providers/azure/api/failure.h"
 #include "plugins/providers/azure/kinds/kinds.h"

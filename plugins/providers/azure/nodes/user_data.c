@@ -3,7 +3,6 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
-#include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/azure/inspect/inspect.h"
 #include "sdk/kit/machine/accounts.h"
 

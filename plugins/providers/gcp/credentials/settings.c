@@ -2,7 +2,6 @@
 #include "plugins/providers/gcp/credentials/credentials.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,8 +1,6 @@
 /* agent.c - Google's Ops Agent on the nodes, see user_data.h */
 #include "plugins/providers/gcp/nodes/user_data.h"
 
-#include <stdio.h>
-
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"

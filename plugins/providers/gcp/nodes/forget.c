@@ -5,7 +5,6 @@
  * that all instances are looked at first, by one list.
  */
 #include "common/base/text.h"
-#include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 #include "plugins/providers/gcp/objects/looks.h"

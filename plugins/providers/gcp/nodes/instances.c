@@ -3,7 +3,6 @@
 
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/gcp/nodes/instance.h"
 #include "plugins/providers/gcp/nodes/user_data.h"
 

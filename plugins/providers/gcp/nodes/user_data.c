@@ -6,7 +6,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/common/cloud/nodes/user_data.h"
 #include "plugins/providers/gcp/objects/marks.h"
 #include "sdk/kit/machine/setup.h"
 

@@ -16,7 +16,6 @@
 #include "common/base/io.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
-#include "plugins/providers/local/node/base.h"
 #include "plugins/providers/local/node/hosts.h"
 #include "plugins/providers/local/rootless/holder.h"
 

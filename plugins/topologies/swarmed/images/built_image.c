@@ -14,7 +14,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/images/images.h"
-#include "sdk/kit/http.h"
 #include "sdk/kit/plugin.h"
 
 /* Before each task Docker tries to pull an image that has a name. No registry can listen on port 0. */

@@ -8,14 +8,12 @@
  * "used" are the images that the deployment's services have had, and that nodes may still have; "now" those with which
  * all services last worked. Nothing depends on a removal: what an engine refuses is tried again after the next change.
  */
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/text.h"
 #include "plugins/topologies/swarmed/images/images.h"
 #include "plugins/topologies/swarmed/services/services.h"
-#include "sdk/kit/http.h"
 
 static const char *image_in(json_object *definition)
 {

@@ -1,5 +1,4 @@
 /* plan_engine.c - the service of a node's bootstrap that runs dockerd */
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -9,7 +9,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/services/services.h"
-#include "sdk/kit/http.h"
 
 /* {"event":["die"]} */
 #define ONLY_ENDINGS "%7B%22event%22%3A%5B%22die%22%5D%7D"

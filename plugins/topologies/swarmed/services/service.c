@@ -1,5 +1,4 @@
 /* service.c - the services of the swarm: making them as the spec says */
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

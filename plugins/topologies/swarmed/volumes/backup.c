@@ -5,7 +5,6 @@
  * go on as they come, so that a volume may be of any size. memories-db alone goes on: of its volume the archive has a
  * snapshot of the notes, and nothing else. If it has lost them, the snapshot is that of a task of memories-api.
  */
-#include <string.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/json.h"

@@ -13,7 +13,6 @@
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
-#include "sdk/kit/http.h"
 
 /* For how long an engine may take nothing while it writes. */
 #define SILENCE_MS 300000

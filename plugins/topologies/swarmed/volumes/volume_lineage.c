@@ -12,7 +12,6 @@
 #include "common/base/hex.h"
 #include "common/base/json.h"
 #include "plugins/topologies/swarmed/volumes/volumes.h"
-#include "sdk/kit/http.h"
 
 #define LINEAGE_RANDOM_BYTES 8
 #define WITHOUT_LABEL "unlabelled"
