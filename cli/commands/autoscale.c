@@ -15,11 +15,6 @@ struct listener {
     bool acting; /* the last decision is being carried out */
 };
 
-static int64_t member_int(json_object *decision, const char *key)
-{
-    return json_object_get_int64(json_get(decision, key));
-}
-
 /* "91.3 %", or "-" if it is not known. */
 static const char *percent_text(char text[32], json_object *value)
 {
@@ -32,21 +27,22 @@ static void print_decision(json_object *decision, const char *action)
 {
     const char *at = json_get_string(decision, "at"), *group = json_get_string(decision, "group");
     const char *reason = json_get_string(decision, "reason");
-    int64_t count = member_int(decision, "count"), wanted = member_int(decision, "wanted");
+    int64_t count = json_get_int(decision, "count", 0), wanted = json_get_int(decision, "wanted", 0);
     char load[32], target[32], change[32] = "";
     if (wanted != count)
         snprintf(change, sizeof change, " -> %lld", (long long)wanted);
     text_format_line(stdout, "", "%s  cpu %s (target %s)  %s %lld%s  %s%s: %s", at ? at : "-",
                      percent_text(load, json_get(decision, "utilization")),
                      percent_text(target, json_get(decision, "target")), group ? group : "nodes", (long long)count,
-                     change, action, member_int(decision, "dry_run") ? " (dry run)" : "", reason ? reason : "-");
+                     change, action, json_get_bool(decision, "dry_run", false) ? " (dry run)" : "",
+                     reason ? reason : "-");
 }
 
 /* Whether the decision differs from the last one: other numbers of nodes, or another reason. */
 static bool is_new(struct listener *listener, json_object *decision, const char *action)
 {
-    char *now = text_format("%s %lld %lld %s", action, (long long)member_int(decision, "count"),
-                            (long long)member_int(decision, "wanted"), json_get_string_or(decision, "reason", ""));
+    char *now = text_format("%s %lld %lld %s", action, (long long)json_get_int(decision, "count", 0),
+                            (long long)json_get_int(decision, "wanted", 0), json_get_string_or(decision, "reason", ""));
     bool is_same = now && listener->last && strcmp(now, listener->last) == 0;
     free(listener->last);
     listener->last = now;
@@ -72,7 +68,7 @@ static int on_decision(const char *text, void *user_data)
     const char *action = json_get_string(decision, "action");
     if (!action)
         return -1;
-    bool acts = strcmp(action, "none") != 0 && !member_int(decision, "dry_run");
+    bool acts = strcmp(action, "none") != 0 && !json_get_bool(decision, "dry_run", false);
     if (program_has(program, OPTION_JSON))
         puts(text);
     else if (is_new(listener, decision, action) || acts || program_has(program, OPTION_VERBOSE))

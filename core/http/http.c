@@ -356,9 +356,7 @@ int http_connect(struct http_client *client, struct http_router *router, json_ob
 void http_responses_free(struct http_responses *responses)
 {
     array_each_while(responses->items, responses->count, response, responses->items) {
-        for (const char *const *header = response->headers; header && *header; header++)
-            free((void *)(uintptr_t)*header);
-        free((void *)(uintptr_t)response->headers);
+        text_free_list((char **)(uintptr_t)response->headers);
         free((void *)(uintptr_t)response->body);
         free((void *)(uintptr_t)response->error);
     }

@@ -152,12 +152,9 @@ static int set_headers(struct transfer *transfer, const struct memories_http_req
     transfer->headers = curl.slist_append(NULL, "Expect:");
     if (transfer->headers && request->next_body && !curl.slist_append(transfer->headers, "Transfer-Encoding: chunked"))
         return MEMORIES_NO_MEMORY;
-    for (const char *const *header = request->headers; transfer->headers && header && *header; header++) {
-        struct curl_slist *longer = curl.slist_append(transfer->headers, *header);
-        if (!longer)
+    for (const char *const *header = request->headers; transfer->headers && header && *header; header++)
+        if (!curl.slist_append(transfer->headers, *header))
             return MEMORIES_NO_MEMORY;
-        transfer->headers = longer;
-    }
     if (!transfer->headers)
         return MEMORIES_NO_MEMORY;
     curl.easy_setopt(transfer->easy, CURLOPT_HTTPHEADER, transfer->headers);

@@ -6,6 +6,7 @@
 
 #include <openssl/pem.h>
 
+#include "common/base/text.h"
 #include "operations/pki/certificate.h"
 
 /* No node's name has a space. A long transfer and a release command have to fit into its days. */
@@ -41,8 +42,6 @@ bool shipper_make(struct shipper *shipper, EVP_PKEY *ca_key, X509 *ca_certificat
 
 void shipper_clear(struct shipper *shipper)
 {
-    if (shipper->key)
-        OPENSSL_cleanse(shipper->key, strlen(shipper->key));
-    free(shipper->key);
+    text_wipe(&shipper->key);
     free(shipper->certificate);
 }

@@ -103,8 +103,7 @@ json_object *memories_kit_spec_add_service(struct spec *spec, const char *name, 
 void spec_add_data(struct spec *spec, const char *place)
 {
     json_object *node = json_at(spec->nodes, json_count(spec->nodes) - 1);
-    json_object *data = json_get_array(node, "data");
-    spec->failed |= json_add_string(data ? data : json_set_new_array(node, "data"), place);
+    spec->failed |= json_add_string(json_ensure_array(node, "data"), place);
 }
 
 void spec_keep_data(struct spec *spec)

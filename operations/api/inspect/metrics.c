@@ -233,16 +233,6 @@ static int add_all(struct merger *merger, struct session *session, memories_erro
     return failed;
 }
 
-static json_object *make_point(int64_t at_ms, double value, const char *unit)
-{
-    /* four decimals are enough for every unit here */
-    AUTO_JSON json_object *point = json_build(JSON_TEXT("timestamp", CLOCK_TEXT(at_ms, false)));
-    if (!point || json_set(point, "value", json_object_new_double(round(value * 1e4) / 1e4)) ||
-        json_set_string(point, "unit", unit))
-        return NULL;
-    return STEAL(point);
-}
-
 static json_object *merged_points(const struct merger *merger, const struct series *series)
 {
     AUTO_JSON json_object *points = json_object_new_array();
@@ -251,8 +241,10 @@ static json_object *merged_points(const struct merger *merger, const struct seri
             continue;
         double value = series->metric->mean ? series->sums[i] / series->counts[i] : series->sums[i];
         int64_t at = merger->range.start_ms + (int64_t)i * merger->range.period_s * 1000;
-        json_object *point = make_point(at, value, series->metric->unit);
-        if (!point || json_add(points, point))
+        /* four decimals are enough for every unit here */
+        if (json_add_object(points, JSON_TEXT("timestamp", CLOCK_TEXT(at, false)),
+                            JSON_NEW("value", json_object_new_double(round(value * 1e4) / 1e4)),
+                            JSON_TEXT("unit", series->metric->unit)))
             return NULL;
     }
     return STEAL(points);

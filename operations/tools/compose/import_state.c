@@ -28,9 +28,8 @@ void import_fail(struct import *import, const char *key, const char *hint, const
 void import_note(struct import *import, const char *key, const char *hint, const char *format, ...)
 {
     AUTO_FREE char *text = VARIADIC_TEXT(format);
-    json_object *note = json_object_new_object();
-    import_check(import, json_add(import->notes, note) || !text || json_set_string(note, "key", key) ||
-                             json_set_string(note, "text", text) || json_set_string(note, "hint", hint));
+    import_check(import, !text || json_add_object(import->notes, JSON_TEXT("key", key), JSON_TEXT("text", text),
+                                                  JSON_TEXT("hint", hint)));
 }
 
 void import_note_wrong(struct import *import, const char *key, const char *expected)
@@ -97,10 +96,9 @@ json_object *import_take_list(struct import *import, json_object *mapping, const
 
 json_object *import_append(struct import *import, json_object *mapping, const char *key)
 {
-    json_object *list = json_get_array(mapping, key), *entry = json_object_new_object();
-    int failed = !entry || json_add(list ? list : json_set_new_array(mapping, key), entry);
-    import_check(import, failed);
-    return failed ? NULL : entry;
+    json_object *entry = json_add_new_object(json_ensure_array(mapping, key));
+    import_check(import, !entry);
+    return entry;
 }
 
 const char *import_locate(struct import *import, const char *path)

@@ -58,9 +58,7 @@ static json_object *add_file(const struct mount *mount, const char *path, const 
     const char *target = claim(mount, path);
     if (!target || !import_spend(import, mount->key, strlen(value)))
         return NULL;
-    const char *name = strncmp(target, SECRETS_DIRECTORY, strlen(SECRETS_DIRECTORY)) || strcmp(member, "content")
-                           ? NULL
-                           : target + strlen(SECRETS_DIRECTORY);
+    const char *name = strcmp(member, "content") ? NULL : text_after(target, SECRETS_DIRECTORY);
     bool is_secret =
         name && !name[strspn(name, NAME_CHARACTERS)] && strlen(name) <= SECRET_NAME_LENGTH_MAX && secret_name(value);
     json_object *file = import_append(import, mount->service->to, is_secret ? "secrets" : "files");

@@ -152,10 +152,8 @@ static const char *refer(struct import *import, const struct secret *secret)
     if (import->error)
         return "";
     const char *reference = import_format(import, "secret:%s", name);
-    json_object *entry = json_object_new_object();
-    import_check(import, json_add(import->secrets, entry) ||
-                             json_fill(entry, JSON_TEXT("name", name), JSON_TEXT("key", secret->key),
-                                       JSON_BOOL("required", secret->is_required), JSON_TEXT("file", secret->file)) ||
+    import_check(import, json_add_object(import->secrets, JSON_TEXT("name", name), JSON_TEXT("key", secret->key),
+                                         JSON_BOOL("required", secret->is_required), JSON_TEXT("file", secret->file)) ||
                              json_set_string(import->references, secret->identity, reference));
     note_secret(import, secret, name);
     return reference;

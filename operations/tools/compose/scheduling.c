@@ -92,12 +92,10 @@ static void carry_constraints(struct import_service *service)
             continue;
         }
         json_object *placement = json_ensure_object(service->to, "placement");
-        json_object *constraints = json_get(placement, "constraints");
         if (role)
             import_check(import, json_set_string(placement, "role", role));
         else
-            import_check(import, json_add_string(
-                                     constraints ? constraints : json_set_new_array(placement, "constraints"), text));
+            import_check(import, json_add_string(json_ensure_array(placement, "constraints"), text));
     }
 }
 

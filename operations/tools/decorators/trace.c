@@ -431,14 +431,11 @@ static struct decorator *make_trace(const struct plugin *plugin, void *data, mem
         return NULL;
     }
     struct trace *trace = calloc(1, sizeof *trace);
-    char *name = text_format("%s-%s", plugin_kind_name(plugin->kind), plugin->name);
-    if (!trace || !name) {
+    if (!trace || !(trace->plugin = text_format("%s-%s", plugin_kind_name(plugin->kind), plugin->name))) {
         free(trace);
-        free(name);
         return error_null(error);
     }
     trace->decorator.call = trace_call;
-    trace->plugin = name;
     trace->fd = *(int *)data;
     return &trace->decorator;
 }

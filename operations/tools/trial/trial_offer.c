@@ -46,8 +46,6 @@ static int check_given(const memories_config *config, memories_error **error)
  * its end. */
 static bool says_only_where(json_object *config, json_object *places, const char *path)
 {
-    if (!config)
-        return true;
     json_each_member(config, key, value) {
         AUTO_FREE char *name = text_format("%s%s", path, key), *inside = text_format("%s%s.", path, key);
         if (!name || !inside)
@@ -170,9 +168,8 @@ static int count_type(json_object *resources, json_object *types, const char *ty
     json_object *entry = json_find(resources, "type", type);
     if (entry)
         return json_set_int(entry, "count", json_get_int(entry, "count", 0) + 1);
-    const char *title = json_get_string(json_get_object(types, type), "title");
-    entry = json_add_new_object(resources);
-    return json_fill(entry, JSON_TEXT("type", type), JSON_TEXT("title", title ? title : type), JSON_INT("count", 1));
+    const char *title = json_get_string_or(json_get_object(types, type), "title", type);
+    return json_add_object(resources, JSON_TEXT("type", type), JSON_TEXT("title", title), JSON_INT("count", 1));
 }
 
 static int count_resources(json_object *resources, const struct plugin *provider, json_object *plan)

@@ -158,12 +158,6 @@ static int await_marks(struct trial *trial, size_t *marked, memories_error **err
 
 /* ---- The steps ---- */
 
-static int note_id(struct trial *trial, const char *id, memories_error **error)
-{
-    trial->id = id ? strdup(id) : NULL;
-    return id && !trial->id ? error_no_memory(error) : 0;
-}
-
 /* Notes the names by which the provider knows the account. They are on record with its choices. */
 static int note_words(struct trial *trial)
 {
@@ -204,11 +198,10 @@ int trial_deploy(struct trial *trial, char **text, memories_error **error)
     memories_deployment *deployment = memories_deploy(context, trial->config, MEMORIES_KEEP_ON_FAILURE, &problem);
     size_t lost = losses_count(context->losses);
     losses_free(STEAL(context->losses));
-    const char *instance = memories_deployment_instance_id(deployment);
-    trial->instance = instance ? strdup(instance) : NULL;
+    text_keep(&trial->instance, memories_deployment_instance_id(deployment));
     trial->works = deployment;
-    int failed =
-        note_id(trial, deployment ? memories_deployment_id(deployment) : memories_error_deployment_id(problem), error);
+    const char *id = deployment ? memories_deployment_id(deployment) : memories_error_deployment_id(problem);
+    bool failed = !text_keep(&trial->id, id);
     memories_deployment_free(deployment);
     if (failed || note_words(trial))
         return error_no_memory(error);
@@ -369,10 +362,8 @@ int trial_recover(struct trial *trial, char **text, memories_error **error)
 
 int trial_delete(struct trial *trial, char **text, memories_error **error)
 {
-    memories_deployment *deployment = memories_delete(trial->context, trial->id, 0, error);
-    if (!deployment)
+    if (trial_outcome(memories_delete(trial->context, trial->id, 0, error)))
         return MEMORIES_FAILED;
-    memories_deployment_free(deployment);
     trial->is_removed = true;
     return trial_saw(text, error, "all that is on record is removed");
 }

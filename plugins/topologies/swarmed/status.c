@@ -130,12 +130,6 @@ static json_object *first_bad_service(json_object *services)
     return NULL;
 }
 
-static const char *describe_hung(struct swarm *swarm, const char *healthy, json_object *hung)
-{
-    return swarm_format(swarm, "%s; %s runs, and does not answer; restart it with: memories heal %s", healthy,
-                        json_string_at(hung, 0), swarm->deployment);
-}
-
 static struct judgement judge(struct swarm *swarm, const struct count *count, json_object *services,
                               const struct api_state *server, json_object *hung)
 {
@@ -152,7 +146,10 @@ static struct judgement judge(struct swarm *swarm, const struct count *count, js
         return (struct judgement){ "degraded",
                                    swarm_format(swarm, "%s; the services can't be read: %s", healthy, swarm->problem) };
     if (json_count(hung))
-        return (struct judgement){ "degraded", describe_hung(swarm, healthy, hung) };
+        return (struct judgement){
+            "degraded", swarm_format(swarm, "%s; %s runs, and does not answer; restart it with: memories heal %s",
+                                     healthy, json_string_at(hung, 0), swarm->deployment)
+        };
     json_object *service = first_bad_service(services);
     if (!service && (server->late || server->alone))
         return (struct judgement){ "degraded",

@@ -36,15 +36,13 @@ bool url_host_is(const struct url_place *place, const char *host)
 
 bool url_is_loopback(const char *url)
 {
-    char text[INET_ADDRSTRLEN];
     struct in_addr address;
     struct url_place place = url_read(url);
     if (url_host_is(&place, "localhost") || url_host_is(&place, "[::1]"))
         return true;
-    if (!place.length || place.length >= sizeof text)
+    if (!place.length || place.length >= INET_ADDRSTRLEN)
         return false;
-    memcpy(text, place.host, place.length);
-    text[place.length] = '\0';
+    const char *text = SHORT_TEXT(INET_ADDRSTRLEN, "%.*s", (int)place.length, place.host);
     return inet_pton(AF_INET, text, &address) == 1 && ntohl(address.s_addr) >> 24 == IN_LOOPBACKNET;
 }
 

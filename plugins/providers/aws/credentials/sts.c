@@ -41,11 +41,6 @@ static const char *session_name(const struct credential_search *search, const ch
                : plugin_format(search->call, "memories-%lld", (long long)plugin_host->now_ms(search->call) / 1000);
 }
 
-static int set_optional(json_object *parameters, const char *key, const char *value)
-{
-    return value ? json_set_string(parameters, key, value) : 0;
-}
-
 int32_t credentials_from_role(const struct credential_search *search, const struct credentials *source,
                               struct credentials *found)
 {
@@ -59,9 +54,10 @@ int32_t credentials_from_role(const struct credential_search *search, const stru
                            "run: eval \"$(aws configure export-credentials --format env)\", which asks for it",
                            "the profile %s wants a one-time password (mfa_serial = %s)", search->profile, mfa);
     json_object *parameters = json_object_new_object();
-    int failed = json_set_string(parameters, "RoleArn", role) | json_set_string(parameters, "RoleSessionName", name) |
-                 set_optional(parameters, "ExternalId", credential_setting(search, "external_id")) |
-                 set_optional(parameters, "DurationSeconds", credential_setting(search, "duration_seconds"));
+    int failed =
+        json_set_string(parameters, "RoleArn", role) | json_set_string(parameters, "RoleSessionName", name) |
+        json_set_optional_string(parameters, "ExternalId", credential_setting(search, "external_id")) |
+        json_set_optional_string(parameters, "DurationSeconds", credential_setting(search, "duration_seconds"));
     if (!failed && name)
         return ask(search, &source->identity, "AssumeRole", parameters, what, found);
     json_object_put(parameters);

@@ -35,9 +35,7 @@ static bool is_foreign(const struct object *object)
 /* shared: it was there without memories. */
 static json_object *log_group_outputs(const struct object *object, bool shared)
 {
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    int failed = json_set_string(outputs, "log_group", object_text(object, "log_group"));
-    return failed | json_set_bool(outputs, "shared", shared) ? NULL : STEAL(outputs);
+    return json_build(JSON_TEXT("log_group", object_text(object, "log_group")), JSON_BOOL("shared", shared));
 }
 
 /* ---- Requests ---- */
@@ -56,9 +54,8 @@ static json_object *with_name(const struct object *object)
 
 static json_object *with_arn(const struct objects *objects, const struct object *object)
 {
-    AUTO_JSON json_object *parameters = json_object_new_object();
     const char *arn = log_group_arn(objects, object);
-    return !arn || json_set_string(parameters, "resourceArn", arn) ? NULL : STEAL(parameters);
+    return arn ? json_build(JSON_TEXT("resourceArn", arn)) : NULL;
 }
 
 static json_object *with_user(const struct objects *objects, const struct object *object, bool is_new)

@@ -90,9 +90,7 @@ static int add_marks(const struct objects *objects, const struct launch *launch)
     const char *runs = user_data_fingerprint(objects->call, launch->example->inputs);
     int failed = 0;
     for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
-        json_object *list = json_get_array(launch->parameters, "TagSpecification");
-        json_object *specification =
-            json_add_new_object(list ? list : json_set_new_array(launch->parameters, "TagSpecification"));
+        json_object *specification = json_add_new_object(json_ensure_array(launch->parameters, "TagSpecification"));
         json_object *tags = json_set_new_array(specification, "Tag");
         failed |= json_set_string(specification, "ResourceType", kinds[i]) | add_tag(tags, TAG_RUNS, runs);
         if (!i)

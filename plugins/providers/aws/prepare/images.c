@@ -115,8 +115,7 @@ static void add_volume(struct preparation *preparation, json_object *choice, con
     static const char *const numbers[][2] = { { "size", "volumeSize" },
                                               { "iops", "iops" },
                                               { "throughput", "throughput" } };
-    json_object *list = json_get_array(choice, "volumes");
-    json_object *volume = json_add_new_object(list ? list : json_set_new_array(choice, "volumes"));
+    json_object *volume = json_add_new_object(json_ensure_array(choice, "volumes"));
     preparation->failed |= json_set_string(volume, "device", device) |
                            json_set_string(volume, "snapshot", json_get_string(ebs, "snapshotId")) |
                            json_set_string(volume, "type", json_get_string_or(ebs, "volumeType", "gp2"));

@@ -32,12 +32,10 @@ static bool is_switched_off(void)
 /* 169.254.0.0/16, which no router passes on. */
 static bool is_link_local(const struct url_place *place)
 {
-    char text[INET_ADDRSTRLEN];
     struct in_addr address;
-    if (!place->length || place->length >= sizeof text)
+    if (!place->length || place->length >= INET_ADDRSTRLEN)
         return false;
-    memcpy(text, place->host, place->length);
-    text[place->length] = '\0';
+    const char *text = SHORT_TEXT(INET_ADDRSTRLEN, "%.*s", (int)place->length, place->host);
     return inet_pton(AF_INET, text, &address) == 1 && ntohl(address.s_addr) >> 16 == 0xa9fe;
 }
 

@@ -109,10 +109,8 @@ int32_t objects_look_for(struct objects *objects, sought_fn *is_sought)
 
 json_object *seen_outputs(const struct kind *kind, json_object *seen)
 {
-    AUTO_JSON json_object *outputs = json_object_new_object();
-    int failed = json_set_string(outputs, "path", seen_path(seen));
-    failed |= kind->tell ? kind->tell(seen, outputs) : 0;
-    return failed ? NULL : STEAL(outputs);
+    AUTO_JSON json_object *outputs = json_build(JSON_TEXT("path", seen_path(seen)));
+    return kind->tell && kind->tell(seen, outputs) ? NULL : STEAL(outputs);
 }
 
 static int32_t answer_look(struct objects *objects, struct object *object)

@@ -171,15 +171,12 @@ json_object *monitoring_describe(const struct monitoring *monitoring)
 {
     AUTO_JSON json_object *raised = json_object_new_array();
     int failed = !raised;
-    array_each(monitoring->alerts, monitoring->alert_count, alert) {
-        json_object *entry = alert->is_raised ? json_add_new_object(raised) : NULL;
-        if (!alert->is_raised)
-            continue;
-        failed |= json_set_string(entry, "type", type_names[alert->type]);
-        failed |= json_set_new(entry, "threshold", json_object_new_double(alert->threshold));
-        failed |= json_set_int(entry, "duration_s", alert->duration_ms / 1000);
-        failed |= json_set_new(entry, "value", json_object_new_double(alert->value));
-        failed |= json_set_int(entry, "since_ms", alert->since_ms);
-    }
+    array_each(monitoring->alerts, monitoring->alert_count, alert)
+        if (alert->is_raised)
+            failed |= json_add_object(raised, JSON_TEXT("type", type_names[alert->type]),
+                                      JSON_NEW("threshold", json_object_new_double(alert->threshold)),
+                                      JSON_INT("duration_s", alert->duration_ms / 1000),
+                                      JSON_NEW("value", json_object_new_double(alert->value)),
+                                      JSON_INT("since_ms", alert->since_ms));
     return failed ? NULL : STEAL(raised);
 }

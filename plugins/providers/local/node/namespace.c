@@ -24,8 +24,7 @@
 
 static void add_note(json_object *notes, int number, const char *what, const char *where)
 {
-    const char *text = SHORT_TEXT(PATH_MAX + 256, "%s %s: %s", what, where, strerror(number));
-    json_add_string(notes, text);
+    json_add_format(notes, "%s %s: %s", what, where, strerror(number));
 }
 
 int32_t namespaces_enter(const struct node_definition *definition, struct problem *error)

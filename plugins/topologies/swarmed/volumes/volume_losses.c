@@ -35,14 +35,9 @@ static const char *name_of(json_object *thing)
     return json_get_string(thing, "name");
 }
 
-static json_object *find_named(json_object *list, const char *name)
-{
-    return json_find(list, "name", name);
-}
-
 static bool mounts(json_object *service, const char *volume)
 {
-    return find_named(json_get_array(service, "volumes"), volume);
+    return json_find(json_get_array(service, "volumes"), "name", volume);
 }
 
 static bool is_placed_alike(json_object *one, json_object *two)
@@ -59,7 +54,7 @@ static bool is_database(json_object *service)
 /* Whether a volume of a service of `proven` needs no closer look. */
 static bool is_unaffected(json_object *proven, json_object *wanted, json_object *former, const char *volume)
 {
-    json_object *same = find_named(json_get_array(wanted, "services"), name_of(former));
+    json_object *same = json_find(json_get_array(wanted, "services"), "name", name_of(former));
     if (same)
         return mounts(same, volume) && is_placed_alike(former, same);
     return is_database(former) && !server_is_planned(proven); /* that of earlier releases wrote nothing */
@@ -114,7 +109,7 @@ static bool is_kept(const struct comparison *comparison, const char *loose, cons
 static json_object *find_successor(const struct comparison *comparison, json_object *former, const char *volume)
 {
     json_object *services = json_get_array(comparison->wanted, "services");
-    json_object *same = find_named(services, name_of(former));
+    json_object *same = json_find(services, "name", name_of(former));
     json_each_while(services, service, !mounts(same, volume))
         same = service;
     return mounts(same, volume) ? same : NULL;
@@ -140,7 +135,7 @@ static int add_loss(struct comparison *comparison, json_object *former, const ch
 {
     struct memories_call *call = comparison->swarm->call;
     json_object *successor = find_successor(comparison, former, volume), *loss = json_add_new_object(comparison->found);
-    bool stays = find_named(json_get_array(comparison->wanted, "services"), name_of(former));
+    bool stays = json_find(json_get_array(comparison->wanted, "services"), "name", name_of(former));
     const char *reason =
         successor
             ? plugin_format(call,
