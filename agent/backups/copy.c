@@ -88,9 +88,8 @@ static bool hand_over(struct visit *visit, const struct series_file *file, const
         report_failure(visit, why, result.output);
         return false;
     }
-    json_set_int(backups_done(visit), "copied_ms", clock_ms());
-    json_set_int(backups_done(visit), "copied_number", file->number);
-    json_set_int(backups_done(visit), "sent_number", file->number);
+    json_fill(backups_done(visit), JSON_INT("copied_ms", clock_ms()), JSON_INT("copied_number", file->number),
+              JSON_INT("sent_number", file->number));
     act_succeed(visit, "copied %s with %s, as backup.copy asks", file->path, words[0]);
     report_forget(visit);
     return true;

@@ -32,10 +32,8 @@ struct jobs {
 struct jobs *jobs_new(const struct settings *settings, int wake_fd)
 {
     struct jobs *jobs = calloc(1, sizeof *jobs);
-    if (jobs) {
-        jobs->settings = settings;
-        jobs->wake_fd = wake_fd;
-    }
+    if (jobs)
+        *jobs = (struct jobs){ .settings = settings, .wake_fd = wake_fd };
     return jobs;
 }
 

@@ -101,12 +101,11 @@ int access_announce(const struct settings *settings, const char *url)
 {
     AUTO_FREE char *path = path_of(settings, URL_FILE);
     int failed = !path ? ENOMEM : file_has(path, url) ? 0 : file_replace(path, url);
-    int fd = failed ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+    AUTO_FD int fd = failed ? -1 : open(path, O_RDONLY | O_CLOEXEC);
     if (fd >= 0 && fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_RDLCK }) == 0)
-        return fd;
+        return steal_fd(&fd);
     log_line(LOG_WARNING, NULL, "%s/" URL_FILE ": %s; so --link won't find the page: sign in with " PAGE_TOKEN_FILE,
              settings->directory, strerror(failed ? failed : errno));
-    cleanup_fd(&fd);
     return -1;
 }
 

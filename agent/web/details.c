@@ -10,6 +10,7 @@
 #include "agent/base/clock.h"
 #include "agent/base/text.h"
 #include "agent/web/routes.h"
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/json.h"
 #include "common/base/utf8.h"
@@ -154,12 +155,11 @@ static int answer_metrics(struct request *request)
     AUTO_JSON json_object *entry = overview_find(request);
     if (!entry)
         return request->problem.status;
-    const char *name = request_parameter(request, "span");
-    for (size_t i = 0; name && i < ARRAY_COUNT(spans); i++)
-        if (!strcmp(name, spans[i].name))
-            return ask_provider(request, entry, (struct question){ .call = call_metrics, .span = spans[i] },
-                                COSTLY_METRICS_KEEP_MS);
-    return problem_invalid(&request->problem, "span", "expected a span of 10m, 1h, 6h, 24h or 7d");
+    const struct span *span = ARRAY_FIND(spans, ARRAY_COUNT(spans), name, request_parameter(request, "span"));
+    if (!span)
+        return problem_invalid(&request->problem, "span", "expected a span of 10m, 1h, 6h, 24h or 7d");
+    return ask_provider(request, entry, (struct question){ .call = call_metrics, .span = *span },
+                        COSTLY_METRICS_KEEP_MS);
 }
 
 const struct route details_routes[] = {

@@ -120,9 +120,7 @@ static void add_incidents(const struct family *family, struct buffer *text, json
 static void add_expiry(const struct family *family, struct buffer *text, json_object *entry, json_object *incidents)
 {
     const char *until = json_get_string(json_get(json_get(entry, "seen"), "certificates"), "valid_until");
-    int64_t until_s = clock_time_parse(until);
-    if (until_s >= 0)
-        add_sample(family, text, entry, until_s);
+    add_sample(family, text, entry, clock_time_parse(until));
 }
 
 static int64_t of_backup(json_object *entry, const char *key)

@@ -89,9 +89,7 @@ static int start(const struct settings *settings, const struct endpoint *address
     if (access_read_tokens(settings, &web.tokens, problem))
         return problem->status;
     contexts_open(settings);
-    int taken = listener;
-    listener = -1;
-    if (serve(taken, problem))
+    if (serve(steal_fd(&listener), problem))
         return problem->status;
 
     char url[sizeof address->host + sizeof "http://[]:65535/"];

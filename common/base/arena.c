@@ -56,3 +56,8 @@ char *arena_copy(struct arena *arena, const void *bytes, size_t count)
     copy[count] = '\0';
     return copy;
 }
+
+bool arena_keep(struct arena *arena, const char *text, const char **kept)
+{
+    return !text || (*kept = arena_copy(arena, text, strlen(text)));
+}

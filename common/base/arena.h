@@ -2,6 +2,7 @@
 #ifndef COMMON_BASE_ARENA_H
 #define COMMON_BASE_ARENA_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* All zero is an empty one. */
@@ -16,5 +17,7 @@ void arena_clear(struct arena *arena);
 void *arena_take(struct arena *arena, size_t count, size_t item_bytes);
 /* A copy, with a NUL behind it. */
 char *arena_copy(struct arena *arena, const void *bytes, size_t count);
+/* Stores a copy in *kept, unless the text is NULL. false: no memory. */
+bool arena_keep(struct arena *arena, const char *text, const char **kept);
 
 #endif

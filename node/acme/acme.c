@@ -22,16 +22,6 @@ struct acme {
     uint64_t digest; /* of the settings that are followed */
 };
 
-static void unlock(struct acme **acme)
-{
-    pthread_mutex_unlock(&(*acme)->context.lock);
-}
-
-/* Holds the lock until the end of the scope. */
-#define HOLD_LOCK(held)                        \
-    pthread_mutex_lock(&(held)->context.lock); \
-    __attribute__((cleanup(unlock), unused)) struct acme *locked_ = (held)
-
 /* ---- Renewers ---- */
 
 static int start_thread(struct renewer *renewer)
@@ -71,7 +61,7 @@ static int assign(struct acme *acme, const struct wanted_certificate *wanted, st
 /* Takes the snapshot over, which may be NULL. An order goes on if its certificate is still wanted. */
 static int apply_snapshot(struct acme *acme, struct snapshot *snapshot, struct problem *problem)
 {
-    HOLD_LOCK(acme);
+    LOCK_SCOPE(&acme->context.lock);
     int status = 0;
     snapshot_release(acme->context.snapshot);
     acme->context.snapshot = snapshot;
@@ -94,7 +84,7 @@ static void join_cancelled(struct acme *acme)
             continue;
         }
         pthread_join(renewer->thread, NULL);
-        HOLD_LOCK(acme);
+        LOCK_SCOPE(&acme->context.lock);
         renewer->record->is_wanted = renewer->record->is_leader = false;
         *link = renewer->next;
         free(renewer);
@@ -119,7 +109,7 @@ static struct snapshot *take_snapshot(const struct acme_settings *settings)
 int acme_follow(struct acme *acme, const struct acme_settings *settings, struct problem *problem)
 {
     if (settings->digest == acme->digest) {
-        HOLD_LOCK(acme);
+        LOCK_SCOPE(&acme->context.lock);
         certificate_store_sweep(&acme->context.store, clock_now_ms() / 1000);
         return 0;
     }
@@ -165,7 +155,7 @@ void acme_set_draining(struct acme *acme, bool is_draining)
 
 bool acme_has_asked_peers(struct acme *acme)
 {
-    HOLD_LOCK(acme);
+    LOCK_SCOPE(&acme->context.lock);
     for (const struct renewer *renewer = acme->renewers; renewer; renewer = renewer->next)
         if (!renewer->has_asked_peers && renewer->record->orders.lifetime.validity.not_after <= clock_now_ms() / 1000)
             return false;
@@ -218,7 +208,7 @@ static uint64_t digest_pairs(const struct certificate_store *store, const struct
 
 bool acme_has_new_pairs(struct acme *acme, const struct acme_settings *settings)
 {
-    HOLD_LOCK(acme);
+    LOCK_SCOPE(&acme->context.lock);
     return digest_pairs(&acme->context.store, settings) != settings->pairs_digest;
 }
 
@@ -227,7 +217,7 @@ int acme_supply(struct acme *acme, struct acme_settings *settings, struct arena 
 {
     if (!settings->digest)
         return 0;
-    HOLD_LOCK(acme);
+    LOCK_SCOPE(&acme->context.lock);
     bool is_whole = certificate_store_load(&acme->context.store, settings->state);
     for (size_t i = 0; is_whole && i < settings->certificate_count; i++)
         is_whole = supply_pairs(&acme->context.store, settings->directory, &settings->certificates[i], arena);
@@ -287,7 +277,7 @@ static void write_renewer(const struct certificate_store *store, const struct re
 
 void acme_write_status(struct acme *acme, struct buffer *text)
 {
-    HOLD_LOCK(acme);
+    LOCK_SCOPE(&acme->context.lock);
     for (const struct renewer *renewer = acme->renewers; renewer; renewer = renewer->next)
         write_renewer(&acme->context.store, renewer, text);
 }
@@ -308,7 +298,7 @@ void acme_write_own_status(const struct text_list *names, const char *pair, cons
 bool acme_write_peer_report(struct acme *acme, const char *question, struct buffer *text)
 {
     struct record unknown = { 0 };
-    HOLD_LOCK(acme);
+    LOCK_SCOPE(&acme->context.lock);
     if (!acme->context.snapshot || strlen(question) <= RECORD_ID_LENGTH || question[RECORD_ID_LENGTH] != '/')
         return false;
     memcpy(unknown.id, question, RECORD_ID_LENGTH);
@@ -320,7 +310,7 @@ bool acme_write_peer_report(struct acme *acme, const char *question, struct buff
 
 bool acme_take_advice(struct acme *acme, const char *message)
 {
-    HOLD_LOCK(acme);
+    LOCK_SCOPE(&acme->context.lock);
     const struct snapshot *snapshot = acme->context.snapshot;
     const char *text = snapshot ? peer_report_open_advice(message, snapshot->settings.peer_key) : NULL;
     for (struct record *record = acme->context.store.first; text && record; record = record->next) {

@@ -58,8 +58,7 @@ void parallel_get_run(struct parallel_get *get)
         for (size_t i = 0; i < get->count; i++) {
             if (!polled[i].revents || advance(&get->targets[i], &polled[i], request, get->body_bytes_max))
                 continue;
-            close(polled[i].fd);
-            polled[i].fd = -1;
+            cleanup_fd(&polled[i].fd);
             open--;
         }
     }

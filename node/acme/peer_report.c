@@ -41,10 +41,7 @@ void peer_report_write(const struct record *record, int64_t sender, const char *
 bool peer_report_read(const struct buffer *text, const struct record *record, const char *peer_key, const char *nonce,
                       struct peer_report *report)
 {
-    enum { SENDER, LEADER, CLAIMED, END };
-    struct json_member members[END + 1] = {
-        [SENDER].name = "sender", [LEADER].name = "leader", [CLAIMED].name = "claimed_ms"
-    };
+    JSON_MEMBERS(members, sender, leader, claimed_ms);
     char expected[HMAC_LINE_BYTES];
     struct problem ignored;
     *report = (struct peer_report){ 0 };
@@ -52,11 +49,11 @@ bool peer_report_read(const struct buffer *text, const struct record *record, co
         return false;
     const struct json_span body = { text->data + HMAC_LINE_BYTES, text->length - HMAC_LINE_BYTES };
     sign(peer_key, record->id, nonce, body, expected);
-    if (!memeql_sec(expected, text->data, sizeof expected) || json_members_take(body, members, NULL, &ignored))
+    if (!memeql_sec(expected, text->data, sizeof expected) || json_members_take(body, members.all, NULL, &ignored))
         return false;
-    report->sender = record_read_number(&members[SENDER]);
-    report->is_leader = json_member_is_boolean(&members[LEADER], true);
-    report->claimed_ms = record_read_number(&members[CLAIMED]);
+    report->sender = record_read_number(&members.sender);
+    report->is_leader = json_member_is_boolean(&members.leader, true);
+    report->claimed_ms = record_read_number(&members.claimed_ms);
     return order_state_read(body, record->key, &report->orders);
 }
 

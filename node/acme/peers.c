@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "node/acme/lookup.h"
@@ -24,14 +25,9 @@ struct peers {
 
 static void add_peer(struct peers *peers, const char *address, unsigned port)
 {
-    struct peer *items = reallocarray(peers->items, peers->count + 1, sizeof *items);
-    peers->is_incomplete |= !items;
-    if (!items)
-        return;
-    peers->items = items;
-    struct peer *peer = &items[peers->count++];
-    *peer = (struct peer){ .port = port };
-    memcpy(peer->address, address, strnlen(address, sizeof peer->address - 1));
+    struct peer peer = { .port = port };
+    memcpy(peer.address, address, strnlen(address, sizeof peer.address - 1));
+    peers->is_incomplete |= !ARRAY_APPEND(peers->items, peers->count, peer);
 }
 
 static int compare_peers(const void *left, const void *right)
@@ -59,8 +55,7 @@ static void find_peers(const struct peer_query *query, struct peers *peers)
         for (size_t k = 0; k < found.count; k++)
             add_peer(peers, found.items[k], endpoint.port);
     }
-    if (peers->count)
-        qsort(peers->items, peers->count, sizeof *peers->items, compare_peers);
+    array_sort(peers->items, peers->count, sizeof *peers->items, compare_peers);
 }
 
 static bool has_claimed_first(const struct peer_query *query, const struct peer_report *report)

@@ -18,9 +18,8 @@ static const char *const outcome_names[OUTCOME_COUNT] = { "unknown", "unsent", "
 
 int64_t record_read_number(const struct json_member *member)
 {
-    struct json_reader reader = json_member_reader(member);
-    int64_t number;
-    return json_reader_integer(&reader, &number) && number > 0 && number < NUMBER_MAX ? number : 0;
+    int64_t number = json_member_integer(member, 0);
+    return number > 0 && number < NUMBER_MAX ? number : 0;
 }
 
 void record_write_names(const struct text_list *names, struct buffer *text)
@@ -110,18 +109,15 @@ void order_state_write(const struct order_state *orders, struct buffer *text)
 
 static bool read_attempt(struct json_span object, struct attempts *attempts)
 {
-    enum { ID, AT, OUTCOME, SUBSET, END };
-    struct json_member members[END + 1] = {
-        [ID].name = "id", [AT].name = "at", [OUTCOME].name = "outcome", [SUBSET].name = "subset"
-    };
+    JSON_MEMBERS(members, id, at, outcome, subset);
     struct problem ignored;
-    if (json_members_take(object, members, NULL, &ignored))
+    if (json_members_take(object, members.all, NULL, &ignored))
         return false;
-    struct attempt attempt = { .id = (uint32_t)record_read_number(&members[ID]),
-                               .at = record_read_number(&members[AT]),
-                               .subset = (uint32_t)record_read_number(&members[SUBSET]) };
+    struct attempt attempt = { .id = (uint32_t)record_read_number(&members.id),
+                               .at = record_read_number(&members.at),
+                               .subset = (uint32_t)record_read_number(&members.subset) };
     for (enum outcome outcome = 0; outcome < OUTCOME_COUNT; outcome++)
-        if (json_member_is(&members[OUTCOME], outcome_names[outcome]))
+        if (json_member_is(&members.outcome, outcome_names[outcome]))
             attempt.outcome = outcome;
     attempts_note(attempts, attempt);
     return true;
@@ -130,29 +126,25 @@ static bool read_attempt(struct json_span object, struct attempts *attempts)
 /* A broken chain is left out, and the attempts still count. */
 bool order_state_read(struct json_span object, const char *key, struct order_state *orders)
 {
-    enum { CHAIN, OBTAINED, ATTEMPTS, CAUSE, PROBLEM, VERDICTS, END };
-    struct json_member members[END + 1] = {
-        [CHAIN].name = "chain", [OBTAINED].name = "obtained_at", [ATTEMPTS].name = "attempts",
-        [CAUSE].name = "cause", [PROBLEM].name = "problem",      [VERDICTS].name = "verdicts",
-    };
+    JSON_MEMBERS(members, chain, obtained_at, attempts, cause, problem, verdicts);
     AUTO_ARENA struct arena arena = { 0 };
     struct problem ignored;
-    if (json_members_take(object, members, NULL, &ignored))
+    if (json_members_take(object, members.all, NULL, &ignored))
         return false;
-    struct json_reader reader = json_member_reader(&members[ATTEMPTS]);
+    struct json_reader reader = json_member_reader(&members.attempts);
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
         return false;
     for (struct json_span item; json_reader_item(&reader) && json_reader_skip(&reader, &item);)
         if (!read_attempt(item, &orders->attempts))
             return false;
-    const char *chain = json_member_text(&members[CHAIN], &arena), *words = json_member_text(&members[PROBLEM], &arena);
-    const char *verdicts = json_member_text(&members[VERDICTS], &arena);
+    const char *chain = json_member_text(&members.chain, &arena), *words = json_member_text(&members.problem, &arena);
+    const char *verdicts = json_member_text(&members.verdicts, &arena);
     if (verdicts)
         snprintf(orders->verdicts, sizeof orders->verdicts, "%.*s", (int)strspn(verdicts, "-ro"), verdicts);
     if (chain)
-        order_state_set_chain(orders, chain, key, record_read_number(&members[OBTAINED]));
+        order_state_set_chain(orders, chain, key, record_read_number(&members.obtained_at));
     for (enum cause cause = CAUSE_NONE + 1; words && cause < CAUSE_COUNT; cause++)
-        if (json_member_is(&members[CAUSE], cause_name(cause)))
+        if (json_member_is(&members.cause, cause_name(cause)))
             diagnosis_set(&orders->failure, cause, "%s", words);
     return true;
 }
@@ -177,20 +169,16 @@ static void set_id(struct record *record)
     hex_write(digest, sizeof digest, record->id);
 }
 
-static bool keep(struct record *record, const char *text, const char **kept)
-{
-    return (*kept = arena_copy(&record->arena, text, strlen(text)));
-}
-
 struct record *record_new(const char *directory, const struct text_list *names, const char *key)
 {
     struct record *record = calloc(1, sizeof *record);
     if (!record)
         return NULL;
     const char **items = arena_take(&record->arena, names->count, sizeof *items);
-    bool is_whole = items && keep(record, directory, &record->directory) && keep(record, key, &record->key);
+    bool is_whole = items && arena_keep(&record->arena, directory, &record->directory) &&
+                    arena_keep(&record->arena, key, &record->key);
     for (size_t i = 0; is_whole && i < names->count; i++)
-        is_whole = keep(record, names->items[i], &items[i]);
+        is_whole = arena_keep(&record->arena, names->items[i], &items[i]);
     if (!is_whole) {
         record_free(record);
         return NULL;
@@ -224,31 +212,23 @@ void record_write(const struct record *record, struct buffer *text)
 
 struct record *record_read(const char *text, size_t length)
 {
-    enum { FORMAT, NAMES, DIRECTORY, KEY, CIRCUMSTANCES, CHANGED, END };
-    struct json_member members[END + 1] = {
-        [FORMAT].name = "format",
-        [NAMES].name = "names",
-        [DIRECTORY].name = "directory",
-        [KEY].name = "key",
-        [CIRCUMSTANCES].name = "circumstances",
-        [CHANGED].name = "changed_at",
-    };
+    JSON_MEMBERS(members, format, names, directory, key, circumstances, changed_at);
     const struct json_span object = { text, length };
     AUTO_ARENA struct arena arena = { 0 };
     struct text_list names;
     struct problem ignored;
-    if (json_members_take(object, members, NULL, &ignored) || record_read_number(&members[FORMAT]) != RECORD_FORMAT ||
-        acme_read_names(&members[NAMES], &arena, &names, &ignored))
+    if (json_members_take(object, members.all, NULL, &ignored) ||
+        record_read_number(&members.format) != RECORD_FORMAT ||
+        acme_read_names(&members.names, &arena, &names, &ignored))
         return NULL;
-    const char *directory = json_member_text(&members[DIRECTORY], &arena),
-               *key = json_member_text(&members[KEY], &arena);
+    const char *directory = json_member_text(&members.directory, &arena), *key = json_member_text(&members.key, &arena);
     struct record *record = directory && key ? record_new(directory, &names, key) : NULL;
     if (!record || !order_state_read(object, key, &record->orders)) {
         record_free(record);
         return NULL;
     }
-    record->circumstances = (uint32_t)record_read_number(&members[CIRCUMSTANCES]);
-    record->changed_at = record_read_number(&members[CHANGED]);
+    record->circumstances = (uint32_t)record_read_number(&members.circumstances);
+    record->changed_at = record_read_number(&members.changed_at);
     return record;
 }
 

@@ -34,8 +34,7 @@ static bool is_filled(const char *text)
 
 static bool is_url(const char *text)
 {
-    static const char scheme[] = "https://";
-    return !strncmp(text, scheme, strlen(scheme)) && !strchr("./", text[strlen(scheme)]);
+    return text_begins_with(text, "https://") && !strchr("./", text[strlen("https://")]);
 }
 
 /* lego makes a file name of the address. */
@@ -113,13 +112,9 @@ static int enter_list(const struct json_member *member, size_t most, struct json
                       struct problem *problem)
 {
     *reader = json_member_reader(member);
-    *count = 0;
-    if (!member->value.length)
-        return 0;
-    if (!json_reader_enter(reader, JSON_KIND_ARRAY))
+    *count = json_member_items(member);
+    if (member->value.length && !json_reader_enter(reader, JSON_KIND_ARRAY))
         return problem_invalid(problem, member->name, "expected a list");
-    for (struct json_reader ahead = *reader; json_reader_item(&ahead) && json_reader_skip(&ahead, NULL);)
-        ++*count;
     return *count > most ? problem_invalid(problem, member->name, "expected at most %zu", most) : 0;
 }
 
@@ -155,14 +150,13 @@ int acme_read_names(const struct json_member *member, struct arena *arena, struc
 
 static int read_certificate(struct reading *reading, struct json_span object, struct wanted_certificate *wanted)
 {
-    enum { NAMES, KEY, REQUEST, END };
-    struct json_member members[END + 1] = { [NAMES].name = "names", [KEY].name = "key", [REQUEST].name = "request" };
+    JSON_MEMBERS(members, names, key, request);
     *wanted = (struct wanted_certificate){ 0 };
-    if (json_members_take(object, members, NULL, reading->problem) ||
-        acme_read_names(&members[NAMES], reading->arena, &wanted->names, reading->problem) ||
-        read_file(reading, &members[KEY], &pem_form, &wanted->key))
+    if (json_members_take(object, members.all, NULL, reading->problem) ||
+        acme_read_names(&members.names, reading->arena, &wanted->names, reading->problem) ||
+        read_file(reading, &members.key, &pem_form, &wanted->key))
         return reading->problem->status;
-    return read_file(reading, &members[REQUEST], &pem_form, &wanted->request);
+    return read_file(reading, &members.request, &pem_form, &wanted->request);
 }
 
 static int read_certificates(struct reading *reading, const struct json_member *member, struct acme_settings *settings)
@@ -191,33 +185,21 @@ int acme_read_resolver(const struct json_member *member, struct arena *arena, st
 
 static int read_members(struct reading *reading, struct acme_settings *settings)
 {
-    enum { DIRECTORY, EMAIL, ROOT, RESOLVER, ACCOUNT_KEY, THUMBPRINT, PEER_KEY, STATE, PEERS, ADDRESSES, WANTED, END };
-    struct json_member members[END + 1] = {
-        [DIRECTORY].name = "directory",
-        [EMAIL].name = "email",
-        [ROOT].name = "root",
-        [RESOLVER].name = "resolver",
-        [ACCOUNT_KEY].name = "account_key",
-        [THUMBPRINT].name = "thumbprint",
-        [PEER_KEY].name = "peer_key",
-        [STATE].name = "state",
-        [PEERS].name = "peers",
-        [ADDRESSES].name = "addresses",
-        [WANTED].name = "certificates",
-    };
-    if (json_members_take(settings->source, members, NULL, reading->problem) ||
-        read_text(reading, &members[DIRECTORY], &url_form, &settings->directory) ||
-        read_text(reading, &members[EMAIL], &email_form, &settings->email) ||
-        (members[ROOT].value.length && read_file(reading, &members[ROOT], &pem_form, &settings->root)) ||
-        acme_read_resolver(&members[RESOLVER], reading->arena, &settings->resolver, reading->problem) ||
-        read_file(reading, &members[ACCOUNT_KEY], &pem_form, &settings->account_key) ||
-        read_file(reading, &members[THUMBPRINT], &thumbprint_form, &settings->thumbprint) ||
-        read_file(reading, &members[PEER_KEY], &peer_key_form, &settings->peer_key) ||
-        read_text(reading, &members[STATE], &path_form, &settings->state) ||
-        read_list(reading, &members[PEERS], &endpoint_form, HOSTS_MAX, &settings->peers) ||
-        read_list(reading, &members[ADDRESSES], &host_form, HOSTS_MAX, &settings->addresses))
+    JSON_MEMBERS(members, directory, email, root, resolver, account_key, thumbprint, peer_key, state, peers, addresses,
+                 certificates);
+    if (json_members_take(settings->source, members.all, NULL, reading->problem) ||
+        read_text(reading, &members.directory, &url_form, &settings->directory) ||
+        read_text(reading, &members.email, &email_form, &settings->email) ||
+        (members.root.value.length && read_file(reading, &members.root, &pem_form, &settings->root)) ||
+        acme_read_resolver(&members.resolver, reading->arena, &settings->resolver, reading->problem) ||
+        read_file(reading, &members.account_key, &pem_form, &settings->account_key) ||
+        read_file(reading, &members.thumbprint, &thumbprint_form, &settings->thumbprint) ||
+        read_file(reading, &members.peer_key, &peer_key_form, &settings->peer_key) ||
+        read_text(reading, &members.state, &path_form, &settings->state) ||
+        read_list(reading, &members.peers, &endpoint_form, HOSTS_MAX, &settings->peers) ||
+        read_list(reading, &members.addresses, &host_form, HOSTS_MAX, &settings->addresses))
         return reading->problem->status;
-    return read_certificates(reading, &members[WANTED], settings);
+    return read_certificates(reading, &members.certificates, settings);
 }
 
 int acme_settings_read(const struct json_member *member, struct arena *arena, struct acme_settings *settings,

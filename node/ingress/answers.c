@@ -40,11 +40,8 @@ int answers_write_files(const char *directory, struct problem *problem)
 {
     for (const struct answer *answer = answers; answer < answers + ARRAY_COUNT(answers); answer++) {
         AUTO_BUFFER struct buffer text = { 0 };
-        char file[NAME_MAX];
-        if (answer->name)
-            snprintf(file, sizeof file, "%s.http", answer->name);
-        else
-            snprintf(file, sizeof file, "%u.http", answer->status);
+        const char *file = answer->name ? SHORT_TEXT(NAME_MAX, "%s.http", answer->name)
+                                        : SHORT_TEXT(NAME_MAX, "%u.http", answer->status);
         buffer_printf(&text,
                       "HTTP/1.1 %u %s\r\nContent-Type: text/plain\r\nContent-Length: %zu\r\nCache-Control: no-store\r\n"
                       "Proxy-Status: " ANSWER_SENDER "; error=%s\r\n%s\r\n%s\n",

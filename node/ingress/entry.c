@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "common/service/gateway/haproxy.h"
@@ -18,13 +19,9 @@
 
 int entry_write_files(const char *directory, const struct settings *settings, struct problem *problem)
 {
-    AUTO_BUFFER struct buffer text = { 0 };
-    for (size_t i = 0; i < settings->route_count; i++) {
-        char file[NAME_MAX];
-        snprintf(file, sizeof file, ENTRY_SERVERS_FILE, settings->routes[i].id);
-        if (haproxy_write_file(directory, file, &text, problem))
+    array_each(settings->routes, settings->route_count, route)
+        if (haproxy_write_text(directory, SHORT_TEXT(NAME_MAX, ENTRY_SERVERS_FILE, route->id), "", problem))
             return problem->status;
-    }
     return 0;
 }
 

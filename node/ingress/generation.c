@@ -43,10 +43,8 @@ static int write_files(const char *directory, const struct haproxy_setup *setup,
     AUTO_BUFFER struct buffer names = { 0 };
     AUTO_BUFFER struct buffer routes = { 0 };
     AUTO_BUFFER struct buffer shortcuts = { 0 };
-    AUTO_BUFFER struct buffer proxies = { 0 };
     AUTO_BUFFER struct buffer configuration = { 0 };
-    if (setup->settings->trusted_proxies)
-        buffer_add(&proxies, setup->settings->trusted_proxies);
+    const char *proxies = setup->settings->trusted_proxies;
     site_rules_write_names(&names, &setup->settings->sites);
     site_rules_write_routes(&routes, setup->settings);
     site_rules_write_shortcuts(&shortcuts, setup->settings);
@@ -54,8 +52,9 @@ static int write_files(const char *directory, const struct haproxy_setup *setup,
     if (haproxy_write_file(directory, SITE_NAMES_FILE, &names, problem) ||
         haproxy_write_file(directory, SITE_ROUTES_FILE, &routes, problem) ||
         haproxy_write_file(directory, SITE_SHORTCUTS_FILE, &shortcuts, problem) ||
-        haproxy_write_file(directory, PROXIES_FILE, &proxies, problem) || answers_write_files(directory, problem) ||
-        entry_write_files(directory, setup->settings, problem) || site_policy_write_script(directory, problem))
+        haproxy_write_text(directory, PROXIES_FILE, proxies ? proxies : "", problem) ||
+        answers_write_files(directory, problem) || entry_write_files(directory, setup->settings, problem) ||
+        site_policy_write_script(directory, problem))
         return problem->status;
     return haproxy_write_file(directory, CONFIGURATION_FILE, &configuration, problem);
 }

@@ -19,14 +19,9 @@
 #define SILENCE_MAX_MS 500
 #define ANSWERS_AT_ONCE_MAX 1024
 
-static struct name *find(const struct names *names, const char *host)
+struct name *names_find(const struct names *names, const char *host)
 {
     return ARRAY_FIND(names->items, names->count, host, host);
-}
-
-const struct name *names_find(const struct names *names, const char *host)
-{
-    return find(names, host);
 }
 
 static bool is_name(const struct endpoint *endpoint)
@@ -36,7 +31,7 @@ static bool is_name(const struct endpoint *endpoint)
 
 static void add_name(struct names *names, struct names *former, const char *host, bool is_outside)
 {
-    struct name *name = &names->items[names->count++], *known = find(former, host);
+    struct name *name = &names->items[names->count++], *known = names_find(former, host);
     if (known) {
         *name = *known;
         known->addresses = NULL;
@@ -62,7 +57,7 @@ int names_set(struct names *names, const struct settings *settings, struct probl
     for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
          route++)
         for (const struct target *target = route->targets; target < route->targets + route->target_count; target++)
-            if (is_name(&target->endpoint) && !find(names, target->endpoint.host))
+            if (is_name(&target->endpoint) && !names_find(names, target->endpoint.host))
                 add_name(names, &former, target->endpoint.host, route->leads_to_database);
     names_clear(&former);
     return 0;

@@ -31,20 +31,13 @@ struct pair_file {
     unsigned public_port; /* 0 for those of the sites */
 };
 
-static int write_text(const char *directory, const char *name, const char *text, struct problem *problem)
-{
-    AUTO_BUFFER struct buffer content = { 0 };
-    buffer_add(&content, text);
-    return haproxy_write_file(directory, name, &content, problem);
-}
-
 static int start_with_pair(struct haproxy *haproxy, const struct site_name *name, struct problem *problem)
 {
     static const char configuration[] = "global\n    maxconn 16\n    nbthread 1\n"
                                         "defaults\n    timeout client 1m\n"
                                         "frontend trial\n    bind unix@trial.sock ssl crt " TRIED_PAIR_FILE "\n";
-    if (write_text(haproxy->directory, TRIED_PAIR_FILE, name->wanted, problem) ||
-        write_text(haproxy->directory, CONFIGURATION_FILE, configuration, problem))
+    if (haproxy_write_text(haproxy->directory, TRIED_PAIR_FILE, name->wanted, problem) ||
+        haproxy_write_text(haproxy->directory, CONFIGURATION_FILE, configuration, problem))
         return problem->status;
     return haproxy_start(haproxy, NULL, 0, problem);
 }
@@ -155,12 +148,12 @@ int pairs_write(const char *directory, const struct settings *settings, struct l
 {
     struct pair_file files[FILES_MAX];
     for (size_t i = list_files(settings, files); i--;)
-        if (write_text(directory, files[i].name, files[i].text, problem))
+        if (haproxy_write_text(directory, files[i].name, files[i].text, problem))
             return problem->status;
     for (size_t i = 0; i < settings->sites.name_count; i++)
         loaded->digests[i] = digest_of(&settings->sites.names[i]);
     if (settings->fallback_authority &&
-        write_text(directory, FALLBACK_AUTHORITY_FILE, settings->fallback_authority, problem))
+        haproxy_write_text(directory, FALLBACK_AUTHORITY_FILE, settings->fallback_authority, problem))
         return problem->status;
     return write_list(directory, &settings->sites, problem);
 }

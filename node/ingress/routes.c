@@ -67,11 +67,6 @@ bool routes_check_alike(const struct ingress_route *one, const struct ingress_ro
            one->primary_check_port == other->primary_check_port;
 }
 
-static bool copy_text(const char *text, struct arena *arena, const char **copy)
-{
-    return !text || (*copy = arena_copy(arena, text, strlen(text)));
-}
-
 bool route_remember(const struct ingress_route *route, struct arena *arena, struct ingress_route *copy)
 {
     const char **names = arena_take(arena, route->name_count + 1, sizeof *names);
@@ -86,8 +81,8 @@ bool route_remember(const struct ingress_route *route, struct arena *arena, stru
     if (route->target_count)
         first[copy->target_count++] = route->targets[0];
     for (size_t i = 0; i < route->name_count; i++)
-        if (!copy_text(route->names[i], arena, &names[i]))
+        if (!arena_keep(arena, route->names[i], &names[i]))
             return false;
-    return copy_text(route->path, arena, &copy->path) && copy_text(route->check, arena, &copy->check) &&
-           copy_text(route->check_host, arena, &copy->check_host);
+    return arena_keep(arena, route->path, &copy->path) && arena_keep(arena, route->check, &copy->check) &&
+           arena_keep(arena, route->check_host, &copy->check_host);
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/service/program/sockets.h"
 
 const char *mode_name(enum mode mode)
@@ -60,16 +61,6 @@ static void add_target(struct servers *servers, enum role role, const struct end
     }
 }
 
-static void sort_and_drop_repeated(struct servers *servers)
-{
-    size_t kept = 0;
-    qsort(servers->items, servers->count, sizeof *servers->items, server_compare);
-    for (size_t i = 0; i < servers->count; i++)
-        if (!kept || server_compare(&servers->items[kept - 1], &servers->items[i]))
-            servers->items[kept++] = servers->items[i];
-    servers->count = kept;
-}
-
 bool route_follows_name(const struct ingress_route *route)
 {
     return route->target_count && route->targets->endpoint.family == AF_UNSPEC &&
@@ -96,7 +87,7 @@ bool servers_of_route(const struct ingress_route *route, const struct names *nam
         return false;
     for (const struct target *target = route->targets; target < route->targets + route->target_count; target++)
         add_target(servers, route_role(route) | (target->is_fallback ? ROLE_FALLBACK : 0), &target->endpoint, names);
-    sort_and_drop_repeated(servers);
+    servers->count = array_sort_unique(servers->items, servers->count, sizeof *servers->items, server_compare);
     return true;
 }
 

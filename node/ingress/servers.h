@@ -44,7 +44,7 @@ void names_clear(struct names *names);
 bool names_refresh(struct names *names);
 
 /* NULL if the host is not followed. */
-const struct name *names_find(const struct names *names, const char *host);
+struct name *names_find(const struct names *names, const char *host);
 
 /* ---- servers.c ---- */
 

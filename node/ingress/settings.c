@@ -25,16 +25,14 @@ static int read_file(struct settings *settings, const char *path, const char **t
     if (text_file_read(path, &content, problem))
         return problem->status;
     settings->digest = fnv1a_64(settings->digest, content, strlen(content) + 1);
-    *text = arena_copy(&settings->arena, content, strlen(content));
-    return *text ? 0 : problem_no_memory(problem);
+    return arena_keep(&settings->arena, content, text) ? 0 : problem_no_memory(problem);
 }
 
 /* `number` stays if the member is absent, and must not be 0 then. */
 static int read_number(const struct json_member *member, unsigned most, unsigned *number, struct problem *problem)
 {
-    struct json_reader reader = json_member_reader(member);
-    int64_t value = *number;
-    if ((member->value.length && !json_reader_integer(&reader, &value)) || value < 1 || value > most)
+    int64_t value = member->value.length ? json_member_integer(member, 0) : *number;
+    if (value < 1 || value > most)
         return problem_invalid(problem, member->name, "expected a number from 1 to %u", most);
     *number = (unsigned)value;
     return 0;
@@ -94,10 +92,8 @@ static int read_named_file(const struct json_member *member, struct settings *se
     const char *path = json_member_text(member, &settings->arena);
     if (!path)
         return problem_invalid(problem, member->name, "expected the path of a file");
-    if (read_file(settings, path, text, problem)) {
-        struct problem cause = *problem;
-        return problem_invalid(problem, member->name, "can't read its file: %s", cause.message);
-    }
+    if (read_file(settings, path, text, problem))
+        return problem_invalid(problem, member->name, "can't read its file: %s", problem->message);
     return 0;
 }
 
@@ -114,19 +110,8 @@ static int read_certificate(const struct json_member *member, struct settings *s
 static bool read_endpoint(struct json_reader *reader, struct endpoint *endpoint)
 {
     AUTO_ARENA struct arena arena = { 0 };
-    struct json_span string;
-    const char *text = json_reader_string(reader, &string) ? json_span_text(string, &arena, NULL) : NULL;
+    const char *text = json_reader_text(reader, &arena);
     return text && endpoint_parse(text, endpoint);
-}
-
-static size_t count_items(const struct json_member *member)
-{
-    struct json_reader reader = json_member_reader(member);
-    size_t count = 0;
-    if (json_reader_enter(&reader, JSON_KIND_ARRAY))
-        while (json_reader_item(&reader) && json_reader_skip(&reader, NULL))
-            count++;
-    return count;
 }
 
 static int read_list(const struct json_member *member, bool are_fallbacks, struct target **next,
@@ -149,7 +134,7 @@ static int read_list(const struct json_member *member, bool are_fallbacks, struc
 static int read_targets(const struct json_member *targets, const struct json_member *fallbacks, struct arena *arena,
                         struct ingress_route *route, struct problem *problem)
 {
-    route->target_count = count_items(targets) + count_items(fallbacks);
+    route->target_count = json_member_items(targets) + json_member_items(fallbacks);
     if (route->target_count > TARGETS_MAX)
         return problem_invalid(problem, targets->name, "expected at most %d", TARGETS_MAX);
     struct target *next = arena_take(arena, route->target_count + 1, sizeof *next);
@@ -195,7 +180,7 @@ static int read_steps(const struct json_member *member, bool has_tls, struct are
 {
     AUTO_BUFFER struct buffer rules = { 0 };
     struct json_reader reader = json_member_reader(member);
-    if (route->check || !route->primary_check_port || !count_items(member))
+    if (route->check || !route->primary_check_port || !json_member_items(member))
         return problem_invalid(problem, member->name, "expected a list, with primary_check_port and without check");
     gateway_begin_steps(&rules, route->primary_check_port, has_tls);
     json_reader_enter(&reader, JSON_KIND_ARRAY);
@@ -213,37 +198,26 @@ static int read_steps(const struct json_member *member, bool has_tls, struct are
 static int read_destination(struct json_span object, struct settings *settings, struct ingress_route *route,
                             struct problem *problem)
 {
-    enum { TARGETS, FALLBACKS, CHECK, CHECK_HOST, STEPS, STEPS_TLS, PROXY_PROTOCOL, TLS, PRIMARY, DATABASE, END };
-    struct json_member members[END + 1] = {
-        [TARGETS].name = "targets",
-        [FALLBACKS].name = "fallbacks",
-        [CHECK].name = "check",
-        [CHECK_HOST].name = "check_host",
-        [STEPS].name = "check_steps",
-        [STEPS_TLS].name = "check_tls",
-        [PROXY_PROTOCOL].name = "proxy_protocol",
-        [TLS].name = "tls",
-        [PRIMARY].name = "primary_check_port",
-        [DATABASE].name = "database",
-    };
+    JSON_MEMBERS(members, targets, fallbacks, check, check_host, check_steps, check_tls, proxy_protocol, tls,
+                 primary_check_port, database);
     struct arena *arena = &settings->arena;
     route->check_host = default_check_host(route);
-    if (json_members_take(object, members, NULL, problem) ||
-        read_targets(&members[TARGETS], &members[FALLBACKS], arena, route, problem) ||
-        read_text(&members[CHECK], &check_form, arena, &route->check, problem) ||
-        read_text(&members[CHECK_HOST], &host_form, arena, &route->check_host, problem) ||
-        read_flag(&members[PROXY_PROTOCOL], &route->sends_proxy_protocol, problem) ||
-        read_flag(&members[DATABASE], &route->leads_to_database, problem) ||
-        read_flag(&members[TLS], &route->sends_tls, problem))
+    if (json_members_take(object, members.all, NULL, problem) ||
+        read_targets(&members.targets, &members.fallbacks, arena, route, problem) ||
+        read_text(&members.check, &check_form, arena, &route->check, problem) ||
+        read_text(&members.check_host, &host_form, arena, &route->check_host, problem) ||
+        read_flag(&members.proxy_protocol, &route->sends_proxy_protocol, problem) ||
+        read_flag(&members.database, &route->leads_to_database, problem) ||
+        read_flag(&members.tls, &route->sends_tls, problem))
         return problem->status;
-    if (route->sends_tls && count_items(&members[FALLBACKS]) && !settings->fallback_authority)
-        return problem_invalid(problem, members[FALLBACKS].name, "with tls, the settings need a fallback_authority");
+    if (route->sends_tls && json_member_items(&members.fallbacks) && !settings->fallback_authority)
+        return problem_invalid(problem, members.fallbacks.name, "with tls, the settings need a fallback_authority");
     bool has_tls = false;
-    route->has_steps = members[STEPS].value.length;
-    if (read_primary_check(&members[PRIMARY], count_items(&members[FALLBACKS]), route, problem) ||
-        read_flag(&members[STEPS_TLS], &has_tls, problem))
+    route->has_steps = members.check_steps.value.length;
+    if (read_primary_check(&members.primary_check_port, json_member_items(&members.fallbacks), route, problem) ||
+        read_flag(&members.check_tls, &has_tls, problem))
         return problem->status;
-    return route->has_steps ? read_steps(&members[STEPS], has_tls, arena, route, problem) : 0;
+    return route->has_steps ? read_steps(&members.check_steps, has_tls, arena, route, problem) : 0;
 }
 
 static int read_port(const struct json_member *member, struct settings *settings, unsigned *port,
@@ -260,20 +234,15 @@ static int read_port(const struct json_member *member, struct settings *settings
 static int read_port_route(struct json_span object, struct settings *settings, struct ingress_route *route,
                            struct problem *problem)
 {
-    enum { PORT, PUBLIC_PORT, PROTOCOL, CERTIFICATE, END };
-    struct json_member members[END + 1] = {
-        [PORT].name = "port",
-        [PUBLIC_PORT].name = "public_port",
-        [PROTOCOL].name = "protocol",
-        [CERTIFICATE].name = "certificate",
-    };
-    if (json_members_take(object, members, NULL, problem) || read_port(&members[PORT], settings, &route->id, problem))
+    JSON_MEMBERS(members, port, public_port, protocol, certificate);
+    if (json_members_take(object, members.all, NULL, problem) ||
+        read_port(&members.port, settings, &route->id, problem))
         return problem->status;
     route->public_port = route->id;
-    if (read_number(&members[PUBLIC_PORT], UINT16_MAX, &route->public_port, problem) ||
-        read_protocol(&members[PROTOCOL], &route->protocol, problem))
+    if (read_number(&members.public_port, UINT16_MAX, &route->public_port, problem) ||
+        read_protocol(&members.protocol, &route->protocol, problem))
         return problem->status;
-    return read_certificate(&members[CERTIFICATE], settings, &route->certificate, problem);
+    return read_certificate(&members.certificate, settings, &route->certificate, problem);
 }
 
 static bool is_site_name(const char *name)
@@ -297,15 +266,14 @@ static int read_names(const struct json_member *member, struct settings *setting
 {
     struct json_reader reader = json_member_reader(member);
     struct sites *sites = &settings->sites;
-    route->name_count = count_items(member);
+    route->name_count = json_member_items(member);
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY) || !route->name_count || route->name_count > GATEWAY_NAMES_MAX)
         return problem_invalid(problem, member->name, "expected a list of 1 to %d names", GATEWAY_NAMES_MAX);
     const char **names = arena_take(&settings->arena, route->name_count, sizeof *names);
     if (!(route->names = names))
         return problem_no_memory(problem);
     for (size_t i = 0; json_reader_item(&reader); i++) {
-        struct json_span string;
-        names[i] = json_reader_string(&reader, &string) ? json_span_text(string, &settings->arena, NULL) : NULL;
+        names[i] = json_reader_text(&reader, &settings->arena);
         if (!names[i] || !is_site_name(names[i]))
             return problem_invalid(problem, member->name, "item %zu is not a name in lower-case ASCII", i + 1);
         const struct ingress_route *other = route_find_by_name(settings, names[i], route->path);
@@ -350,35 +318,25 @@ static int read_own_certificate(const struct json_member *member, struct setting
 static int read_site_route(struct json_span object, struct settings *settings, struct ingress_route *route,
                            struct problem *problem)
 {
-    enum { NAMES, PATH, HSTS, CERTIFICATE, REDIRECT, BODY, RATE, COMPRESS, END };
-    struct json_member members[END + 1] = {
-        [NAMES].name = "names",
-        [PATH].name = "path",
-        [HSTS].name = "hsts_s",
-        [CERTIFICATE].name = "certificate",
-        [REDIRECT].name = "redirect_to",
-        [BODY].name = "max_body_bytes",
-        [RATE].name = "max_requests_per_minute",
-        [COMPRESS].name = "compress",
-    };
+    JSON_MEMBERS(members, names, path, hsts_s, certificate, redirect_to, max_body_bytes, max_requests_per_minute,
+                 compress);
     route->id = FIRST_SITE_ID + (unsigned)settings->route_count;
     route->public_port = SITES_PUBLIC_PORT;
     route->protocol = PROTOCOL_HTTP;
     route->compresses = true;
-    if (json_members_take(object, members, NULL, problem) ||
-        read_path(&members[PATH], &settings->arena, &route->path, problem) ||
-        read_names(&members[NAMES], settings, route, problem) ||
-        (members[HSTS].value.length && read_number(&members[HSTS], INT32_MAX, &route->hsts_s, problem)) ||
-        (members[RATE].value.length &&
-         read_number(&members[RATE], INT32_MAX, &route->max_requests_per_minute, problem)) ||
-        read_text(&members[REDIRECT], &name_form, &settings->arena, &route->redirect_to, problem) ||
-        read_flag(&members[COMPRESS], &route->compresses, problem))
+    if (json_members_take(object, members.all, NULL, problem) ||
+        read_path(&members.path, &settings->arena, &route->path, problem) ||
+        read_names(&members.names, settings, route, problem) ||
+        (members.hsts_s.value.length && read_number(&members.hsts_s, INT32_MAX, &route->hsts_s, problem)) ||
+        (members.max_requests_per_minute.value.length &&
+         read_number(&members.max_requests_per_minute, INT32_MAX, &route->max_requests_per_minute, problem)) ||
+        read_text(&members.redirect_to, &name_form, &settings->arena, &route->redirect_to, problem) ||
+        read_flag(&members.compress, &route->compresses, problem))
         return problem->status;
-    struct json_reader body = json_member_reader(&members[BODY]);
-    if (members[BODY].value.length &&
-        (!json_reader_integer(&body, &route->max_body_bytes) || route->max_body_bytes < 1))
-        return problem_invalid(problem, members[BODY].name, "expected a number above 0");
-    return read_own_certificate(&members[CERTIFICATE], settings, route, problem);
+    if (members.max_body_bytes.value.length &&
+        (route->max_body_bytes = json_member_integer(&members.max_body_bytes, 0)) < 1)
+        return problem_invalid(problem, members.max_body_bytes.name, "expected a number above 0");
+    return read_own_certificate(&members.certificate, settings, route, problem);
 }
 
 typedef int route_reader(struct json_span object, struct settings *settings, struct ingress_route *route,
@@ -389,7 +347,7 @@ static int read_routes(const struct json_member *member, route_reader *read_rout
 {
     struct json_reader reader = json_member_reader(member);
     struct json_span object;
-    if (!json_reader_enter(&reader, JSON_KIND_ARRAY) || count_items(member) > most)
+    if (!json_reader_enter(&reader, JSON_KIND_ARRAY) || json_member_items(member) > most)
         return problem_invalid(problem, member->name, "expected a list of at most %zu routes", most);
     for (size_t i = 0; json_reader_item(&reader) && json_reader_skip(&reader, &object); i++) {
         struct ingress_route *route = &settings->routes[settings->route_count];
@@ -402,24 +360,17 @@ static int read_routes(const struct json_member *member, route_reader *read_rout
 
 static int read_sites(struct json_span object, struct settings *settings, struct problem *problem)
 {
-    enum { HTTP_PORT, HTTPS_PORT, ACCEPT_PROXY, DEFAULT_CERTIFICATE, ROUTES, END };
-    struct json_member members[END + 1] = {
-        [HTTP_PORT].name = "http_port",
-        [HTTPS_PORT].name = "https_port",
-        [ACCEPT_PROXY].name = "accept_proxy",
-        [DEFAULT_CERTIFICATE].name = "default_certificate",
-        [ROUTES].name = "routes",
-    };
+    JSON_MEMBERS(members, http_port, https_port, accept_proxy, default_certificate, routes);
     struct sites *sites = &settings->sites;
-    if (json_members_take(object, members, NULL, problem) ||
-        read_port(&members[HTTP_PORT], settings, &sites->http_port, problem) ||
-        read_port(&members[HTTPS_PORT], settings, &sites->https_port, problem) ||
-        read_flag(&members[ACCEPT_PROXY], &sites->accepts_proxy_protocol, problem) ||
-        read_certificate(&members[DEFAULT_CERTIFICATE], settings, &sites->default_pair, problem))
+    if (json_members_take(object, members.all, NULL, problem) ||
+        read_port(&members.http_port, settings, &sites->http_port, problem) ||
+        read_port(&members.https_port, settings, &sites->https_port, problem) ||
+        read_flag(&members.accept_proxy, &sites->accepts_proxy_protocol, problem) ||
+        read_certificate(&members.default_certificate, settings, &sites->default_pair, problem))
         return problem->status;
     if (!sites->default_pair)
-        return problem_invalid(problem, members[DEFAULT_CERTIFICATE].name, "expected the path of a file");
-    return read_routes(&members[ROUTES], read_site_route, GATEWAY_SITES_MAX, settings, problem);
+        return problem_invalid(problem, members.default_certificate.name, "expected the path of a file");
+    return read_routes(&members.routes, read_site_route, GATEWAY_SITES_MAX, settings, problem);
 }
 
 static bool lists_port(const struct json_member *ports, unsigned port)
@@ -437,17 +388,16 @@ static bool lists_port(const struct json_member *ports, unsigned port)
  */
 static int read_health(struct json_span object, struct settings *settings, struct problem *problem)
 {
-    enum { PORTS, PATH, END };
-    struct json_member members[END + 1] = { [PORTS].name = "ports", [PATH].name = "path" };
+    JSON_MEMBERS(members, ports, path);
     struct health_check *health = &settings->health;
     const char *path = "";
-    if (json_members_take(object, members, NULL, problem) ||
-        read_text(&members[PATH], &check_form, &settings->arena, &path, problem))
+    if (json_members_take(object, members.all, NULL, problem) ||
+        read_text(&members.path, &check_form, &settings->arena, &path, problem))
         return problem->status;
     snprintf(health->path, sizeof health->path, "%s", path);
     for (size_t i = 0; !health->target.port && i < settings->route_count; i++) {
         const struct endpoint *first = &settings->routes[i].targets->endpoint;
-        if (settings->routes[i].target_count && first->family != AF_UNSPEC && lists_port(&members[PORTS], first->port))
+        if (settings->routes[i].target_count && first->family != AF_UNSPEC && lists_port(&members.ports, first->port))
             health->target = *first;
     }
     return 0;
@@ -472,9 +422,7 @@ static int read_proxies(const struct json_member *member, struct settings *setti
     if (member->value.length && !json_reader_enter(&reader, JSON_KIND_ARRAY))
         return problem_invalid(problem, member->name, "expected a list of addresses");
     for (size_t i = 0; member->value.length && json_reader_item(&reader); i++) {
-        struct json_span string;
-        const char *block =
-            json_reader_string(&reader, &string) ? json_span_text(string, &settings->arena, NULL) : NULL;
+        const char *block = json_reader_text(&reader, &settings->arena);
         if (!block || !is_address_block(block))
             return problem_invalid(problem, member->name, "item %zu is not ADDRESS or ADDRESS/BITS", i + 1);
         buffer_printf(&lines, "%s\n", block);
@@ -488,35 +436,23 @@ static int read_proxies(const struct json_member *member, struct settings *setti
 /* Unknown members are passed over, here and in a route: a running gateway may be older than its file. */
 static int read_document(const char *text, struct settings *settings, struct problem *problem)
 {
-    enum { HOLD, RESOLVER, AUTHORITY, ROUTES, SITES, ACME, HEALTH, PROXIES, LOG, REUSE, HTTP2, END };
-    struct json_member members[END + 1] = {
-        [HOLD].name = "hold_s",
-        [RESOLVER].name = "resolver",
-        [AUTHORITY].name = "fallback_authority",
-        [ROUTES].name = "routes",
-        [SITES].name = "sites",
-        [ACME].name = "acme",
-        [HEALTH].name = "health",
-        [PROXIES].name = "trusted_proxies",
-        [LOG].name = "request_log",
-        [REUSE].name = "reuse_connections",
-        [HTTP2].name = "http2",
-    };
-    if (json_members_take((struct json_span){ text, strlen(text) }, members, NULL, problem) ||
-        read_number(&members[HOLD], HOLD_MAX_S, &settings->hold_s, problem) ||
-        read_proxies(&members[PROXIES], settings, problem) ||
-        read_log_detail(&members[LOG], &settings->log_detail, problem) ||
-        read_flag(&members[REUSE], &settings->reuses_connections, problem) ||
-        read_flag(&members[HTTP2], &settings->offers_http2, problem) ||
-        acme_read_resolver(&members[RESOLVER], &settings->arena, &settings->resolver, problem) ||
-        read_named_file(&members[AUTHORITY], settings, &settings->fallback_authority, problem) ||
-        read_routes(&members[ROUTES], read_port_route, GATEWAY_ROUTES_MAX, settings, problem))
+    JSON_MEMBERS(members, hold_s, resolver, fallback_authority, routes, sites, acme, health, trusted_proxies,
+                 request_log, reuse_connections, http2);
+    if (json_members_take((struct json_span){ text, strlen(text) }, members.all, NULL, problem) ||
+        read_number(&members.hold_s, HOLD_MAX_S, &settings->hold_s, problem) ||
+        read_proxies(&members.trusted_proxies, settings, problem) ||
+        read_log_detail(&members.request_log, &settings->log_detail, problem) ||
+        read_flag(&members.reuse_connections, &settings->reuses_connections, problem) ||
+        read_flag(&members.http2, &settings->offers_http2, problem) ||
+        acme_read_resolver(&members.resolver, &settings->arena, &settings->resolver, problem) ||
+        read_named_file(&members.fallback_authority, settings, &settings->fallback_authority, problem) ||
+        read_routes(&members.routes, read_port_route, GATEWAY_ROUTES_MAX, settings, problem))
         return problem->status;
-    if (members[SITES].value.length && read_sites(members[SITES].value, settings, problem))
+    if (members.sites.value.length && read_sites(members.sites.value, settings, problem))
         return problem_within(problem, "sites");
-    if (members[HEALTH].value.length && read_health(members[HEALTH].value, settings, problem))
+    if (members.health.value.length && read_health(members.health.value, settings, problem))
         return problem_within(problem, "health");
-    return acme_settings_read(&members[ACME], &settings->arena, &settings->acme, problem);
+    return acme_settings_read(&members.acme, &settings->arena, &settings->acme, problem);
 }
 
 int settings_read(const char *path, struct settings *settings, struct problem *problem)

@@ -50,9 +50,7 @@ static const char script[] =
 
 int site_policy_write_script(const char *directory, struct problem *problem)
 {
-    AUTO_BUFFER struct buffer text = { 0 };
-    buffer_add(&text, script);
-    return haproxy_write_file(directory, SCRIPT_FILE, &text, problem);
+    return haproxy_write_text(directory, SCRIPT_FILE, script, problem);
 }
 
 void site_policy_write_global(struct buffer *text, const struct settings *settings)

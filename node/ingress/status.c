@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/tcp.h"
 #include "common/base/text.h"
@@ -78,10 +79,8 @@ static void health_check_run(const struct health_check *check, const char *host,
 
 static struct report read_report(struct status *status)
 {
-    pthread_mutex_lock(&status->lock);
-    struct report report = status->report;
-    pthread_mutex_unlock(&status->lock);
-    return report;
+    LOCK_SCOPE(&status->lock);
+    return status->report;
 }
 
 void status_publish(struct status *status, const struct report *report)

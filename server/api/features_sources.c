@@ -40,16 +40,15 @@ static int find_extent(struct request *request, const struct collection *collect
 /* As in feature_write_flat_schema, those that GDAL would get wrong are left out. It finds them in the features. */
 static int add_field(struct request *request, struct json_span field, bool is_first)
 {
-    enum { NAME, TYPE };
-    struct json_member members[] = { [NAME] = { .name = "name" }, [TYPE] = { .name = "type" }, { 0 } };
-    if (json_members_take(field, members, NULL, &request->problem) || !members[NAME].value.length)
+    JSON_MEMBERS(members, name, type);
+    if (json_members_take(field, members.all, NULL, &request->problem) || !members.name.value.length)
         return worker_sources_misread(&request->problem);
-    struct json_span name = members[NAME].value;
-    if ((is_first && json_member_is(&members[NAME], "id")) || memchr(name.bytes, '/', name.length))
+    struct json_span name = members.name.value;
+    if ((is_first && json_member_is(&members.name, "id")) || memchr(name.bytes, '/', name.length))
         return 0;
     const char *schema = "";
     for (size_t i = 0; i < ARRAY_COUNT(schemas); i++)
-        if (json_member_is(&members[TYPE], schemas[i].type))
+        if (json_member_is(&members.type, schemas[i].type))
             schema = schemas[i].schema;
     struct buffer *answer = &request->answer;
     buffer_add(answer, answer->failed || answer->data[answer->length - 1] == '{' ? "" : ",");
@@ -109,13 +108,6 @@ static int add_inside(struct request *request, struct json_span value, char brac
     return 0;
 }
 
-static int64_t integer_of(const struct json_member *member, int64_t otherwise)
-{
-    struct json_reader reader = json_member_reader(member);
-    int64_t value;
-    return json_reader_integer(&reader, &value) ? value : otherwise;
-}
-
 static int ask_for_page(struct request *request, const char *name, struct buffer *answer)
 {
     struct parameter *parameters = arena_take(&request->arena, request->parameter_count + 1, sizeof *parameters);
@@ -130,24 +122,17 @@ static int ask_for_page(struct request *request, const char *name, struct buffer
 
 static int add_page(struct request *request, const struct collection *collection, struct feature_page *page)
 {
-    enum { FEATURES, RETURNED, MATCHED, AFTER };
-    struct json_member members[] = {
-        [FEATURES] = { .name = "features" },
-        [RETURNED] = { .name = "numberReturned" },
-        [MATCHED] = { .name = "numberMatched" },
-        [AFTER] = { .name = "after" },
-        { 0 },
-    };
+    JSON_MEMBERS(members, features, numberReturned, numberMatched, after);
     AUTO_BUFFER struct buffer answer = { 0 };
     if (ask_for_page(request, collection->id, &answer))
         return request->problem.status;
-    if (json_members_take((struct json_span){ answer.data, answer.length }, members, NULL, &request->problem))
+    if (json_members_take((struct json_span){ answer.data, answer.length }, members.all, NULL, &request->problem))
         return worker_sources_misread(&request->problem);
-    page->returned = (size_t)integer_of(&members[RETURNED], 0);
-    page->matched = integer_of(&members[MATCHED], -1);
-    if (members[AFTER].value.length && !(page->after = json_member_text(&members[AFTER], &request->arena)))
+    page->returned = (size_t)json_member_integer(&members.numberReturned, 0);
+    page->matched = json_member_integer(&members.numberMatched, -1);
+    if (members.after.value.length && !(page->after = json_member_text(&members.after, &request->arena)))
         return problem_no_memory(&request->problem);
-    return add_inside(request, members[FEATURES].value, '[');
+    return add_inside(request, members.features.value, '[');
 }
 
 static int add_feature(struct request *request, const struct collection *collection, const char *id)

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"
 #include "server/api/bulk.h"
@@ -92,8 +93,7 @@ static int compare_ids(const void *one, const void *other)
 
 static size_t count_repeated(struct seen_id *ids, size_t count, struct input *input)
 {
-    if (count)
-        qsort(ids, count, sizeof *ids, compare_ids);
+    array_sort(ids, count, sizeof *ids, compare_ids);
     for (size_t i = 1; i < count; i++) {
         input->line = ids[i].line;
         if (ids[i].hash == ids[i - 1].hash)

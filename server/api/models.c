@@ -88,10 +88,7 @@ static int add_messages_with_notes(struct request *request, const struct json_me
         return problem_within(&request->problem, "memories");
     if (prompt_read(&prompt, messages->value, &request->problem))
         return problem_within(&request->problem, "messages");
-    if (!query.text)
-        query.text = prompt.question.data;
-    if (query.text && !*query.text)
-        query.text = NULL;
+    query.text = text_or_null(query.text ? query.text : prompt.question.data);
     if ((status = api_search(request, query, add_hit, &prompt, &searched)))
         return status;
     if (searched.warning)
@@ -106,17 +103,16 @@ static int add_messages_with_notes(struct request *request, const struct json_me
 
 static int post_chat(struct request *request)
 {
-    enum { MESSAGES, MEMORIES };
-    struct json_member members[] = { [MESSAGES] = { .name = "messages" }, [MEMORIES] = { .name = "memories" }, { 0 } };
+    JSON_MEMBERS(members, messages, memories);
     struct json_span chat = { request->body, request->body_bytes };
     AUTO_BUFFER struct buffer body = { 0 };
     int status;
     if ((status = api_check_parameters(request, (const char *[]){ "revision", NULL })) ||
-        (status = check_worker(request)) || (status = json_members_take(chat, members, &body, &request->problem)))
+        (status = check_worker(request)) || (status = json_members_take(chat, members.all, &body, &request->problem)))
         return status;
-    if (!members[MEMORIES].value.length || json_member_is_boolean(&members[MEMORIES], false))
-        json_members_add(&body, &members[MESSAGES]);
-    else if ((status = add_messages_with_notes(request, &members[MESSAGES], &members[MEMORIES], &body)))
+    if (!members.memories.value.length || json_member_is_boolean(&members.memories, false))
+        json_members_add(&body, &members.messages);
+    else if ((status = add_messages_with_notes(request, &members.messages, &members.memories, &body)))
         return status;
     json_members_end(&body);
     if (body.length > BODY_BYTES_MAX)

@@ -14,37 +14,19 @@ int worker_sources_misread(struct problem *problem)
 static int read_source(struct json_span entry, struct arena *arena, struct worker_source *source,
                        struct problem *problem)
 {
-    enum { NAME, TITLE, DESCRIPTION, KIND, FIELDS, BBOX, MEASURES };
-    struct json_member members[] = {
-        [NAME] = { .name = "name" },
-        [TITLE] = { .name = "title" },
-        [DESCRIPTION] = { .name = "description" },
-        [KIND] = { .name = "kind" },
-        [FIELDS] = { .name = "fields" },
-        [BBOX] = { .name = "bbox" },
-        [MEASURES] = { .name = "measures" },
-        { 0 },
-    };
-    if (json_members_take(entry, members, NULL, problem))
+    JSON_MEMBERS(members, name, title, description, kind, fields, bbox, measures);
+    if (json_members_take(entry, members.all, NULL, problem))
         return worker_sources_misread(problem);
     *source = (struct worker_source){
-        .name = json_member_text(&members[NAME], arena),
-        .title = json_member_text(&members[TITLE], arena),
-        .description = json_member_text(&members[DESCRIPTION], arena),
-        .is_vector = json_member_is(&members[KIND], "vector"),
-        .fields = members[FIELDS].value,
-        .box = members[BBOX].value,
-        .measures = members[MEASURES].value,
+        .name = json_member_text(&members.name, arena),
+        .title = json_member_text(&members.title, arena),
+        .description = json_member_text(&members.description, arena),
+        .is_vector = json_member_is(&members.kind, "vector"),
+        .fields = members.fields.value,
+        .box = members.bbox.value,
+        .measures = members.measures.value,
     };
     return source->name ? 0 : worker_sources_misread(problem);
-}
-
-static size_t count_items(struct json_reader reader)
-{
-    size_t count = 0;
-    while (json_reader_item(&reader) && json_reader_skip(&reader, NULL))
-        count++;
-    return count;
 }
 
 static int read_sources(struct json_span list, struct arena *arena, struct worker_source **sources, size_t *count,
@@ -56,7 +38,7 @@ static int read_sources(struct json_span list, struct arena *arena, struct worke
     struct json_reader reader = json_member_reader(&members[0]);
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
         return worker_sources_misread(problem);
-    if (!(*sources = arena_take(arena, count_items(reader) + 1, sizeof **sources)))
+    if (!(*sources = arena_take(arena, json_member_items(&members[0]) + 1, sizeof **sources)))
         return problem_no_memory(problem);
     for (struct json_span entry; json_reader_item(&reader) && json_reader_skip(&reader, &entry); ++*count)
         if (read_source(entry, arena, &(*sources)[*count], problem))

@@ -124,8 +124,7 @@ static int take_line(struct bridge *bridge, struct post *post, struct problem *p
     struct buffer *input = &bridge->input;
     size_t bytes = line_bytes(bridge);
     int status = take_message(bridge, (struct json_span){ input->data, bytes }, post, problem);
-    memmove(input->data, input->data + bytes, input->length - bytes);
-    buffer_truncate(input, input->length - bytes);
+    buffer_drop(input, bytes);
     return status;
 }
 

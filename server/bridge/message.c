@@ -6,8 +6,7 @@
 const char *message_text(struct json_span object, const char *name, struct arena *arena)
 {
     struct json_reader reader = json_value_reader(json_value_member(object, name));
-    struct json_span string;
-    return json_reader_string(&reader, &string) ? json_span_text(string, arena, NULL) : NULL;
+    return json_reader_text(&reader, arena);
 }
 
 bool message_is_response(struct json_span message)

@@ -45,18 +45,15 @@ static bool copy_name(const struct json_member *member, char name[NOTE_NAME_BYTE
 
 int model_read_list(const char *json, size_t length, struct model *model, struct problem *problem)
 {
-    enum { ID, USE, VECTORS };
     struct json_reader reader;
     *model = (struct model){ 0 };
     if (!enter_data(json, length, &reader))
         return unreadable("the list of models", problem);
     while (json_reader_item(&reader)) {
-        struct json_member members[] = {
-            [ID] = { .name = "id" }, [USE] = { .name = "use" }, [VECTORS] = { .name = "vectors" }, { 0 }
-        };
-        if (!take_item(&reader, members) || !json_member_is(&members[USE], "embeddings"))
+        JSON_MEMBERS(members, id, use, vectors);
+        if (!take_item(&reader, members.all) || !json_member_is(&members.use, "embeddings"))
             continue;
-        if (copy_name(&members[ID], model->name) && copy_name(&members[VECTORS], model->mark))
+        if (copy_name(&members.id, model->name) && copy_name(&members.vectors, model->mark))
             return 0;
         return unreadable("a name of 1 to 256 bytes in \"id\" or \"vectors\"", problem);
     }
@@ -67,12 +64,11 @@ int model_read_list(const char *json, size_t length, struct model *model, struct
 static int read_vector(struct json_reader *reader, int64_t index, struct note *notes, size_t count, struct arena *arena,
                        struct problem *problem)
 {
-    enum { INDEX, EMBEDDING };
-    struct json_member members[] = { [INDEX] = { .name = "index" }, [EMBEDDING] = { .name = "embedding" }, { 0 } };
-    if (!take_item(reader, members) || !members[EMBEDDING].value.length)
+    JSON_MEMBERS(members, index, embedding);
+    if (!take_item(reader, members.all) || !members.embedding.value.length)
         return unreadable("an \"embedding\"", problem);
-    struct json_reader number = json_member_reader(&members[INDEX]), vector = json_member_reader(&members[EMBEDDING]);
-    if ((members[INDEX].value.length && !json_reader_integer(&number, &index)) || index < 0 ||
+    struct json_reader number = json_member_reader(&members.index), vector = json_member_reader(&members.embedding);
+    if ((members.index.value.length && !json_reader_integer(&number, &index)) || index < 0 ||
         (uint64_t)index >= count || notes[index].vector)
         return unreadable("the \"index\" of another text in each item", problem);
     int status = vector_read(&vector, arena, &notes[index].vector, &notes[index].dimensions, problem);

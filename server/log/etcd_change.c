@@ -52,12 +52,13 @@ static bool writes_note(const struct change *change)
     return !change->is_embedding && !change->is_deletion;
 }
 
-/* Returns the length of the key. */
-static size_t add_key(struct buffer *buffer, const char *prefix, const struct note *note)
+/* As etcd_add_text, for the note's key. Returns the length of that. */
+static size_t add_key(struct buffer *buffer, const char *opening, const char *prefix, const struct note *note,
+                      const char *closing)
 {
     AUTO_BUFFER struct buffer key = { 0 };
     buffer_printf(&key, "%s%s/%s", prefix, note->space, note->id);
-    etcd_add_bytes(buffer, "key", key.data, key.length);
+    etcd_add_bytes(buffer, opening, key.data, key.length, closing);
     buffer->failed |= key.failed;
     return key.length;
 }
@@ -88,20 +89,18 @@ static void begin_condition(struct buffer *conditions, const struct change *chan
 static void add_condition(struct transaction *transaction, const struct change *change, const struct predecessor *known)
 {
     begin_condition(&transaction->conditions, change, known);
-    transaction->bytes += add_key(&transaction->conditions, ETCD_NOTES, &change->note);
-    buffer_add(&transaction->conditions, "}");
+    transaction->bytes += add_key(&transaction->conditions, "\"key\":", ETCD_NOTES, &change->note, "}");
 
     buffer_printf(&transaction->questions, ",{\"request_range\":{\"keys_only\":%s,",
                   change->is_deletion ? "true" : "false");
-    transaction->bytes += add_key(&transaction->questions, ETCD_NOTES, &change->note);
-    buffer_add(&transaction->questions, "}}");
+    transaction->bytes += add_key(&transaction->questions, "\"key\":", ETCD_NOTES, &change->note, "}}");
 }
 
 static void add_value(struct transaction *transaction, const struct change *change)
 {
     AUTO_BUFFER struct buffer value = { 0 };
     wire_write_value(&value, change);
-    etcd_add_bytes(&transaction->operations, "value", value.data, value.length);
+    etcd_add_bytes(&transaction->operations, ",\"value\":", value.data, value.length, "");
     transaction->operations.failed |= value.failed;
     transaction->bytes += value.length;
     transaction->has_notes = true;
@@ -111,11 +110,9 @@ static void add_operation(struct transaction *transaction, const struct change *
 {
     struct buffer *operations = &transaction->operations;
     buffer_add(operations, change->is_deletion ? ",{\"request_delete_range\":{" : ",{\"request_put\":{");
-    transaction->bytes += add_key(operations, ETCD_NOTES, &change->note);
-    if (!change->is_deletion) {
-        buffer_add(operations, ",");
+    transaction->bytes += add_key(operations, "\"key\":", ETCD_NOTES, &change->note, "");
+    if (!change->is_deletion)
         add_value(transaction, change);
-    }
     buffer_add(operations, "}}");
 }
 
@@ -124,9 +121,7 @@ static size_t add_if_unchanged(struct buffer *buffer, const char *prefix, const 
 {
     buffer_printf(buffer, "{\"compare\":[{\"target\":\"MOD\",\"result\":\"EQUAL\",\"mod_revision\":\"%" PRId64 "\",",
                   revision);
-    size_t bytes = add_key(buffer, prefix, note);
-    buffer_add(buffer, "}],\"success\":[");
-    return bytes;
+    return add_key(buffer, "\"key\":", prefix, note, "}],\"success\":[");
 }
 
 /* Each has a condition of its own, so that a note that has changed does not fail the others. */
@@ -135,9 +130,7 @@ static void add_embedding(struct transaction *transaction, const struct change *
     struct buffer *operations = &transaction->operations;
     buffer_add(operations, ",{\"request_txn\":");
     transaction->bytes += add_if_unchanged(operations, ETCD_NOTES, &change->note, change->expected);
-    buffer_add(operations, "{\"request_put\":{");
-    transaction->bytes += add_key(operations, ETCD_VECTORS, &change->note);
-    buffer_add(operations, ",");
+    transaction->bytes += add_key(operations, "{\"request_put\":{\"key\":", ETCD_VECTORS, &change->note, "");
     add_value(transaction, change);
     buffer_add(operations, "}}]}}");
 }
@@ -147,8 +140,8 @@ static void add_deletions_of_embeddings(struct transaction *transaction, const s
     struct buffer *operations = &transaction->operations;
     for (size_t i = 0; i < count; i++) {
         buffer_add(operations, i % NESTED_DELETIONS ? "," : ",{\"request_txn\":{\"success\":[");
-        buffer_add(operations, "{\"request_delete_range\":{");
-        transaction->bytes += add_key(operations, ETCD_VECTORS, &changes[i].note);
+        transaction->bytes +=
+            add_key(operations, "{\"request_delete_range\":{\"key\":", ETCD_VECTORS, &changes[i].note, "");
         buffer_add(operations, (i + 1) % NESTED_DELETIONS && i + 1 < count ? "}}" : "}}]}}");
     }
 }
@@ -164,12 +157,12 @@ static void add_changes(struct transaction *transaction, struct change *changes,
         changes[i].note.position = (uint32_t)i;
         if (writes_note(&changes[i]))
             store_stamp(&changes[i], known->revision, known->created_us, now_us);
-        if (!changes[i].is_embedding)
-            add_condition(transaction, &changes[i], known);
-        if (changes[i].is_embedding)
+        if (changes[i].is_embedding) {
             add_embedding(transaction, &changes[i]);
-        else
+        } else {
+            add_condition(transaction, &changes[i], known);
             add_operation(transaction, &changes[i]);
+        }
     }
     if (count && !changes->is_embedding)
         add_deletions_of_embeddings(transaction, changes, count);
@@ -180,18 +173,12 @@ static void add_receipt(struct transaction *transaction)
 {
     const struct etcd_receipt *receipt = &transaction->receipt;
     begin_comparison(&transaction->conditions, "LESS", receipt->after_revision + 1);
-    etcd_add_text(&transaction->conditions, "key", receipt->key);
-    buffer_add(&transaction->conditions, "}");
+    etcd_add_text(&transaction->conditions, "\"key\":", receipt->key, "}");
 
-    buffer_add(&transaction->questions, ",{\"request_range\":{\"keys_only\":true,");
-    etcd_add_text(&transaction->questions, "key", receipt->key);
-    buffer_add(&transaction->questions, "}}");
+    etcd_add_text(&transaction->questions, ",{\"request_range\":{\"keys_only\":true,\"key\":", receipt->key, "}}");
 
-    buffer_add(&transaction->operations, ",{\"request_put\":{");
-    etcd_add_text(&transaction->operations, "key", receipt->key);
-    buffer_add(&transaction->operations, ",");
-    etcd_add_text(&transaction->operations, "value", receipt->value);
-    buffer_add(&transaction->operations, "}}");
+    etcd_add_text(&transaction->operations, ",{\"request_put\":{\"key\":", receipt->key, ",");
+    etcd_add_text(&transaction->operations, "\"value\":", receipt->value, "}}");
 }
 
 static void write_request(const struct transaction *transaction, struct buffer *body)
@@ -200,7 +187,7 @@ static void write_request(const struct transaction *transaction, struct buffer *
     buffer_printf(body, "{\"compare\":[%s],\"failure\":[%s],\"success\":[{\"request_put\":{",
                   has_conditions ? transaction->conditions.data + 1 : "",
                   transaction->questions.length ? transaction->questions.data + 1 : "");
-    etcd_add_text(body, "key", ETCD_HEAD);
+    etcd_add_text(body, "\"key\":", ETCD_HEAD, "");
     buffer_printf(body, "}}%s]}", transaction->operations.length ? transaction->operations.data : "");
     body->failed |= transaction->conditions.failed || transaction->operations.failed || transaction->questions.failed;
 }
@@ -301,12 +288,10 @@ static int post_key(struct etcd *etcd, const char *path, const char *prefix, con
                     json_object **reply, struct problem *problem)
 {
     AUTO_BUFFER struct buffer body = { 0 };
-    buffer_add(&body, "{");
     if (note)
-        add_key(&body, prefix, note);
+        add_key(&body, "{\"key\":", prefix, note, "}");
     else
-        etcd_add_text(&body, "key", prefix);
-    buffer_add(&body, "}");
+        etcd_add_text(&body, "{\"key\":", prefix, "}");
     return etcd_post(etcd, path, &body, reply, problem);
 }
 
@@ -333,9 +318,7 @@ void etcd_drop_embedding(struct etcd *etcd, const struct note *embedding)
 {
     AUTO_BUFFER struct buffer body = { 0 };
     add_if_unchanged(&body, ETCD_VECTORS, embedding, embedding->revision);
-    buffer_add(&body, "{\"request_delete_range\":{");
-    add_key(&body, ETCD_VECTORS, embedding);
-    buffer_add(&body, "}}]}");
+    add_key(&body, "{\"request_delete_range\":{\"key\":", ETCD_VECTORS, embedding, "}}]}");
     AUTO_JSON json_object *reply = NULL;
     etcd_post(etcd, "/v3/kv/txn", &body, &reply, &(struct problem){ 0 });
 }

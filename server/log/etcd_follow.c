@@ -41,11 +41,6 @@ static bool is_head(const struct pair *pair)
     return pair->key_bytes == strlen(ETCD_HEAD) && !strcmp(pair->key, ETCD_HEAD);
 }
 
-static bool is_below(const struct pair *pair, const char *prefix)
-{
-    return !strncmp(pair->key, prefix, strlen(prefix));
-}
-
 static void report_damage(const struct pair *pair, const char *why)
 {
     AUTO_FREE char *key = utf8_repair(pair->key);
@@ -68,8 +63,8 @@ static bool split_key(const struct pair *pair, const char *prefix, struct arena 
 /* A damaged value counts as a deletion, so that servers which have seen the one before agree with those which load. */
 static int add_pair(const struct pair *pair, bool is_deletion, struct batch *batch, struct problem *problem)
 {
-    bool is_embedding = is_below(pair, ETCD_VECTORS);
-    if (!is_embedding && !is_below(pair, ETCD_NOTES))
+    bool is_embedding = text_begins_with(pair->key, ETCD_VECTORS);
+    if (!is_embedding && !text_begins_with(pair->key, ETCD_NOTES))
         return 0;
     struct change change = { .is_deletion = true, .is_embedding = is_embedding, .note.revision = pair->revision };
     if (!split_key(pair, is_embedding ? ETCD_VECTORS : ETCD_NOTES, &batch->arena, &change.note)) {
@@ -151,10 +146,8 @@ static int load_page(struct etcd *etcd, struct load *load, struct problem *probl
         return problem_no_memory(problem);
     AUTO_BUFFER struct buffer body = { 0 };
     buffer_printf(&body, "{\"revision\":\"%" PRId64 "\",\"limit\":\"%zu\",", load->revision, load->page_keys);
-    etcd_add_bytes(&body, "key", load->walk.from.data, load->walk.from.length);
-    buffer_add(&body, ",");
-    etcd_add_bytes(&body, "range_end", load->walk.end.data, load->walk.end.length);
-    buffer_add(&body, "}");
+    etcd_add_bytes(&body, "\"key\":", load->walk.from.data, load->walk.from.length, ",");
+    etcd_add_bytes(&body, "\"range_end\":", load->walk.end.data, load->walk.end.length, "}");
     AUTO_CALL struct call call = { "/v3/kv/range", &body, .deadline_ms = clock_monotonic_ms() + PAGE_TIMEOUT_MS,
                                    .reply_bytes_max = 4 * PAGE_BYTES, .is_repeatable = true };
     AUTO_JSON json_object *reply = NULL;
@@ -244,7 +237,7 @@ static int take_event(struct watch *watch, json_object *event, struct problem *p
         return problem->status;
     bool is_deletion = json_says(event, "type", "DELETE");
     watch->batch_revision = revision;
-    watch->is_batch_ours |= is_below(&pair, ETCD_PREFIX);
+    watch->is_batch_ours |= text_begins_with(pair.key, ETCD_PREFIX);
     if (is_head(&pair)) {
         watch->head_revision = revision;
         watch->is_over |= is_deletion != watch->is_of_all_keys;
@@ -316,10 +309,8 @@ static void write_watch_request(const struct watch *watch, struct buffer *body)
                   watch->etcd->watch_revision ? watch->etcd->watch_revision : 1);
     const char *first = watch->is_of_all_keys ? "" : ETCD_PREFIX, *end = watch->is_of_all_keys ? "" : ETCD_PREFIX_END;
     /* From NUL to NUL are all keys. */
-    etcd_add_bytes(body, "key", first, *first ? strlen(first) : 1);
-    buffer_add(body, ",");
-    etcd_add_bytes(body, "range_end", end, *end ? strlen(end) : 1);
-    buffer_add(body, "}}");
+    etcd_add_bytes(body, "\"key\":", first, *first ? strlen(first) : 1, ",");
+    etcd_add_bytes(body, "\"range_end\":", end, *end ? strlen(end) : 1, "}}");
 }
 
 static int watch_keys(struct etcd *etcd, const struct etcd_present *present, struct problem *problem)

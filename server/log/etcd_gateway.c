@@ -7,16 +7,16 @@
 #include "common/base/json.h"
 #include "server/log/etcd.h"
 
-void etcd_add_bytes(struct buffer *buffer, const char *name, const char *bytes, size_t count)
+void etcd_add_bytes(struct buffer *buffer, const char *opening, const char *bytes, size_t count, const char *closing)
 {
-    buffer_printf(buffer, "\"%s\":\"", name);
+    buffer_printf(buffer, "%s\"", opening);
     base64_encode(buffer, bytes, count, 0);
-    buffer_add(buffer, "\"");
+    buffer_printf(buffer, "\"%s", closing);
 }
 
-void etcd_add_text(struct buffer *buffer, const char *name, const char *text)
+void etcd_add_text(struct buffer *buffer, const char *opening, const char *text, const char *closing)
 {
-    etcd_add_bytes(buffer, name, text, strlen(text));
+    etcd_add_bytes(buffer, opening, text, strlen(text), closing);
 }
 
 char *etcd_get_bytes(json_object *object, const char *name, struct arena *arena, size_t *count)
@@ -85,10 +85,7 @@ int etcd_read_reply(const char *text, size_t length, json_object **reply, struct
     const char *message = json_get_string(error ? error : json, "message");
     if (message)
         return take_error(message, problem);
-    char first_line[200] = "";
-    if (length)
-        snprintf(first_line, sizeof first_line, "%.*s", (int)strcspn(text, "\r\n"), text);
-    return take_error(first_line, problem);
+    return take_error(length ? SHORT_TEXT(200, "%.*s", (int)strcspn(text, "\r\n"), text) : "", problem);
 }
 
 int etcd_call(struct etcd *etcd, struct call *call, json_object **reply, struct problem *problem)
@@ -103,5 +100,13 @@ int etcd_post(struct etcd *etcd, const char *path, const struct buffer *body, js
               struct problem *problem)
 {
     AUTO_CALL struct call call = { path, body, .deadline_ms = clock_monotonic_ms() + ETCD_WRITE_TIMEOUT_MS };
+    return etcd_call(etcd, &call, reply, problem);
+}
+
+int etcd_ask(struct etcd *etcd, const char *path, const struct buffer *body, json_object **reply,
+             struct problem *problem)
+{
+    AUTO_CALL struct call call = { path, body, .deadline_ms = clock_monotonic_ms() + ETCD_TIMEOUT_MS,
+                                   .is_repeatable = true };
     return etcd_call(etcd, &call, reply, problem);
 }

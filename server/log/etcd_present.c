@@ -31,20 +31,16 @@ static int ask_first_key(struct etcd *etcd, const char *end, int64_t deadline_ms
                          struct problem *problem)
 {
     AUTO_BUFFER struct buffer body = { 0 };
-    buffer_add(&body, "{\"keys_only\":true,\"limit\":\"1\",");
-    etcd_add_text(&body, "key", ETCD_HEAD);
-    if (end) {
-        buffer_add(&body, ",");
-        etcd_add_text(&body, "range_end", end);
-    }
+    etcd_add_text(&body, "{\"keys_only\":true,\"limit\":\"1\",\"key\":", ETCD_HEAD, "");
+    if (end)
+        etcd_add_text(&body, ",\"range_end\":", end, "");
     buffer_add(&body, "}");
     AUTO_CALL struct call call = { "/v3/kv/range", &body, .deadline_ms = deadline_ms, .is_repeatable = true };
     AUTO_JSON json_object *reply = NULL;
     if (etcd_call(etcd, &call, &reply, problem))
         return problem_set(problem, 503, "unavailable", "%s", problem->message);
 
-    json_object *header = json_get_object(reply, "header"), *pairs = json_get_array(reply, "kvs");
-    json_object *first = json_count(pairs) ? json_object_array_get_idx(pairs, 0) : NULL;
+    json_object *header = json_get_object(reply, "header"), *first = json_at(json_get_array(reply, "kvs"), 0);
     const char *cluster = json_get_string(header, "cluster_id");
     AUTO_ARENA struct arena arena = { 0 };
     size_t key_bytes;
@@ -93,11 +89,10 @@ static int share_question(struct etcd *etcd, int64_t deadline_ms, struct etcd_pr
     LOCK_SCOPE(&questions->mutex);
     uint64_t mine = questions->begun + 1;
     for (int64_t left_ms; questions->ended < mine && (left_ms = deadline_ms - clock_monotonic_ms()) > 0;) {
-        struct timespec deadline = condition_deadline(left_ms);
         if (questions->begun == questions->ended)
             ask_for_all(etcd, deadline_ms);
         else
-            pthread_cond_timedwait(&questions->answered, &questions->mutex, &deadline);
+            condition_wait(&questions->answered, &questions->mutex, left_ms);
     }
     int status = questions->problem.status;
     *present = questions->present;
@@ -111,9 +106,7 @@ static int share_question(struct etcd *etcd, int64_t deadline_ms, struct etcd_pr
 int etcd_check_past(struct etcd *etcd, const struct checkpoint *seen, int64_t seen_head_revision,
                     const struct etcd_present *present, struct problem *problem)
 {
-    char prefix[HISTORY_BYTES];
-    snprintf(prefix, sizeof prefix, HISTORY_OF_CLUSTER, present->cluster);
-    if (strncmp(seen->history, prefix, strlen(prefix)))
+    if (!text_begins_with(seen->history, SHORT_TEXT(HISTORY_BYTES, HISTORY_OF_CLUSTER, present->cluster)))
         return problem_set(problem, 410, "gone", "etcd is another cluster than before");
     if (present->revision < seen->revision || (present->head_revision && present->head_revision < seen_head_revision) ||
         store_is_forked(etcd->follower.log.store))
@@ -135,14 +128,10 @@ int etcd_ask_order(struct etcd *etcd, struct problem *problem)
     char lineage[HISTORY_BYTES], key[sizeof SERVER_RELOAD_KEYS + HISTORY_BYTES];
     snprintf(key, sizeof key, SERVER_RELOAD_KEYS "%s", store_lineage(etcd->follower.log.store, lineage));
     AUTO_BUFFER struct buffer body = { 0 };
-    buffer_add(&body, "{");
-    etcd_add_text(&body, "key", key);
-    buffer_add(&body, "}");
-    AUTO_CALL struct call call = { "/v3/kv/range", &body, .deadline_ms = clock_monotonic_ms() + ETCD_TIMEOUT_MS,
-                                   .is_repeatable = true };
+    etcd_add_text(&body, "{\"key\":", key, "}");
     AUTO_JSON json_object *found = NULL, *deleted = NULL;
     struct problem ignored;
-    if (etcd_call(etcd, &call, &found, &ignored) || !etcd_get_number(found, "count"))
+    if (etcd_ask(etcd, "/v3/kv/range", &body, &found, &ignored) || !etcd_get_number(found, "count"))
         return problem->status;
     etcd_post(etcd, "/v3/kv/deleterange", &body, &deleted, &ignored); /* a key that stays is for no other store */
     return problem_set(problem, 410, LOG_REPLACED, "%s, and that was ordered", problem->message);

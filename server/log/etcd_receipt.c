@@ -52,12 +52,10 @@ int etcd_read_past(struct etcd *etcd, struct etcd_receipt *receipt, const char *
     AUTO_BUFFER struct buffer body = { 0 };
     AUTO_JSON json_object *reply = NULL;
     buffer_printf(&body, "{\"revision\":\"%" PRId64 "\",", revision);
-    etcd_add_text(&body, "key", key);
-    buffer_add(&body, "}");
+    etcd_add_text(&body, "\"key\":", key, "}");
     if (etcd_post_until_known(etcd, receipt, "/v3/kv/range", &body, &reply, problem))
         return problem->status;
-    json_object *pairs = json_get_array(reply, "kvs");
-    *pair = json_count(pairs) ? json_ref(json_object_array_get_idx(pairs, 0)) : NULL;
+    *pair = json_ref(json_at(json_get_array(reply, "kvs"), 0));
     return 0;
 }
 

@@ -17,10 +17,8 @@ int etcd_measure(struct etcd *etcd, struct problem *problem)
 {
     AUTO_BUFFER struct buffer body = { 0 };
     buffer_add(&body, "{}");
-    AUTO_CALL struct call call = { "/v3/maintenance/status", &body,
-                                   .deadline_ms = clock_monotonic_ms() + ETCD_TIMEOUT_MS, .is_repeatable = true };
     AUTO_JSON json_object *reply = NULL;
-    if (etcd_call(etcd, &call, &reply, problem))
+    if (etcd_ask(etcd, "/v3/maintenance/status", &body, &reply, problem))
         return problem_set(problem, 503, "unavailable", "%s", problem->message);
     etcd->used_bytes = etcd_get_number(reply, "dbSizeInUse");
     return 0;

@@ -14,20 +14,12 @@
 
 #define REVOKE_TIMEOUT_MS 500 /* a server that stops waits for it */
 
-static int ask(struct etcd *etcd, const char *path, const struct buffer *body, json_object **reply,
-               struct problem *problem)
-{
-    AUTO_CALL struct call call = { path, body, .deadline_ms = clock_monotonic_ms() + ETCD_TIMEOUT_MS,
-                                   .is_repeatable = true };
-    return etcd_call(etcd, &call, reply, problem);
-}
-
 static int renew(struct etcd *etcd, int64_t lease, bool *is_alive, struct problem *problem)
 {
     AUTO_BUFFER struct buffer body = { 0 };
     AUTO_JSON json_object *reply = NULL;
     buffer_printf(&body, "{\"ID\":\"%" PRId64 "\"}", lease);
-    int status = ask(etcd, "/v3/lease/keepalive", &body, &reply, problem);
+    int status = etcd_ask(etcd, "/v3/lease/keepalive", &body, &reply, problem);
     *is_alive = etcd_get_number(reply, "TTL") > 0;
     return status;
 }
@@ -37,19 +29,17 @@ static int claim(struct etcd *etcd, bool *is_mine, struct problem *problem)
     AUTO_BUFFER struct buffer grant = { 0 }, body = { 0 };
     AUTO_JSON json_object *granted = NULL, *reply = NULL;
     buffer_printf(&grant, "{\"TTL\":\"%d\"}", TURN_S);
-    if (ask(etcd, "/v3/lease/grant", &grant, &granted, problem))
+    if (etcd_ask(etcd, "/v3/lease/grant", &grant, &granted, problem))
         return problem->status;
     etcd->lease = etcd_get_number(granted, "ID");
     if (!etcd->lease) /* a key without one would stay for ever */
         return problem_set(problem, 503, "unavailable", "etcd has granted no lease");
     buffer_add(&body, "{\"compare\":[{\"target\":\"MOD\",\"result\":\"EQUAL\",\"mod_revision\":\"0\",");
-    etcd_add_text(&body, "key", ETCD_EMBEDDER);
+    etcd_add_text(&body, "\"key\":", ETCD_EMBEDDER, "");
     buffer_printf(&body, "}],\"success\":[{\"request_put\":{\"lease\":\"%" PRId64 "\",", (int64_t)etcd->lease);
-    etcd_add_text(&body, "key", ETCD_EMBEDDER);
-    buffer_add(&body, ",");
-    etcd_add_text(&body, "value", etcd->node);
-    buffer_add(&body, "}}]}");
-    int status = ask(etcd, "/v3/kv/txn", &body, &reply, problem);
+    etcd_add_text(&body, "\"key\":", ETCD_EMBEDDER, ",");
+    etcd_add_text(&body, "\"value\":", etcd->node, "}}]}");
+    int status = etcd_ask(etcd, "/v3/kv/txn", &body, &reply, problem);
     *is_mine = json_get_bool(reply, "succeeded", false);
     return status;
 }
@@ -68,10 +58,8 @@ int etcd_take_turn(struct log *log, bool *is_mine, struct problem *problem)
     AUTO_BUFFER struct buffer body = { 0 };
     AUTO_JSON json_object *reply = NULL;
     *is_mine = false;
-    buffer_add(&body, "{");
-    etcd_add_text(&body, "key", ETCD_EMBEDDER);
-    buffer_add(&body, "}");
-    if (etcd_check_quota(etcd, true, problem) || ask(etcd, "/v3/kv/range", &body, &reply, problem))
+    etcd_add_text(&body, "{\"key\":", ETCD_EMBEDDER, "}");
+    if (etcd_check_quota(etcd, true, problem) || etcd_ask(etcd, "/v3/kv/range", &body, &reply, problem))
         return problem->status;
     json_object *pairs = json_get_array(reply, "kvs");
     if (!json_count(pairs))

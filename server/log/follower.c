@@ -252,10 +252,10 @@ int follower_await(struct follower *follower, const struct goal *goal, int64_t d
     LOCK_SCOPE(&follower->mutex);
     while (!has_met(follower, goal) && wait_for_change(follower, patient_until_ms(follower, deadline_ms)))
         continue;
-    int status = 0;
-    if (!has_met(follower, goal) && !(status = explain(follower, problem)))
-        status = log_is_behind(goal->checkpoint.revision, follower->reached.revision, problem);
-    return status;
+    if (has_met(follower, goal))
+        return 0;
+    return FIRST_FAILURE(explain(follower, problem),
+                         log_is_behind(goal->checkpoint.revision, follower->reached.revision, problem));
 }
 
 bool follower_pause(struct follower *follower, int64_t deadline_ms)

@@ -301,8 +301,7 @@ static void stop(struct server *server)
     guard_end(&server->guard);
     if (api->search)
         search_close(api->search);
-    if (api->store)
-        store_close(api->store);
+    store_close(api->store);
     daemon_clear(&server->daemon);
     free(server->primary_token);
 }

@@ -163,9 +163,8 @@ static void add_hint(struct buffer *result, const struct survey *survey)
     if (survey->unasked.length)
         buffer_printf(&hint, " These sources were not asked; give one as source:%s", survey->unasked.data);
     result->failed |= hint.failed || survey->unasked.failed;
-    if (!hint.length)
-        return;
-    buffer_add_member(result, ",\"hint\":", hint.data + 1);
+    if (hint.length)
+        buffer_add_member(result, ",\"hint\":", hint.data + 1);
 }
 
 int look_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)

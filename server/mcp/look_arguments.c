@@ -60,8 +60,7 @@ static int read_text(struct reading *reading, const char **text, struct problem 
 {
     if (member_read_text(&reading->reader, reading->arena, text, problem))
         return problem->status;
-    if (!**text)
-        *text = NULL;
+    *text = text_or_null(*text);
     return 0;
 }
 

@@ -100,15 +100,14 @@ static void add_value(struct finding *finding, struct json_span value)
 /* Its id, and as many of the properties that have a value as fit. */
 static int add_feature(struct finding *finding, const struct look *look, struct json_span feature)
 {
-    enum { ID, PROPERTIES };
-    struct json_member members[] = { [ID] = { .name = "id" }, [PROPERTIES] = { .name = "properties" }, { 0 } };
+    JSON_MEMBERS(members, id, properties);
     struct buffer *text = &finding->members;
-    if (json_members_take(feature, members, NULL, &finding->problem))
+    if (json_members_take(feature, members.all, NULL, &finding->problem))
         return worker_sources_misread(&finding->problem);
     buffer_add(text, "{");
-    json_members_add(text, &members[ID]);
+    json_members_add(text, &members.id);
     buffer_add(text, "\"properties\":{");
-    struct json_reader reader = json_member_reader(&members[PROPERTIES]);
+    struct json_reader reader = json_member_reader(&members.properties);
     struct json_span name, value;
     bool is_object = json_reader_enter(&reader, JSON_KIND_OBJECT), is_cut = false;
     while (is_object && json_reader_member(&reader, &name)) {
@@ -130,14 +129,13 @@ static int add_feature(struct finding *finding, const struct look *look, struct 
 
 static void note_if_clearer(struct finding *finding, struct json_span value, double *best)
 {
-    enum { VALID, EVIDENCE };
-    struct json_member members[] = { [VALID] = { .name = "valid" }, [EVIDENCE] = { .name = "evidence" }, { 0 } };
+    JSON_MEMBERS(members, valid, evidence);
     struct json_member evidence[] = { { .name = "item" }, { 0 } };
     struct problem unused;
-    if (json_members_take(value, members, NULL, &unused) ||
-        json_members_take(members[EVIDENCE].value, evidence, NULL, &unused))
+    if (json_members_take(value, members.all, NULL, &unused) ||
+        json_members_take(members.evidence.value, evidence, NULL, &unused))
         return;
-    struct json_reader reader = json_member_reader(&members[VALID]);
+    struct json_reader reader = json_member_reader(&members.valid);
     double valid;
     if (json_reader_double(&reader, &valid) && valid > *best) {
         *best = valid;
@@ -234,14 +232,6 @@ void finding_draw(struct finding *finding, const struct look *look, struct buffe
     buffer_add(&finding->members, "}");
 }
 
-static void add_text(struct buffer *result, const char *name, const char *text)
-{
-    if (!text)
-        return;
-    buffer_printf(result, ",\"%s\":", name);
-    buffer_add_string(result, text);
-}
-
 static void add_caption(struct buffer *result, const char *name, const char *text, const struct look *look)
 {
     struct excerpt excerpt = { .bytes = look->share_bytes / CAPTION_SHARE };
@@ -260,31 +250,32 @@ void finding_write(struct buffer *result, const struct finding *finding, const s
     buffer_add_member(result, "{\"source\":", finding->source->name);
     add_caption(result, "title", finding->source->title, look);
     add_caption(result, "description", finding->source->description, look);
-    add_text(result, "measure", finding->measure);
+    if (finding->measure)
+        buffer_add_member(result, ",\"measure\":", finding->measure);
     result->failed |= finding->members.failed;
     buffer_add_bytes(result, finding->members.data, finding->members.length);
-    add_text(result, "error", finding->problem.status ? finding->problem.message : NULL);
+    if (finding->problem.status)
+        buffer_add_member(result, ",\"error\":", finding->problem.message);
     buffer_add(result, "}");
 }
 
 /* Without a wish, the series is of the first measure that has one, and so is the picture: all its bands are there. */
 bool finding_init(struct finding *finding, const struct look *look, const struct worker_source *source)
 {
-    enum { NAME, FORMULA };
     const char *wanted = look->arguments.measure;
     struct json_reader reader = json_member_reader(&(struct json_member){ .value = source->measures });
     *finding = (struct finding){ .source = source };
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
         return !wanted;
     for (struct json_span entry; !finding->measure && json_reader_item(&reader) && json_reader_skip(&reader, &entry);) {
-        struct json_member members[] = { [NAME] = { .name = "name" }, [FORMULA] = { .name = "formula" }, { 0 } };
-        if (json_members_take(entry, members, NULL, &(struct problem){ 0 }))
+        JSON_MEMBERS(members, name, formula);
+        if (json_members_take(entry, members.all, NULL, &(struct problem){ 0 }))
             continue;
-        const char *name = json_member_text(&members[NAME], &finding->arena);
+        const char *name = json_member_text(&members.name, &finding->arena);
         if (!name || (wanted && strcmp(name, wanted)))
             continue;
         finding->picture_measure = name;
-        finding->measure = json_member_is(&members[FORMULA], "color") ? NULL : name;
+        finding->measure = json_member_is(&members.formula, "color") ? NULL : name;
     }
     return finding->picture_measure || !wanted;
 }

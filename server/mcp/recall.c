@@ -47,14 +47,11 @@ static int read_part(const struct json_member *member, struct recall *recall, st
 
 static int read_arguments(struct json_span arguments, struct recall *recall, struct problem *problem)
 {
-    enum { ID, PART, OFFSET };
-    struct json_member members[] = {
-        [ID] = { .name = "id" }, [PART] = { .name = "part" }, [OFFSET] = { .name = "offset" }, { 0 }
-    };
+    JSON_MEMBERS(members, id, part, offset);
     struct query *query = &recall->query;
-    if (tool_take_arguments(&arguments, members, recall->arena, problem) ||
-        tool_read_id(members[ID].value, recall->arena, &recall->id, problem) ||
-        read_part(&members[PART], recall, problem) || read_offset(&members[OFFSET], &recall->offset, problem) ||
+    if (tool_take_arguments(&arguments, members.all, recall->arena, problem) ||
+        tool_read_id(members.id.value, recall->arena, &recall->id, problem) ||
+        read_part(&members.part, recall, problem) || read_offset(&members.offset, &recall->offset, problem) ||
         query_parse(arguments.bytes, arguments.length, recall->arena, query, problem))
         return problem->status;
     if (recall->id && filter_conditions(&query->filter))

@@ -51,17 +51,16 @@ static int add(struct request *request, struct json_span members, struct receipt
 
 int remember_call(struct request *request, struct json_span arguments, struct buffer *result, struct buffer *png)
 {
-    enum { ID, REMOVE };
-    struct json_member members[] = { [ID] = { .name = "id" }, [REMOVE] = { .name = "remove" }, { 0 } };
+    JSON_MEMBERS(members, id, remove);
     struct problem *problem = &request->problem;
     struct receipt receipt = { 0 };
     const char *id;
-    if (tool_take_arguments(&arguments, members, &request->arena, problem) ||
-        tool_read_id(members[ID].value, &request->arena, &id, problem))
+    if (tool_take_arguments(&arguments, members.all, &request->arena, problem) ||
+        tool_read_id(members.id.value, &request->arena, &id, problem))
         return problem->status;
-    if (!id && members[REMOVE].value.length)
+    if (!id && members.remove.value.length)
         return problem_invalid(problem, "remove", "this needs the id of a memory; recall finds it");
-    if (id ? change(request, id, arguments, members[REMOVE].value, &receipt) : add(request, arguments, &receipt))
+    if (id ? change(request, id, arguments, members.remove.value, &receipt) : add(request, arguments, &receipt))
         return problem->status;
 
     buffer_add_member(result, "{\"id\":", receipt.id);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/http/relayed.h"
 #include "common/service/support/problem.h"
@@ -59,17 +60,15 @@ static void *watch(void *context)
 
 int lookout_start(struct client *client, struct lookout **started, struct problem *problem)
 {
-    struct lookout *lookout = malloc(sizeof *lookout);
+    AUTO_FREE struct lookout *lookout = malloc(sizeof *lookout);
     if (!lookout)
         return problem_no_memory(problem);
     *lookout = (struct lookout){ .client = client, .mutex = PTHREAD_MUTEX_INITIALIZER };
     problem_set(&lookout->latest, 503, "worker_away", "the worker has not answered yet");
     int error = pthread_create(&lookout->thread, NULL, watch, lookout);
-    if (error) {
-        free(lookout);
+    if (error)
         return FAIL(problem, "can't start a thread: %s", strerror(error));
-    }
-    *started = lookout;
+    *started = STEAL(lookout);
     return 0;
 }
 

@@ -87,10 +87,9 @@ void checker_postpone(struct store *store)
     struct checker *checker = &store->checker;
     LOCK_SCOPE(&store->lock);
     while (checker->reading) { /* SQLite forgets an interruption that comes between two statements */
-        struct timespec deadline = condition_deadline(INTERRUPT_PAUSE_MS);
         checker->is_interrupted = true;
         sqlite3_interrupt(checker->reading);
-        pthread_cond_timedwait(&checker->changed, &store->lock, &deadline);
+        condition_wait(&checker->changed, &store->lock, INTERRUPT_PAUSE_MS);
     }
 }
 

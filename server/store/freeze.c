@@ -18,14 +18,11 @@
 static int create_file(int directory)
 {
     struct stat owner;
-    int file = openat(directory, FREEZE_FILE, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    AUTO_FD int file = openat(directory, FREEZE_FILE, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (file < 0)
         return -1;
     bool is_foreign = geteuid() == 0 && (fstat(directory, &owner) || fchown(file, owner.st_uid, owner.st_gid));
-    if (!is_foreign && !futimens(file, (struct timespec[2]){ 0 }))
-        return file;
-    close(file);
-    return -1;
+    return is_foreign || futimens(file, (struct timespec[2]){ 0 }) ? -1 : steal_fd(&file);
 }
 
 int freeze_watch(int directory)

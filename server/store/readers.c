@@ -51,11 +51,11 @@ void store_refuse_reads_while_loading(struct store *store)
 
 int reader_borrow(struct store *store, struct reader **borrowed, struct problem *problem)
 {
-    struct reader *reader = &take_slot(store)->reader;
+    AUTO_READER struct reader *reader = &take_slot(store)->reader;
     struct database *database = &reader->database;
     reader->store = store;
     if (!database->sqlite && store_check_files(store, problem)) {
-        give_back(reader);
+        give_back(STEAL(reader));
         return problem->status;
     }
     if (!database->sqlite) {
@@ -64,25 +64,20 @@ int reader_borrow(struct store *store, struct reader **borrowed, struct problem 
     }
     database_run(database, "BEGIN", "");
     state_read(database, &reader->state);
-    if (database_problem(database, problem)) {
-        reader_return(&reader);
+    if (database_problem(database, problem))
         return problem->status;
-    }
-    if (store->refuses_reads_while_loading && !*reader->state.checkpoint.history) {
-        reader_return(&reader);
+    if (store->refuses_reads_while_loading && !*reader->state.checkpoint.history)
         return problem_set(problem, 503, "loading", "this server is loading the notes; try again soon");
-    }
     await_observer(store, reader->state.generation);
-    *borrowed = reader;
+    *borrowed = STEAL(reader);
     return 0;
 }
 
 void reader_return(struct reader **borrowed)
 {
-    struct reader *reader = *borrowed;
+    struct reader *reader = STEAL(*borrowed);
     if (!reader)
         return;
-    *borrowed = NULL;
     database_reset(&reader->database);
     database_run(&reader->database, "COMMIT", "");
     if (reader->database.failure)

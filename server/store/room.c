@@ -44,9 +44,7 @@ void room_open(struct room *room, struct database *database, const struct files 
                            .reserve_bytes = role == STORE_PRIMARY ? bytes : 0,
                            .needs_reserve = role == STORE_PRIMARY,
                            .wal_pages_max = page_bytes ? (int)(bytes / 2 / page_bytes) : 0 };
-    char pragma[64];
-    snprintf(pragma, sizeof pragma, "PRAGMA journal_size_limit = %lld", (long long)bytes);
-    database_script(database, pragma);
+    database_script(database, SHORT_TEXT(64, "PRAGMA journal_size_limit = %lld", (long long)bytes));
     sqlite3_wal_hook(database->sqlite, note_wal_pages, room);
 }
 

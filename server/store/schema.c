@@ -92,13 +92,11 @@ bool schema_is_outdated(struct database *database)
 
 void schema_upgrade(struct database *database)
 {
-    char marks[96];
-    snprintf(marks, sizeof marks, "PRAGMA application_id = %d; PRAGMA user_version = %d", STORE_APPLICATION_ID,
-             STORE_FORMAT);
     if (database_run(database, "PRAGMA user_version", "") < 2)
         database_script(database, format_2);
     database_script(database, supplements);
-    database_script(database, marks);
+    database_script(database, SHORT_TEXT(96, "PRAGMA application_id = %d; PRAGMA user_version = %d",
+                                         STORE_APPLICATION_ID, STORE_FORMAT));
 }
 
 void schema_check(struct database *database)

@@ -140,10 +140,8 @@ static void scan_cells(struct scan *scan, int64_t is_recent, const struct box *b
         "iiiiffff", is_recent, scan->space, range->first, range->last, box->west, box->south, box->east, box->north);
     while (next_row(scan, rows)) {
         int64_t number = sqlite3_column_int64(rows, 0);
-        if (number > 0)
-            keep(scan, number);
-        else if (number < 0 && shape_meets(scan, -number, box))
-            keep(scan, -number);
+        if (number > 0 || (number < 0 && shape_meets(scan, -number, box)))
+            keep(scan, llabs(number));
     }
 }
 

@@ -175,10 +175,8 @@ int store_count(const char *directory, int64_t *notes, struct problem *problem)
         return files_problem(problem, "find a store in", directory);
     AUTO_DATABASE struct database source;
     database_open(&source, path, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOFOLLOW);
-    int status = files_check_format(&source, path, problem);
-    if (!status) {
-        *notes = database_run(&source, "SELECT sum(notes) FROM space", "");
-        status = files_database_problem(&source, "read", path, problem);
-    }
-    return status;
+    if (files_check_format(&source, path, problem))
+        return problem->status;
+    *notes = database_run(&source, "SELECT sum(notes) FROM space", "");
+    return files_database_problem(&source, "read", path, problem);
 }

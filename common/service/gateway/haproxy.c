@@ -66,6 +66,13 @@ int haproxy_write_file(const char *directory, const char *name, const struct buf
     return 0;
 }
 
+int haproxy_write_text(const char *directory, const char *name, const char *text, struct problem *problem)
+{
+    AUTO_BUFFER struct buffer content = { 0 };
+    buffer_add(&content, text);
+    return haproxy_write_file(directory, name, &content, problem);
+}
+
 /* A listener for HAProxy, with a request waiting in it. Its answer shows that HAProxy runs, its reset that it has
  * ended. */
 static int open_ready_sockets(const char *directory, int *listener, int *client, struct problem *problem)

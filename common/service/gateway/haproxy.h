@@ -31,6 +31,7 @@ unsigned haproxy_count_threads(void);
 
 /* Writes a file of its directory, or replaces it. */
 int haproxy_write_file(const char *directory, const char *name, const struct buffer *text, struct problem *problem);
+int haproxy_write_text(const char *directory, const char *name, const char *text, struct problem *problem);
 
 /* Returns when it takes requests. It gets the `inherited` descriptors but for those that are -1, and is killed when the
  * calling thread ends. */

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/variadic.h"
 #include "common/service/http/exchange.h"
@@ -14,10 +15,8 @@ const char *request_header(const struct request *request, const char *name)
 
 const char *request_parameter(const struct request *request, const char *name)
 {
-    for (size_t i = 0; i < request->parameter_count; i++)
-        if (!strcmp(request->parameters[i].name, name))
-            return request->parameters[i].value;
-    return NULL;
+    const struct parameter *found = ARRAY_FIND(request->parameters, request->parameter_count, name, name);
+    return found ? found->value : NULL;
 }
 
 int request_socket(const struct request *request)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
 
@@ -88,8 +89,8 @@ static int send_file(struct request *request, struct static_file *file)
 int static_files_answer(struct request *request, struct static_file *files, size_t count)
 {
     const char *name = request->argument ? request->argument : "index.html";
-    for (size_t i = 0; i < count; i++)
-        if (!strcmp(files[i].name, name))
-            return send_file(request, &files[i]);
+    struct static_file *file = ARRAY_FIND(files, count, name, name);
+    if (file)
+        return send_file(request, file);
     return problem_set(&request->problem, 404, "not_found", "the page has no such file; it begins at /ui");
 }

@@ -64,8 +64,26 @@ bool json_member_is(const struct json_member *member, const char *text)
 char *json_member_text(const struct json_member *member, struct arena *arena)
 {
     struct json_reader reader = json_member_reader(member);
-    struct json_span string;
-    return json_reader_string(&reader, &string) ? json_span_text(string, arena, NULL) : NULL;
+    return json_reader_text(&reader, arena);
+}
+
+int64_t json_member_integer(const struct json_member *member, int64_t otherwise)
+{
+    struct json_reader reader = json_member_reader(member);
+    int64_t value;
+    return json_reader_integer(&reader, &value) ? value : otherwise;
+}
+
+size_t json_member_items(const struct json_member *member)
+{
+    return json_value_kind(member->value) == JSON_KIND_ARRAY ? json_value_count(member->value) : 0;
+}
+
+void json_members_name(struct json_member *members, char *names)
+{
+    for (char *name; (name = strtok_r(names, ", ", &names));)
+        *members++ = (struct json_member){ .name = name };
+    *members = (struct json_member){ 0 };
 }
 
 bool json_member_is_boolean(const struct json_member *member, bool expected)

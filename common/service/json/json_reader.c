@@ -252,6 +252,12 @@ char *json_span_text(struct json_span string, struct arena *arena, bool *is_mend
     return text;
 }
 
+char *json_reader_text(struct json_reader *reader, struct arena *arena)
+{
+    struct json_span string;
+    return json_reader_string(reader, &string) ? json_span_text(string, arena, NULL) : NULL;
+}
+
 /* ---- Other values ---- */
 
 bool json_reader_null(struct json_reader *reader)

@@ -83,5 +83,7 @@ bool json_span_is(struct json_span string, const char *text);
 /* A string as UTF-8 with a NUL behind it; NULL if memory runs out. \u0000 and halves of surrogate pairs become U+FFFD;
  * `is_mended`, which may be NULL, tells whether there were any. */
 char *json_span_text(struct json_span string, struct arena *arena, bool *is_mended);
+/* The same for the next value. NULL also if that is not a string. */
+char *json_reader_text(struct json_reader *reader, struct arena *arena);
 
 #endif

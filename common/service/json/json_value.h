@@ -56,6 +56,18 @@ struct json_member {
     struct json_span value; /* all its bytes, as json_reader_skip gives them; none if it is absent or null */
 };
 
+/* Declares such a list as `variable.all`, with each member also as the field of its name: `variable.port`. The names
+ * last to the end of the block. */
+#define JSON_MEMBERS(variable, ...)                                       \
+    union {                                                               \
+        struct {                                                          \
+            struct json_member __VA_ARGS__;                               \
+        };                                                                \
+        struct json_member all[sizeof(struct { char __VA_ARGS__; }) + 1]; \
+    } variable;                                                           \
+    json_members_name(variable.all, (char[]){ #__VA_ARGS__ })
+void json_members_name(struct json_member *members, char *names);
+
 /*
  * Checks that the text is one object in which none of these members comes twice, and finds their values. Unless
  * `others` is NULL, it gets the opening brace and all other members, each with a comma behind it. The caller may add
@@ -77,5 +89,8 @@ bool json_member_is(const struct json_member *member, const char *text);
 bool json_member_is_boolean(const struct json_member *member, bool expected);
 /* NULL if the value is not a string, or memory runs out. */
 char *json_member_text(const struct json_member *member, struct arena *arena);
+int64_t json_member_integer(const struct json_member *member, int64_t otherwise);
+/* How many the value has if it is an array; otherwise 0. */
+size_t json_member_items(const struct json_member *member);
 
 #endif

@@ -113,8 +113,7 @@ int daemon_start_gateway(struct daemon *daemon, struct gateway_settings *setting
 
 int daemon_start_service(struct daemon *daemon, struct service_settings *settings, struct problem *problem)
 {
-    int *owner = daemon->gateway ? &daemon->inner_listener : &daemon->listener, listener = *owner;
-    *owner = -1;
+    int listener = steal_fd(daemon->gateway ? &daemon->inner_listener : &daemon->listener);
     settings->tokens = &daemon->tokens;
     settings->is_behind_gateway = daemon->gateway;
     return service_start(settings, listener, &daemon->service, problem);

@@ -18,12 +18,9 @@
 static int lock_scratch(const char *path)
 {
     struct stat status;
-    int fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    if (fd >= 0 && !fstat(fd, &status) && status.st_uid == geteuid() && !flock(fd, LOCK_EX | LOCK_NB) &&
-        !access(path, F_OK))
-        return fd;
-    cleanup_fd(&fd);
-    return -1;
+    AUTO_FD int fd = open(path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    bool is_locked = fd >= 0 && !fstat(fd, &status) && status.st_uid == geteuid() && !flock(fd, LOCK_EX | LOCK_NB);
+    return is_locked && !access(path, F_OK) ? steal_fd(&fd) : -1;
 }
 
 static void remove_abandoned(const char *parent)

@@ -53,11 +53,8 @@ static int begin_connection(const char *text, long port, int type)
 {
     union ip_address address;
     socklen_t size = ip_address_parse(text, port, &address);
-    int fd = socket(address.any.sa_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    if (fd < 0 || !connect(fd, &address.any, size) || errno == EINPROGRESS)
-        return fd;
-    close(fd);
-    return -1;
+    AUTO_FD int fd = socket(address.any.sa_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    return fd >= 0 && (!connect(fd, &address.any, size) || errno == EINPROGRESS) ? steal_fd(&fd) : -1;
 }
 
 int socket_connect_datagrams(const char *text, long port)

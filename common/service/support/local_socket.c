@@ -6,6 +6,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
+
 static int open_socket(const char *directory, const char *name, struct sockaddr_un *address, int *fd,
                        struct problem *problem)
 {
@@ -21,8 +23,7 @@ static int open_socket(const char *directory, const char *name, struct sockaddr_
 static int give_up(const char *attempt, const struct sockaddr_un *address, int *fd, struct problem *problem)
 {
     FAIL(problem, "can't %s %s: %m", attempt, address->sun_path);
-    close(*fd);
-    *fd = -1;
+    cleanup_fd(fd);
     return problem->status;
 }
 

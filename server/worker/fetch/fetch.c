@@ -13,6 +13,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/support/problem.h"
 #include "server/worker/fetch/transfer.h"
@@ -41,8 +42,7 @@ void fetch_tear_down(void)
         return;
     pool_clear();
     curl_global_cleanup();
-    close(interrupt_fd);
-    interrupt_fd = -1;
+    cleanup_fd(&interrupt_fd);
 }
 
 void fetch_interrupt(void)
@@ -54,8 +54,7 @@ void fetch_interrupt(void)
 void fetch_clear(struct fetch *fetch)
 {
     if (fetch->transfer)
-        transfer_free(fetch->transfer);
-    fetch->transfer = NULL;
+        transfer_free(STEAL(fetch->transfer));
     buffer_clear(&fetch->reply);
 }
 

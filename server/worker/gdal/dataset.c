@@ -79,8 +79,7 @@ int dataset_open_vector(const char *path, GDALDatasetH *dataset, struct problem 
 void dataset_close(GDALDatasetH *dataset)
 {
     if (*dataset)
-        GDALClose(*dataset);
-    *dataset = NULL;
+        GDALClose(STEAL(*dataset));
 }
 
 int dataset_explain(const struct allowance *allowance, const char *what, struct problem *problem)

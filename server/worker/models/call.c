@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/service/http/relayed.h"
 #include "common/service/http/request.h"
@@ -162,10 +163,7 @@ static bool is_lasting(const struct problem *problem)
         "invalid_answer",  "model_key_refused", "model_misconfigured", "out_of_reach", "redirected",
         "reply_too_large", "timeout",
     };
-    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++)
-        if (problem->status >= 500 && !strcmp(problem->code, codes[i]))
-            return true;
-    return false;
+    return problem->status >= 500 && text_is_among(problem->code, codes, ARRAY_COUNT(codes));
 }
 
 int call_model(struct request *request, const struct translation *translation, struct buffer *body, bool is_stream)

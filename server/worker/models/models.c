@@ -114,25 +114,19 @@ static void end_body(struct buffer *body, const struct model_settings *model)
 /* `memories` is the server's list of the notes that it has put into the messages. */
 static int post_chat(struct request *request)
 {
-    enum { MODEL, STREAM, MEMORIES };
-    struct json_member members[] = {
-        [MODEL] = { .name = "model" },
-        [STREAM] = { .name = "stream" },
-        [MEMORIES] = { .name = "memories" },
-        { 0 },
-    };
+    JSON_MEMBERS(members, model, stream, memories);
     struct json_span chat = { request->body, request->body_bytes };
     AUTO_BUFFER struct buffer body = { 0 };
     struct translation translation = { 0 };
-    if (json_members_take(chat, members, &body, &request->problem) ||
-        choose_model(request, &members[MODEL], MODEL_CHAT, &translation.model))
+    if (json_members_take(chat, members.all, &body, &request->problem) ||
+        choose_model(request, &members.model, MODEL_CHAT, &translation.model))
         return request->problem.status;
-    bool is_stream = json_member_is_boolean(&members[STREAM], true);
-    if (!is_stream && members[STREAM].value.length && !json_member_is_boolean(&members[STREAM], false))
+    bool is_stream = json_member_is_boolean(&members.stream, true);
+    if (!is_stream && members.stream.value.length && !json_member_is_boolean(&members.stream, false))
         return problem_invalid(&request->problem, "stream", "true or false is expected");
-    json_members_add(&body, &members[STREAM]);
+    json_members_add(&body, &members.stream);
     end_body(&body, translation.model);
-    translation.memories = members[MEMORIES].value;
+    translation.memories = members.memories.value;
     return call_model(request, &translation, &body, is_stream);
 }
 
@@ -155,27 +149,21 @@ static int check_mark(struct request *request, const struct json_member *member,
 
 static int post_embeddings(struct request *request)
 {
-    enum { MODEL, FORMAT, DIMENSIONS, VECTORS };
-    struct json_member members[] = {
-        [MODEL] = { .name = "model" },
-        [FORMAT] = { .name = "encoding_format" },
-        [DIMENSIONS] = { .name = "dimensions" },
-        [VECTORS] = { .name = "vectors" },
-        { 0 },
-    };
+    JSON_MEMBERS(members, model, encoding_format, dimensions, vectors);
     struct json_span texts = { request->body, request->body_bytes };
     AUTO_BUFFER struct buffer body = { 0 };
     struct translation translation = { 0 };
-    if (json_members_take(texts, members, &body, &request->problem) ||
-        choose_model(request, &members[MODEL], MODEL_EMBEDDINGS, &translation.model) ||
-        check_mark(request, &members[VECTORS], translation.model))
+    if (json_members_take(texts, members.all, &body, &request->problem) ||
+        choose_model(request, &members.model, MODEL_EMBEDDINGS, &translation.model) ||
+        check_mark(request, &members.vectors, translation.model))
         return request->problem.status;
-    translation.wants_base64 = json_member_is(&members[FORMAT], "base64");
-    if (!translation.wants_base64 && members[FORMAT].value.length && !json_member_is(&members[FORMAT], "float"))
+    translation.wants_base64 = json_member_is(&members.encoding_format, "base64");
+    if (!translation.wants_base64 && members.encoding_format.value.length &&
+        !json_member_is(&members.encoding_format, "float"))
         return problem_invalid(&request->problem, "encoding_format", "\"float\" or \"base64\" is expected");
-    json_members_add(&body, &members[FORMAT]);
-    json_members_add(&body, &members[DIMENSIONS]);
-    if (!members[DIMENSIONS].value.length && translation.model->dimensions)
+    json_members_add(&body, &members.encoding_format);
+    json_members_add(&body, &members.dimensions);
+    if (!members.dimensions.value.length && translation.model->dimensions)
         buffer_printf(&body, "\"dimensions\":%" PRId64 ",", translation.model->dimensions);
     end_body(&body, translation.model);
     return call_model(request, &translation, &body, false);

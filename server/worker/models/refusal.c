@@ -37,25 +37,18 @@ static struct json_span unwrap(struct json_span reply)
 /* OpenAI has these members below "error". Others have them at the top, or only a string as "error" or "detail". */
 static struct words read_words(struct json_span reply, const char *key, struct arena *arena)
 {
-    enum { MESSAGE, CODE, TYPE, PARAMETER };
-    struct json_member top[] = { { .name = "error" }, { .name = "detail" }, { 0 } };
-    struct json_member members[] = {
-        [MESSAGE] = { .name = "message" },
-        [CODE] = { .name = "code" },
-        [TYPE] = { .name = "type" },
-        [PARAMETER] = { .name = "param" },
-        { 0 },
-    };
+    JSON_MEMBERS(top, error, detail);
+    JSON_MEMBERS(members, message, code, type, param);
     struct problem ignored;
-    json_members_take(reply, top, NULL, &ignored);
-    const struct json_member *error = top[0].value.length ? &top[0] : &top[1];
-    if (json_members_take(error->value.length ? error->value : reply, members, NULL, &ignored))
-        members[MESSAGE] = *error;
+    json_members_take(reply, top.all, NULL, &ignored);
+    const struct json_member *error = top.error.value.length ? &top.error : &top.detail;
+    if (json_members_take(error->value.length ? error->value : reply, members.all, NULL, &ignored))
+        members.message = *error;
     return (struct words){
-        .message = read_word(&members[MESSAGE], key, arena),
-        .code = read_word(&members[CODE], key, arena),
-        .type = read_word(&members[TYPE], key, arena),
-        .parameter = read_word(&members[PARAMETER], key, arena),
+        .message = read_word(&members.message, key, arena),
+        .code = read_word(&members.code, key, arena),
+        .type = read_word(&members.type, key, arena),
+        .parameter = read_word(&members.param, key, arena),
     };
 }
 

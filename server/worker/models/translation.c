@@ -73,20 +73,19 @@ static int add_vector(struct buffer *object, const struct json_member *embedding
 static int add_embeddings(struct buffer *object, const struct json_member *data, bool wants_base64,
                           struct problem *problem)
 {
-    enum { INDEX, EMBEDDING };
     struct json_reader reader = json_member_reader(data);
     struct json_span item;
     json_reader_enter(&reader, JSON_KIND_ARRAY);
     buffer_add(object, "\"data\":[");
     for (size_t i = 0; json_reader_item(&reader) && json_reader_skip(&reader, &item); i++) {
-        struct json_member members[] = { [INDEX] = { .name = "index" }, [EMBEDDING] = { .name = "embedding" }, { 0 } };
+        JSON_MEMBERS(members, index, embedding);
         buffer_add(object, i ? "," : "");
-        if (json_members_take(item, members, object, problem))
+        if (json_members_take(item, members.all, object, problem))
             return problem_within(problem, "data[%zu]", i);
-        json_members_add(object, &members[INDEX]);
-        if (!members[INDEX].value.length) /* Gemini leaves out 0, and clients need it */
+        json_members_add(object, &members.index);
+        if (!members.index.value.length) /* Gemini leaves out 0, and clients need it */
             buffer_printf(object, "\"index\":%zu,", i);
-        if (add_vector(object, &members[EMBEDDING], wants_base64, problem))
+        if (add_vector(object, &members.embedding, wants_base64, problem))
             return problem_within(problem, "data[%zu].embedding", i);
         json_members_end(object);
     }
@@ -99,27 +98,21 @@ static int add_embeddings(struct buffer *object, const struct json_member *data,
 static int add_whole(const struct translation *translation, struct json_span reply, struct buffer *answer,
                      struct problem *problem)
 {
-    enum { MODEL, RESULTS, MEMORIES };
     bool is_chat = translation->model->use == MODEL_CHAT;
-    struct json_member members[] = {
-        [MODEL] = { .name = "model" },
-        [RESULTS] = { .name = is_chat ? "choices" : "data" },
-        [MEMORIES] = { .name = "memories" },
-        { 0 },
-    };
+    JSON_MEMBERS(members, model, results, memories);
+    members.results.name = is_chat ? "choices" : "data";
     AUTO_BUFFER struct buffer object = { 0 };
-    if (json_members_take(reply, members, &object, problem))
+    if (json_members_take(reply, members.all, &object, problem))
         return problem->status;
-    struct json_reader results = json_member_reader(&members[RESULTS]);
-    if (json_reader_peek(&results) != JSON_KIND_ARRAY)
-        return problem_invalid(problem, members[RESULTS].name, "an array is expected");
+    if (json_value_kind(members.results.value) != JSON_KIND_ARRAY)
+        return problem_invalid(problem, members.results.name, "an array is expected");
     if (is_chat)
-        json_members_add(&object, &members[RESULTS]);
-    else if (add_embeddings(&object, &members[RESULTS], translation->wants_base64, problem))
+        json_members_add(&object, &members.results);
+    else if (add_embeddings(&object, &members.results, translation->wants_base64, problem))
         return problem->status;
-    members[MEMORIES].value = translation->memories;
-    json_members_add(&object, &members[MEMORIES]);
-    add_object(translation, &object, &members[MODEL], answer);
+    members.memories.value = translation->memories;
+    json_members_add(&object, &members.memories);
+    add_object(translation, &object, &members.model, answer);
     return 0;
 }
 

@@ -121,8 +121,7 @@ bool conversion_open(struct conversion *conversion, const struct grid *from, con
 void conversion_close(struct conversion *conversion)
 {
     if (conversion->transformation)
-        OCTDestroyCoordinateTransformation(conversion->transformation);
-    conversion->transformation = NULL;
+        OCTDestroyCoordinateTransformation(STEAL(conversion->transformation));
 }
 
 void conversion_apply(const struct conversion *conversion, int count, double *x, double *y)

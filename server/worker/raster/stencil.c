@@ -10,6 +10,7 @@
 #include <gdal_alg.h>
 #include <math.h>
 
+#include "common/base/cleanup.h"
 #include "server/worker/gdal/dataset.h"
 
 #define BEND_MAX_PIXELS 0.5
@@ -183,8 +184,7 @@ int stencil_open(struct stencil *stencil, const struct outline *outline, const s
 
 void stencil_close(struct stencil *stencil)
 {
-    OGR_G_DestroyGeometry(stencil->parts);
-    stencil->parts = NULL;
+    OGR_G_DestroyGeometry(STEAL(stencil->parts));
 }
 
 /* A GDALTransformerFunc, from the pixels of a grid to those of a window in it. */

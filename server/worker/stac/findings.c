@@ -109,14 +109,6 @@ static bool answers(const struct item *scene, const struct question *question, c
            (!question->has_box || item_meets(scene, &question->box));
 }
 
-static bool append(struct findings *findings, const struct item *scene)
-{
-    if (!ARRAY_RESERVE(findings->scenes, findings->capacity, findings->count + 1))
-        return false;
-    findings->scenes[findings->count++] = *scene;
-    return true;
-}
-
 static int take_item(struct gathering *gathering, struct json_span item, const char *page_url, struct problem *problem)
 {
     struct stac_source *source = gathering->source;
@@ -137,8 +129,11 @@ static int take_item(struct gathering *gathering, struct json_span item, const c
         source->catalogue.has_collection = true;
     if (is_of_collection && answers(&scene, gathering->question, &source->recipe)) {
         struct asset_search search = { &source->recipe, &source->settings->reach, page_url };
-        if (assets_find(&search, &parts, arena, &scene, problem) || !append(gathering->findings, &scene))
+        struct findings *findings = gathering->findings;
+        if (assets_find(&search, &parts, arena, &scene, problem) ||
+            !ARRAY_RESERVE(findings->scenes, findings->capacity, findings->count + 1))
             return problem_no_memory(problem);
+        findings->scenes[findings->count++] = scene;
     }
     gathering->kept_bytes += scene.bytes;
     return 0;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/buffer.h"
+#include "common/base/cleanup.h"
 #include "common/service/support/problem.h"
 
 /* Other layers are tables, such as the one in which QGIS keeps its styles. */
@@ -85,6 +86,5 @@ int layer_read(OGRLayerH features, int64_t id, OGRFeatureH *feature, struct prob
 
 void layer_release_feature(OGRFeatureH *feature)
 {
-    OGR_F_Destroy(*feature);
-    *feature = NULL;
+    OGR_F_Destroy(STEAL(*feature));
 }
