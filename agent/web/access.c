@@ -91,9 +91,8 @@ int access_check_page(struct request *request)
 
 static bool file_has(const char *path, const char *wanted)
 {
-    struct problem ignored;
     AUTO_FREE char *text = NULL;
-    return !text_file_read(path, &text, &ignored) && !strcmp(text, wanted);
+    return !text_file_read(path, &text, &(struct problem){ 0 }) && !strcmp(text, wanted);
 }
 
 /* The file is written only if it differs, so a full disk does not hide a page that has kept its port. */

@@ -95,12 +95,11 @@ static void join_cancelled(struct acme *acme)
 static struct snapshot *take_snapshot(const struct acme_settings *settings)
 {
     struct snapshot *snapshot = calloc(1, sizeof *snapshot);
-    struct problem ignored;
     if (!snapshot)
         return NULL;
     snapshot->users = 1;
     if (acme_settings_read(&(struct json_member){ "acme", settings->source }, &snapshot->arena, &snapshot->settings,
-                           &ignored) ||
+                           &(struct problem){ 0 }) ||
         snapshot->settings.digest != settings->digest)
         snapshot_release(STEAL(snapshot));
     return snapshot;
@@ -136,10 +135,9 @@ struct acme *acme_new(void)
 
 void acme_free(struct acme *acme)
 {
-    struct problem ignored;
     if (!acme)
         return;
-    apply_snapshot(acme, NULL, &ignored);
+    apply_snapshot(acme, NULL, &(struct problem){ 0 });
     join_cancelled(acme);
     certificate_store_clear(&acme->context.store);
     sem_destroy(&acme->context.lego_slots);

@@ -25,10 +25,8 @@ int64_t record_read_number(const struct json_member *member)
 void record_write_names(const struct text_list *names, struct buffer *text)
 {
     buffer_add(text, "\"names\":[");
-    for (size_t i = 0; i < names->count; i++) {
-        buffer_add(text, i ? "," : "");
-        buffer_add_string(text, names->items[i]);
-    }
+    for (size_t i = 0; i < names->count; i++)
+        buffer_add_member(text, i ? "," : "", names->items[i]);
     buffer_add(text, "]");
 }
 
@@ -110,8 +108,7 @@ void order_state_write(const struct order_state *orders, struct buffer *text)
 static bool read_attempt(struct json_span object, struct attempts *attempts)
 {
     JSON_MEMBERS(members, id, at, outcome, subset);
-    struct problem ignored;
-    if (json_members_take(object, members.all, NULL, &ignored))
+    if (json_members_take(object, members.all, NULL, &(struct problem){ 0 }))
         return false;
     struct attempt attempt = { .id = (uint32_t)record_read_number(&members.id),
                                .at = record_read_number(&members.at),
@@ -128,8 +125,7 @@ bool order_state_read(struct json_span object, const char *key, struct order_sta
 {
     JSON_MEMBERS(members, chain, obtained_at, attempts, cause, problem, verdicts);
     AUTO_ARENA struct arena arena = { 0 };
-    struct problem ignored;
-    if (json_members_take(object, members.all, NULL, &ignored))
+    if (json_members_take(object, members.all, NULL, &(struct problem){ 0 }))
         return false;
     struct json_reader reader = json_member_reader(&members.attempts);
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY))

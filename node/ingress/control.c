@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 
+#include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"
 #include "common/base/text.h"
@@ -206,8 +207,7 @@ static void answer_about_targets(struct control_client *client, const struct pro
 bool control_answer(struct control *control, const struct phase *phase, const struct proxy *proxy)
 {
     bool is_any_left = false;
-    for (struct control_client *client = control->clients; client < control->clients + control->client_count;
-         client++) {
+    array_each(control->clients, control->client_count, client) {
         if (client->pending == PENDING_PHASE)
             reply(client, state_name(phase->state == STATE_WAITING ? STATE_SERVING : phase->state));
         else if (client->pending)

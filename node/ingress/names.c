@@ -54,8 +54,7 @@ int names_set(struct names *names, const struct settings *settings, struct probl
         return problem_no_memory(problem);
     *names = (struct names){ .fd = -1, .items = items };
     names->server = settings->resolver.port ? settings->resolver : lookup_system_resolver(NULL).servers[0];
-    for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
-         route++)
+    array_each(settings->routes, settings->route_count, route)
         for (const struct target *target = route->targets; target < route->targets + route->target_count; target++)
             if (is_name(&target->endpoint) && !names_find(names, target->endpoint.host))
                 add_name(names, &former, target->endpoint.host, route->leads_to_database);

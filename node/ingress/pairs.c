@@ -36,10 +36,9 @@ static int start_with_pair(struct haproxy *haproxy, const struct site_name *name
     static const char configuration[] = "global\n    maxconn 16\n    nbthread 1\n"
                                         "defaults\n    timeout client 1m\n"
                                         "frontend trial\n    bind unix@trial.sock ssl crt " TRIED_PAIR_FILE "\n";
-    if (haproxy_write_text(haproxy->directory, TRIED_PAIR_FILE, name->wanted, problem) ||
-        haproxy_write_text(haproxy->directory, CONFIGURATION_FILE, configuration, problem))
-        return problem->status;
-    return haproxy_start(haproxy, NULL, 0, problem);
+    return FIRST_FAILURE(haproxy_write_text(haproxy->directory, TRIED_PAIR_FILE, name->wanted, problem),
+                         haproxy_write_text(haproxy->directory, CONFIGURATION_FILE, configuration, problem),
+                         haproxy_start(haproxy, NULL, 0, problem));
 }
 
 /* Loads the name's wanted pair in an HAProxy of its own: the one for all sites would not start with a bad pair, and a

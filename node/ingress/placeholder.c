@@ -73,8 +73,7 @@ int placeholders_occupy(struct placeholders *placeholders, const char *directory
     if (local_socket_listen(directory, SERVER_SOCKET, &listener, problem))
         return problem->status;
     placeholders->fed_ms = clock_monotonic_ms();
-    for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
-         route++)
+    array_each(settings->routes, settings->route_count, route)
         for (enum mode mode = 0; mode < MODE_ENTRY; mode++)
             if (route_has_mode(route, mode) &&
                 occupy(&placeholders->items[placeholders->count++], directory, listener, mode, route->id, problem))

@@ -239,10 +239,9 @@ static int read_port_route(struct json_span object, struct settings *settings, s
         read_port(&members.port, settings, &route->id, problem))
         return problem->status;
     route->public_port = route->id;
-    if (read_number(&members.public_port, UINT16_MAX, &route->public_port, problem) ||
-        read_protocol(&members.protocol, &route->protocol, problem))
-        return problem->status;
-    return read_certificate(&members.certificate, settings, &route->certificate, problem);
+    return FIRST_FAILURE(read_number(&members.public_port, UINT16_MAX, &route->public_port, problem),
+                         read_protocol(&members.protocol, &route->protocol, problem),
+                         read_certificate(&members.certificate, settings, &route->certificate, problem));
 }
 
 static bool is_site_name(const char *name)

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/array.h"
 #include "node/ingress/configuration.h"
 #include "node/ingress/servers.h"
 
@@ -91,8 +92,7 @@ void site_rules_write_names(struct buffer *text, const struct sites *sites)
 
 static bool has_paths(const struct settings *settings, const char *name)
 {
-    for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
-         route++)
+    array_each(settings->routes, settings->route_count, route)
         if (text_is_among(name, route->names, route->name_count) && *route->path)
             return true;
     return false;
@@ -100,8 +100,7 @@ static bool has_paths(const struct settings *settings, const char *name)
 
 void site_rules_write_shortcuts(struct buffer *text, const struct settings *settings)
 {
-    for (const struct ingress_route *route = settings->routes; route < settings->routes + settings->route_count;
-         route++)
+    array_each(settings->routes, settings->route_count, route)
         for (size_t i = 0; i < route->name_count; i++)
             if (*route->names[i] != '*' && !route->redirect_to && !has_paths(settings, route->names[i]))
                 buffer_printf(text, "%s " BACKEND_NAME "\n", route->names[i], mode_name(MODE_ENTRY), route->id);

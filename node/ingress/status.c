@@ -85,9 +85,8 @@ static struct report read_report(struct status *status)
 
 void status_publish(struct status *status, const struct report *report)
 {
-    pthread_mutex_lock(&status->lock);
+    LOCK_SCOPE(&status->lock);
     status->report = *report;
-    pthread_mutex_unlock(&status->lock);
 }
 
 /* One item for all names that have the same pair. */
@@ -118,20 +117,18 @@ bool status_publish_certificates(struct status *status, const struct settings *s
     write_own_certificates(&settings->sites, &text);
     if (text.failed || acme_has_new_pairs(status->acme, &settings->acme))
         return false;
-    pthread_mutex_lock(&status->lock);
+    LOCK_SCOPE(&status->lock);
     const struct buffer former = status->certificates;
     status->certificates = text;
     text = former;
-    pthread_mutex_unlock(&status->lock);
     return true;
 }
 
 static void add_certificates(struct status *status, struct buffer *text)
 {
-    pthread_mutex_lock(&status->lock);
+    LOCK_SCOPE(&status->lock);
     if (status->certificates.length)
         buffer_printf(text, ",\"certificates\":[%s]", status->certificates.data);
-    pthread_mutex_unlock(&status->lock);
 }
 
 static int answer_peer(struct request *request)

@@ -56,9 +56,8 @@ static int add_page(struct buffer *part, void *context, struct problem *problem)
     int64_t left = stream->wanted - stream->sent;
     stream->part = part;
     stream->listing.limit = left < PAGE_NOTES ? (size_t)left : PAGE_NOTES;
-    int status = store_list(stream->store, &stream->listing, add_note, stream, problem);
-    if (status)
-        return status;
+    if (store_list(stream->store, &stream->listing, add_note, stream, problem))
+        return problem->status;
     snprintf(stream->after, sizeof stream->after, "%s", stream->last_id);
     stream->listing.after = stream->after;
     stream->is_over = !stream->listing.has_more || stream->sent == stream->wanted;
@@ -89,9 +88,8 @@ int bulk_export(struct request *request, enum bulk_format format, const struct l
     if (format == BULK_GEOJSON)
         buffer_add(&request->answer, "{\"type\":\"FeatureCollection\",\"features\":[");
     /* The first page is read now, while a problem can still have its status. */
-    int status = add_page(&request->answer, stream, &request->problem);
-    if (status)
-        return status;
+    if (add_page(&request->answer, stream, &request->problem))
+        return request->problem.status;
     request->content_type = content_types[format];
     request->produce = stream->is_over ? NULL : add_page;
     request->produce_context = stream;

@@ -79,8 +79,7 @@ static int add_collection(struct request *request, const struct collection *coll
         return status;
     buffer_printf(answer, "{\"id\":\"%s\",\"itemType\":\"feature\",\"title\":", collection->id);
     buffer_add_string(answer, collection->title);
-    buffer_add(answer, ",\"description\":");
-    buffer_add_string(answer, collection->description);
+    buffer_add_member(answer, ",\"description\":", collection->description);
     buffer_add(answer, ",");
     add_extent(answer, &extent);
     buffer_add(answer, ",\"links\":[");

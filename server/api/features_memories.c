@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "server/api/features.h"
 #include "server/notes/feature.h"
 
@@ -36,9 +37,8 @@ static int open_table(struct request *request, struct table *table)
 static int find_extent(struct request *request, const struct collection *collection, struct summary *extent)
 {
     const struct api *api = request->context;
-    if (api_catch_up(request))
-        return request->problem.status;
-    return store_summarize(api->store, &(struct filter){ .space = request->space }, true, extent, &request->problem);
+    return FIRST_FAILURE(api_catch_up(request), store_summarize(api->store, &(struct filter){ .space = request->space },
+                                                                true, extent, &request->problem));
 }
 
 static int add_fields(struct request *request, const struct collection *collection)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "server/api/api.h"
 #include "server/api/bulk.h"
 #include "server/notes/members.h"
@@ -99,9 +100,8 @@ static int patch_note(struct request *request)
         return problem_set(
             &request->problem, 415, "unsupported_media_type",
             "send the members that change, such as {\"text\": \"Hail\"}, as application/merge-patch+json");
-    if (read_head(request, &edit.expected) || api_edit_note(request, &edit, &receipt))
-        return request->problem.status;
-    return answer_receipt(request, receipt.revision, false);
+    return FIRST_FAILURE(read_head(request, &edit.expected), api_edit_note(request, &edit, &receipt),
+                         answer_receipt(request, receipt.revision, false));
 }
 
 static int delete_note(struct request *request)
@@ -126,10 +126,9 @@ static int answer_note(const struct note *note, void *context, struct problem *p
 static int get_note(struct request *request)
 {
     const struct api *api = request->context;
-    int status;
-    if ((status = api_check_parameters(request, only_revision)) ||
-        (status = note_check_id(request->argument, &request->problem)) || (status = api_catch_up(request)))
-        return status;
+    if (api_check_parameters(request, only_revision) || note_check_id(request->argument, &request->problem) ||
+        api_catch_up(request))
+        return request->problem.status;
     return store_get(api->store, request->space, request->argument, answer_note, request, &request->problem);
 }
 
@@ -156,9 +155,8 @@ static int answer_page(struct request *request, struct listing *listing)
     const struct api *api = request->context;
     struct page page = { .answer = &request->answer };
     buffer_add(page.answer, "{\"memories\":[");
-    int status = store_list(api->store, listing, add_to_page, &page, &request->problem);
-    if (status)
-        return status;
+    if (store_list(api->store, listing, add_to_page, &page, &request->problem))
+        return request->problem.status;
     buffer_printf(page.answer, "],\"revision\":%" PRId64 ",\"links\":[", listing->revision);
     if (listing->has_more) {
         buffer_add(page.answer, "{\"rel\":\"next\",\"href\":");
@@ -174,14 +172,13 @@ static int list_notes(struct request *request)
     struct listing listing = { .after = request_parameter(request, "after") };
     const char *name = request_parameter(request, "f");
     int64_t count = INT64_MAX;
-    int status;
     if (name && !text_is_listed(name, (const char *[]){ "json", "jsonl", "geojson", "csv", NULL }))
         return problem_invalid(&request->problem, "f", "\"%.60s\" is not a format; they are json, jsonl, geojson, csv",
                                name);
-    if ((status = api_read_filter(request, (const char *[]){ "limit", "after", "f", NULL }, &listing.filter)) ||
-        (status = api_read_limit(request, PAGE_NOTES_DEFAULT, &listing.limit)) ||
-        (status = api_read_number(request, "limit", 1, &count)) || (status = api_catch_up(request)))
-        return status;
+    if (api_read_filter(request, (const char *[]){ "limit", "after", "f", NULL }, &listing.filter) ||
+        api_read_limit(request, PAGE_NOTES_DEFAULT, &listing.limit) || api_read_number(request, "limit", 1, &count) ||
+        api_catch_up(request))
+        return request->problem.status;
 
     request_add_header(request, "Vary", "Accept");
     enum bulk_format format = text_equals(name, "geojson") ? BULK_GEOJSON
@@ -274,11 +271,10 @@ static int post_transaction(struct request *request)
     struct json_reader reader = json_reader_of(request->body, request->body_bytes);
     struct transaction transaction = { 0 };
     int64_t revision;
-    int status;
-    if ((status = json_reader_finish(&reader, read_transaction(&reader, request, &transaction), problem)) ||
-        (status = check_transaction_size(&transaction, problem)) ||
-        (status = log_change(api->log, transaction.changes, transaction.count, &revision, problem)))
-        return status;
+    if (json_reader_finish(&reader, read_transaction(&reader, request, &transaction), problem) ||
+        check_transaction_size(&transaction, problem) ||
+        log_change(api->log, transaction.changes, transaction.count, &revision, problem))
+        return request->problem.status;
     for (size_t i = 0; i < transaction.count; i++) {
         buffer_add(&request->answer, i ? ",{" : "{\"memories\":[{");
         add_receipt_members(&request->answer, transaction.changes[i].note.id, revision);
@@ -350,12 +346,11 @@ static int search_notes(struct request *request)
     struct page page = { .answer = &request->answer };
     struct query query;
     struct searched searched;
-    int status;
     buffer_add(page.answer, "{\"memories\":[");
-    if ((status = api_check_parameters(request, only_revision)) ||
-        (status = query_parse(request->body, request->body_bytes, &request->arena, &query, &request->problem)) ||
-        (status = api_search(request, query, add_hit, &page, &searched)))
-        return status;
+    if (api_check_parameters(request, only_revision) ||
+        query_parse(request->body, request->body_bytes, &request->arena, &query, &request->problem) ||
+        api_search(request, query, add_hit, &page, &searched))
+        return request->problem.status;
     buffer_printf(page.answer, "],\"revision\":%" PRId64, searched.outcome.revision);
     api_add_caveats(page.answer, &searched);
     buffer_add(page.answer, "}");

@@ -31,9 +31,8 @@ static int pass_on(struct request *request, const struct buffer *body)
 
 static int get_model(struct request *request)
 {
-    int status;
-    if ((status = api_check_parameters(request, NULL)) || (status = check_worker(request)))
-        return status;
+    if (api_check_parameters(request, NULL) || check_worker(request))
+        return request->problem.status;
     return pass_on(request, NULL);
 }
 
@@ -49,9 +48,8 @@ static int list_models(struct request *request)
 static int post_embeddings(struct request *request)
 {
     AUTO_BUFFER struct buffer body = { 0 };
-    int status;
-    if ((status = api_check_parameters(request, NULL)) || (status = check_worker(request)))
-        return status;
+    if (api_check_parameters(request, NULL) || check_worker(request))
+        return request->problem.status;
     buffer_add_bytes(&body, request->body, request->body_bytes);
     return pass_on(request, &body);
 }
@@ -83,14 +81,13 @@ static int add_messages_with_notes(struct request *request, const struct json_me
     AUTO_PROMPT struct prompt prompt = { 0 };
     struct query query;
     struct searched searched;
-    int status;
     if (read_search(request, memories, &query))
         return problem_within(&request->problem, "memories");
     if (prompt_read(&prompt, messages->value, &request->problem))
         return problem_within(&request->problem, "messages");
     query.text = text_or_null(query.text ? query.text : prompt.question.data);
-    if ((status = api_search(request, query, add_hit, &prompt, &searched)))
-        return status;
+    if (api_search(request, query, add_hit, &prompt, &searched))
+        return request->problem.status;
     if (searched.warning)
         request_add_header(request, "Memories-Search", "words-alone");
 

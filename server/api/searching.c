@@ -52,7 +52,6 @@ void api_add_caveats(struct buffer *answer, const struct searched *searched)
         buffer_add(answer, ",\"exact\":false");
     if (!searched->warning)
         return;
-    buffer_add(answer, ",\"warnings\":[");
-    buffer_add_string(answer, searched->warning);
+    buffer_add_member(answer, ",\"warnings\":[", searched->warning);
     buffer_add(answer, "]");
 }

@@ -5,8 +5,7 @@
 
 static struct buffer *add_name(struct buffer *object, const char *name)
 {
-    buffer_add(object, object->length ? "," : "{");
-    buffer_add_string(object, name);
+    buffer_add_member(object, object->length ? "," : "{", name);
     buffer_add(object, ":");
     return object;
 }

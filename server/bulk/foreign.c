@@ -147,10 +147,8 @@ int relation_read(struct json_span record, struct arena *arena, struct note *not
     AUTO_DRAFT struct draft draft = { 0 };
     buffer_add_string(draft_tag(&draft, "relation"), type);
     struct buffer *ends = draft_tag(&draft, "entity");
-    buffer_add(ends, "[");
-    buffer_add_string(ends, from);
-    buffer_add(ends, ",");
-    buffer_add_string(ends, to);
+    buffer_add_member(ends, "[", from);
+    buffer_add_member(ends, ",", to);
     buffer_add(ends, "]");
     AUTO_FREE char *text = text_format("%s %s %s", from, type, to);
     return finish_fact(&draft, "relation", from, text, arena, note, problem);

@@ -26,8 +26,7 @@ void input_write_warnings(const struct input *input, struct buffer *answer)
         if (count > 1)
             buffer_printf(&text, " (and %zu more like it)", count - 1);
         answer->failed |= text.failed;
-        buffer_add(answer, written++ ? "," : ",\"warnings\":[");
-        buffer_add_string(answer, text.data);
+        buffer_add_member(answer, written++ ? "," : ",\"warnings\":[", text.data);
     }
     if (written)
         buffer_add(answer, "]");

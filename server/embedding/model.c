@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/utf8.h"
 #include "common/service/json/json_value.h"
 #include "server/notes/members.h"
@@ -98,9 +99,8 @@ int model_find(struct relay *relay, struct model *model, struct problem *problem
 {
     AUTO_BUFFER struct buffer answer = { 0 };
     const struct errand errand = { "/v1/models", .timeout_ms = LIST_TIMEOUT_MS, .is_background = true };
-    if (relay_ask(relay, &errand, &answer, problem))
-        return problem->status;
-    return model_read_list(answer.data, answer.length, model, problem);
+    return FIRST_FAILURE(relay_ask(relay, &errand, &answer, problem),
+                         model_read_list(answer.data, answer.length, model, problem));
 }
 
 /* It names no `encoding_format`, since some endpoints refuse "base64". */
@@ -113,8 +113,7 @@ static void write_request(struct buffer *body, const struct model *model, const 
         const char *text = call->notes[i].text;
         const char *beginning = arena_copy(&arena, text, utf8_uncut_bytes(text, strnlen(text, call->text_bytes_max)));
         body->failed |= !beginning;
-        buffer_add(body, i ? "," : "");
-        buffer_add_string(body, beginning);
+        buffer_add_member(body, i ? "," : "", beginning);
     }
     buffer_add(body, "]}");
 }

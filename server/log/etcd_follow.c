@@ -274,9 +274,8 @@ static int check(struct watch *watch, struct problem *problem)
         etcd->watch_revision = watch->present.revision;
     if (is_behind && ++watch->stalled_checks > STALLED_CHECKS_MAX)
         return problem_set(problem, 503, "unavailable", "etcd has changes, but its watch does not send them");
-    int status = etcd_ask_present(etcd, clock_monotonic_ms() + ETCD_TIMEOUT_MS, &watch->present, problem);
-    if (status)
-        return status;
+    if (etcd_ask_present(etcd, clock_monotonic_ms() + ETCD_TIMEOUT_MS, &watch->present, problem))
+        return problem->status;
     follower_is_in_touch(&etcd->follower, etcd_needed_revision(&watch->present));
     watch->is_over |= watch->present.is_headless != watch->is_of_all_keys;
     etcd_measure(etcd, &(struct problem){ 0 }); /* for etcd_room, which can do with the last figure */

@@ -110,9 +110,8 @@ static void release(struct follower *follower)
 
 int follower_start(struct follower *follower, const char *address, const char *headers, struct problem *problem)
 {
-    int status = client_open(follower->name, address, headers, &follower->client, problem);
-    if (status)
-        return status;
+    if (client_open(follower->name, address, headers, &follower->client, problem))
+        return problem->status;
     return_to_store(follower);
     store_refuse_reads_while_loading(follower->log.store);
     pthread_mutex_init(&follower->mutex, NULL);

@@ -18,9 +18,8 @@
 
 bool wire_names_note(const struct note *note)
 {
-    struct problem ignored;
     return note->space && note->id && space_is_name(note->space) && utf8_is_valid(note->id, strlen(note->id)) &&
-           !note_check_id(note->id, &ignored);
+           !note_check_id(note->id, &(struct problem){ 0 });
 }
 
 bool wire_is_history(const char *name)

@@ -167,9 +167,8 @@ int data_rescue(const char *data, struct store *store, bool *is_new, struct prob
         return 0;
     mkdir(data, 0700); /* it may be gone too; if it stays so, the next step tells */
     AUTO_LAYOUT struct layout layout;
-    if (lock_layout(data, NULL, &layout, problem) || store_copy(store, layout.draft, problem))
-        return problem->status;
-    return move(&layout, layout.draft, layout.rescued, problem);
+    return FIRST_FAILURE(lock_layout(data, NULL, &layout, problem), store_copy(store, layout.draft, problem),
+                         move(&layout, layout.draft, layout.rescued, problem));
 }
 
 /* ---- The snapshot ---- */
@@ -188,9 +187,7 @@ static int drop_snapshot(const struct layout *layout, struct problem *problem)
 {
     if (is_missing(layout->snapshot))
         return 0;
-    if (move(layout, layout->snapshot, layout->draft, problem))
-        return problem->status;
-    return remove_draft(layout, problem);
+    return FIRST_FAILURE(move(layout, layout->snapshot, layout->draft, problem), remove_draft(layout, problem));
 }
 
 int data_count_notes(const char *data, int64_t *notes, struct problem *problem)

@@ -122,9 +122,8 @@ static int open_relay(struct server *server, struct problem *problem)
     if (text_file_read_token("--worker-token", options->worker_token, &token, problem))
         return problem->status;
     const char *address = options->worker_authority ? tunnel_path(server, TUNNEL_WORKER, tunnel) : options->worker;
-    if (relay_open(address, token, &api->relay, problem))
-        return problem->status;
-    return embedder_open(api->store, api->log, api->relay, &api->embedder, problem);
+    return FIRST_FAILURE(relay_open(address, token, &api->relay, problem),
+                         embedder_open(api->store, api->log, api->relay, &api->embedder, problem));
 }
 
 static int open_kind_of_log(struct server *server, struct problem *problem)
@@ -183,9 +182,8 @@ static int open_store(struct server *server, struct problem *problem)
     server->daemon.context = server;
     if (api->awaits_notes)
         return 0;
-    if (store_open(finding.store, role, &api->store, problem))
-        return problem->status;
-    return search_open(api->store, &api->search, problem);
+    return FIRST_FAILURE(store_open(finding.store, role, &api->store, problem),
+                         search_open(api->store, &api->search, problem));
 }
 
 static const struct route *const *served_tables(const struct server *server)

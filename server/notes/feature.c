@@ -210,8 +210,7 @@ static void write_field_name(struct buffer *buffer, const char *name)
     if (needs_prefix(name))
         buffer_printf(&prefixed, TAG_PREFIX "%s", name);
     buffer->failed |= prefixed.failed;
-    buffer_add(buffer, ",");
-    buffer_add_string(buffer, prefixed.length ? prefixed.data : name);
+    buffer_add_member(buffer, ",", prefixed.length ? prefixed.data : name);
     buffer_add(buffer, ":");
 }
 

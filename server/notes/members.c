@@ -76,9 +76,8 @@ int name_check(const char *name, const char *what, size_t bytes_max, struct prob
 /* Tables with a column of real numbers write 17 as 17.0. */
 static int read_numeric_id(struct json_reader *reader, struct arena *arena, const char **id, struct problem *problem)
 {
-    int status = member_read_scalar(reader, arena, id, problem);
-    if (status)
-        return status;
+    if (member_read_scalar(reader, arena, id, problem))
+        return problem->status;
     size_t whole = strspn(*id, "-0123456789");
     if ((*id)[whole] && strcmp(*id + whole, ".0"))
         return problem_invalid(problem, NULL, "%.60s is not a whole number; give the id as a string", *id);
@@ -158,9 +157,8 @@ static int insert_tag(struct tag_list *list, size_t at, struct tag tag, struct p
 static int add_name(struct tag_list *list, struct tag tag, struct problem *problem)
 {
     size_t end;
-    int status = name_check(tag.name, "a tag's name", NOTE_NAME_BYTES_MAX, problem);
-    if (status)
-        return status;
+    if (name_check(tag.name, "a tag's name", NOTE_NAME_BYTES_MAX, problem))
+        return problem->status;
     if (list->count >= NOTE_TAG_NAMES_MAX && count_names(list) >= NOTE_TAG_NAMES_MAX)
         return problem_invalid(problem, NULL, "there are more than %d tags; leave some out", NOTE_TAG_NAMES_MAX);
     if (find_name(list, tag.name, &end))

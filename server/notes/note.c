@@ -147,18 +147,15 @@ void tags_write_value(struct buffer *buffer, const struct tag *tags, size_t coun
         buffer_add_string(buffer, tags->value);
         return;
     }
-    for (size_t i = 0, run = tags_run(tags, count); i < run; i++) {
-        buffer_add(buffer, i ? "," : "[");
-        buffer_add_string(buffer, tags[i].value);
-    }
+    for (size_t i = 0, run = tags_run(tags, count); i < run; i++)
+        buffer_add_member(buffer, i ? "," : "[", tags[i].value);
     buffer_add(buffer, "]");
 }
 
 void tags_write(struct buffer *buffer, const struct tag *tags, size_t count)
 {
     for (size_t i = 0; i < count; i += tags_run(tags + i, count - i)) {
-        buffer_add(buffer, i ? "," : "{");
-        buffer_add_string(buffer, tags[i].name);
+        buffer_add_member(buffer, i ? "," : "{", tags[i].name);
         buffer_add(buffer, ":");
         tags_write_value(buffer, tags + i, count - i);
     }

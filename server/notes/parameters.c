@@ -104,9 +104,8 @@ int api_read_filter(struct request *request, const char *const *others, struct f
 {
     struct tag_list tags = { 0 };
     *filter = (struct filter){ .space = request->space };
-    int status = check_parameters(request, true, others);
-    if (status)
-        return status;
+    if (check_parameters(request, true, others))
+        return request->problem.status;
     for (size_t i = 0; i < request->parameter_count; i++)
         if (read_condition(request, &request->parameters[i], filter, &tags))
             return problem_within(&request->problem, "%s", request->parameters[i].name);

@@ -146,8 +146,7 @@ void prompt_add_note(struct prompt *prompt, const struct note *note)
     size_t ids_length = prompt->ids.length;
     struct note placeless = *note;
     placeless.place = NULL;
-    buffer_add(&id, ids_length ? "," : "");
-    buffer_add_string(&id, note->id);
+    buffer_add_member(&id, ids_length ? "," : "", note->id);
     add_escaped(&prompt->ids, &id, is_unfit_for_header);
     if (keep_if_within(&prompt->ids, ids_length, PROMPT_IDS_BYTES_MAX) && !add_line(&prompt->notes, note) &&
         !(note->place && add_line(&prompt->notes, &placeless)))
@@ -166,8 +165,7 @@ void prompt_write(const struct prompt *prompt, struct buffer *messages)
     messages->failed |= quotation.failed;
     bool has_parts = *prompt->content == '[';
     buffer_add_bytes(messages, first, (size_t)(prompt->content - first));
-    buffer_add(messages, has_parts ? "[{\"type\":\"text\",\"text\":" : "");
-    buffer_add_string(messages, quotation.data);
+    buffer_add_member(messages, has_parts ? "[{\"type\":\"text\",\"text\":" : "", quotation.data);
     if (has_parts)
         buffer_add(messages, "},");
     else if (!messages->failed)

@@ -83,9 +83,8 @@ void lookout_stop(struct lookout *lookout)
 
 int lookout_report(struct lookout *lookout, struct problem *problem)
 {
-    pthread_mutex_lock(&lookout->mutex);
+    LOCK_SCOPE(&lookout->mutex);
     *problem = lookout->latest;
-    pthread_mutex_unlock(&lookout->mutex);
     return problem->status;
 }
 

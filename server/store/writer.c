@@ -220,12 +220,11 @@ void writer_stop(struct store *store)
 
 int writer_submit(struct store *store, struct job *job)
 {
-    pthread_mutex_lock(&store->lock);
+    LOCK_SCOPE(&store->lock);
     *(store->first_job ? &store->last_job->next : &store->first_job) = job;
     store->last_job = job;
     pthread_cond_signal(&store->job_added);
     while (!job->is_done)
         pthread_cond_wait(&store->job_done, &store->lock);
-    pthread_mutex_unlock(&store->lock);
     return job->status;
 }

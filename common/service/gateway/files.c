@@ -60,9 +60,8 @@ static int append_pem(int joined, const char *path, struct problem *problem)
 static int link_apart(int directory, const char *name, struct gateway_identity identity, struct problem *problem)
 {
     const char *key_name = SHORT_TEXT(NAME_BYTES + sizeof KEY_SUFFIX, "%s" KEY_SUFFIX, name);
-    if (link_file(directory, name, identity.certificate, problem))
-        return problem->status;
-    return link_file(directory, key_name, identity.key, problem);
+    return FIRST_FAILURE(link_file(directory, name, identity.certificate, problem),
+                         link_file(directory, key_name, identity.key, problem));
 }
 
 /* With OpenSSL 3, HAProxy 2.4 refuses a certificate whose key is in another file. So the two are joined in memory,

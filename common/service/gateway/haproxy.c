@@ -183,9 +183,8 @@ static int await_ready(struct haproxy *haproxy, int client, struct problem *prob
 int haproxy_start(struct haproxy *haproxy, const int *inherited, size_t inherited_count, struct problem *problem)
 {
     AUTO_FD int client = -1;
-    if (spawn(haproxy, inherited, inherited_count, &client, problem))
-        return problem->status;
-    return await_ready(haproxy, client, problem);
+    return FIRST_FAILURE(spawn(haproxy, inherited, inherited_count, &client, problem),
+                         await_ready(haproxy, client, problem));
 }
 
 static bool is_halted(const struct haproxy *haproxy)

@@ -44,9 +44,8 @@ static int take_chunk(struct text_window *window, struct problem *problem)
 {
     char chunk[UNIT_BYTES + CHUNK_BYTES], *bytes = chunk + UNIT_BYTES;
     size_t left = window->source.length - window->taken_bytes, count = left < CHUNK_BYTES ? left : CHUNK_BYTES;
-    int status = read_source(&window->source, window->taken_bytes, bytes, count, problem);
-    if (status)
-        return status;
+    if (read_source(&window->source, window->taken_bytes, bytes, count, problem))
+        return problem->status;
     if (!window->taken_bytes && count >= UNIT_BYTES)
         memcpy(window->mark, bytes, UNIT_BYTES);
     if (encoding_is_utf16(window->mark, UNIT_BYTES))

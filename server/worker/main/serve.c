@@ -96,9 +96,8 @@ static int confine(struct program *program, const char *cache, struct problem *p
 {
     if (access(cache, R_OK | W_OK | X_OK) || setenv("TMPDIR", cache, true))
         return FAIL(problem, "--cache %s: %m", cache);
-    if (confine_memory(program->options->memory_mib, problem))
-        return problem->status;
-    return confine_writing(cache, program->daemon.scratch.path, &program->worker.has_landlock, problem);
+    return FIRST_FAILURE(confine_memory(program->options->memory_mib, problem),
+                         confine_writing(cache, program->daemon.scratch.path, &program->worker.has_landlock, problem));
 }
 
 static int open_worker(struct program *program, struct problem *problem)
@@ -119,9 +118,8 @@ static int open_worker(struct program *program, struct problem *problem)
 static int read_token(struct program *program, struct problem *problem)
 {
     AUTO_FREE char *token = NULL;
-    if (text_file_read_token("--token", program->options->token, &token, problem))
-        return problem->status;
-    return tokens_add_secret(&program->daemon.tokens, "--token", token, problem);
+    return FIRST_FAILURE(text_file_read_token("--token", program->options->token, &token, problem),
+                         tokens_add_secret(&program->daemon.tokens, "--token", token, problem));
 }
 
 static int start_gateway(struct program *program, struct problem *problem)

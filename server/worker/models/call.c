@@ -96,10 +96,9 @@ static int read_rest(struct model_call *call, struct request *request)
 static int answer_whole(struct model_call *call, struct request *request)
 {
     size_t bytes_max = call->translation.model->use == MODEL_CHAT ? CHAT_BYTES_MAX : EMBEDDINGS_BYTES_MAX;
-    int status;
-    if ((status = begin_call(call, bytes_max, &request->problem)) || (status = read_rest(call, request)) ||
-        (status = translate_whole(&call->translation, reply_of(call), &request->answer, &request->problem)))
-        return status;
+    if (begin_call(call, bytes_max, &request->problem) || read_rest(call, request) ||
+        translate_whole(&call->translation, reply_of(call), &request->answer, &request->problem))
+        return request->problem.status;
     end_call(call);
     return 0;
 }

@@ -132,11 +132,10 @@ void translate_line(const struct translation *translation, struct buffer *line, 
 {
     struct json_member model[] = { { .name = "model" }, { 0 } };
     AUTO_BUFFER struct buffer object = { 0 };
-    struct problem ignored;
     size_t skipped = strlen(DATA_FIELD);
     bool is_data = line->length > skipped && !memcmp(line->data, DATA_FIELD, skipped);
     if (is_data && !json_members_take((struct json_span){ line->data + skipped, line->length - skipped }, model,
-                                      &object, &ignored)) {
+                                      &object, &(struct problem){ 0 })) {
         buffer_add(answer, DATA_FIELD " ");
         add_object(translation, &object, model, answer);
     } else if (line->length) {

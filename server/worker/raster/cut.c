@@ -268,10 +268,9 @@ static int open_stencil(struct stencil *stencil, const struct grid *grid, const 
 {
     const struct grid degrees = grid_of_degrees(wgs84);
     AUTO_CONVERSION struct conversion to_degrees = { 0 }, from_degrees = { 0 };
-    if (open_conversion(&to_degrees, grid, &degrees, problem) ||
-        open_conversion(&from_degrees, &degrees, grid, problem))
-        return problem->status;
-    return stencil_open(stencil, outline, &from_degrees, degrees_around(&to_degrees), problem);
+    return FIRST_FAILURE(open_conversion(&to_degrees, grid, &degrees, problem),
+                         open_conversion(&from_degrees, &degrees, grid, problem),
+                         stencil_open(stencil, outline, &from_degrees, degrees_around(&to_degrees), problem));
 }
 
 /* Steps through the squares of a window, row by row. The square is empty at first. */

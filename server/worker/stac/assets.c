@@ -139,8 +139,7 @@ static bool read_url(struct json_span href, const char *base, struct arena *aren
 /* Higher is better. */
 static int rank_of_url(const char *url, const struct reach *reach)
 {
-    struct problem ignored;
-    return !url ? 0 : !link_is_http(url) ? 1 : reach_check(reach, url, &ignored) ? 2 : 3;
+    return !url ? 0 : !link_is_http(url) ? 1 : reach_check(reach, url, &(struct problem){ 0 }) ? 2 : 3;
 }
 
 /* Of `href` and those of the extension "alternate-assets". False if memory runs out. */

@@ -166,8 +166,7 @@ static bool has_any_item(struct paging *paging, const char *collection)
                                 .period = { .begins_us = INT64_MIN, .ends_us = INT64_MAX },
                                 .cloud_cover_max = NAN,
                                 .page_items = 1 };
-    struct problem ignored;
-    if (paging_begin(paging, &query, &ignored))
+    if (paging_begin(paging, &query, &(struct problem){ 0 }))
         return false;
     struct json_span item = span_item(paging->page.items, 0);
     struct word its_collection = span_word(span_member(item, "collection"));

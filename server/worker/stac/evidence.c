@@ -84,8 +84,7 @@ static void add_other_items(struct buffer *answer, const struct sample *sample)
     const char *separator = ",\"other_items\":[";
     for (size_t i = 0; i < sample->overpass_count; i++)
         if (&sample->overpass[i] != sample->scene) {
-            buffer_add(answer, separator);
-            buffer_add_string(answer, sample->overpass[i].id);
+            buffer_add_member(answer, separator, sample->overpass[i].id);
             separator = ",";
         }
     buffer_add(answer, sample->overpass_count > 1 ? "]" : "");

@@ -33,8 +33,7 @@ static void add_assets(struct buffer *answer, const struct recipe *recipe, const
     for (size_t i = 0; i < recipe->band_count; i++) {
         if (!scene->assets[i].url)
             continue;
-        buffer_add(answer, separator);
-        buffer_add_string(answer, recipe->bands[i]);
+        buffer_add_member(answer, separator, recipe->bands[i]);
         buffer_add(answer, ":{\"href\":");
         link_add_shown(answer, scene->assets[i].url);
         buffer_add(answer, "}");

@@ -96,8 +96,7 @@ static void write_body(const struct item_query *query, const char *period, bool 
     buffer_add_string(body, query->collection);
     buffer_add(body, "]");
     if (query->id) {
-        buffer_add(body, ",\"ids\":[");
-        buffer_add_string(body, query->id);
+        buffer_add_member(body, ",\"ids\":[", query->id);
         buffer_add(body, "]");
     }
     if (query->box)

@@ -74,8 +74,7 @@ static void write_key(const struct sample *sample, int size, struct buffer *key)
     buffer_printf(key, "%d %d %a %a %a %a %" PRId64 " %" PRId64 " %" PRIu64 " %" PRIu32, size, (int)reading->formula,
                   box->west, box->south, box->east, box->north, sample->scene->processed_us, sample->scene->updated_us,
                   reading->mask.clear_classes, reading->mask.bad_bits);
-    buffer_add(key, reading->outline ? reading->outline->place : "");
-    buffer_add_string(key, reading->mask.url);
+    buffer_add_member(key, reading->outline ? reading->outline->place : "", reading->mask.url);
     array_each(reading->bands, sample->measure->band_count, band) {
         buffer_printf(key, "%a %a %d %a", band->scale, band->offset, band->has_nodata, band->nodata);
         buffer_add_string(key, band->url);

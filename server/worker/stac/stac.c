@@ -49,10 +49,8 @@ static void describe_measure(const struct recipe *recipe, const struct measure *
 {
     buffer_add_member(members, "{\"name\":", measure->name);
     buffer_printf(members, ",\"formula\":\"%s\",\"bands\":[", formula_name(measure->formula));
-    for (size_t i = 0; i < measure->band_count; i++) {
-        buffer_add(members, i ? "," : "");
-        buffer_add_string(members, recipe->bands[measure->bands[i]]);
-    }
+    for (size_t i = 0; i < measure->band_count; i++)
+        buffer_add_member(members, i ? "," : "", recipe->bands[measure->bands[i]]);
     buffer_add(members, "]}");
 }
 
@@ -67,9 +65,8 @@ static int describe(void *context, struct buffer *members, struct problem *probl
         describe_measure(recipe, &recipe->measures[i], members);
     }
     buffer_add(members, "]");
-    pthread_mutex_lock(&source->mutex);
+    LOCK_SCOPE(&source->mutex);
     *problem = source->trouble;
-    pthread_mutex_unlock(&source->mutex);
     return problem->status;
 }
 

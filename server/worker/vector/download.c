@@ -154,7 +154,7 @@ static void refresh_if_due(struct download *download)
 
 int download_get(struct download *download, int64_t patience_ms, struct map **map, struct problem *problem)
 {
-    pthread_mutex_lock(&download->mutex);
+    LOCK_SCOPE(&download->mutex);
     refresh_if_due(download);
     int64_t left_ms = download->began_ms + patience_ms - clock_monotonic_ms();
     struct timespec deadline = condition_deadline(left_ms > 0 ? left_ms : 0);
@@ -166,7 +166,6 @@ int download_get(struct download *download, int64_t patience_ms, struct map **ma
         *problem = download->problem;
     else if (!*map)
         problem_set(problem, 503, "source_loading", "its file is still being fetched; try again later");
-    pthread_mutex_unlock(&download->mutex);
     return *map ? 0 : problem->status;
 }
 

@@ -52,9 +52,8 @@ int layer_open(struct layer *layer, const char *path, const struct layer_choice 
         return problem->status;
     layer->is_geopackage = !strcmp(GDALGetDriverShortName(GDALGetDatasetDriver(layer->dataset)), "GPKG");
     /* The other formats have one layer, whose name may be that of the file, which is another one on a node. */
-    if (choose_features(layer, layer->is_geopackage ? choice->name : NULL, problem))
-        return problem->status;
-    return projection_init(&layer->projection, layer->features, choice->crs, problem);
+    return FIRST_FAILURE(choose_features(layer, layer->is_geopackage ? choice->name : NULL, problem),
+                         projection_init(&layer->projection, layer->features, choice->crs, problem));
 }
 
 void layer_close(struct layer *layer)
