@@ -1,7 +1,6 @@
 /* answers.c - the table of the gateway's own answers, see configuration.h */
 #include "node/ingress/configuration.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/cleanup.h"

@@ -1,8 +1,6 @@
 /* entry.c - the rules of a route's first backend, see configuration.h */
 #include "node/ingress/configuration.h"
 
-#include <stdio.h>
-
 #include "common/base/array.h"
 #include "common/base/cleanup.h"
 #include "common/base/fnv.h"

@@ -27,7 +27,7 @@ static void write_reason(const struct buffer *body, struct buffer *result)
 {
     struct json_member members[] = { { .name = "error" }, { .name = "message" }, { 0 } };
     struct problem ignored;
-    if (!body->length || json_members_take((struct json_span){ body->data, body->length }, members, NULL, &ignored))
+    if (!body->length || json_members_take(json_value_in(body), members, NULL, &ignored))
         return;
     for (const struct json_member *member = members; member->name; member++)
         json_members_add(result, member);

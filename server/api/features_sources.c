@@ -25,7 +25,7 @@ static const struct {
 static int find_extent(struct request *request, const struct collection *collection, struct summary *extent)
 {
     const struct worker_source *source = collection->context;
-    struct json_reader reader = json_member_reader(&(struct json_member){ .value = source->box });
+    struct json_reader reader = json_value_reader(source->box);
     struct box *box = &extent->box;
     double *const sides[] = { &box->west, &box->south, &box->east, &box->north };
     *extent = (struct summary){ .has_box = json_reader_enter(&reader, JSON_KIND_ARRAY) };
@@ -126,7 +126,7 @@ static int add_page(struct request *request, const struct collection *collection
     AUTO_BUFFER struct buffer answer = { 0 };
     if (ask_for_page(request, collection->id, &answer))
         return request->problem.status;
-    if (json_members_take((struct json_span){ answer.data, answer.length }, members.all, NULL, &request->problem))
+    if (json_members_take(json_value_in(&answer), members.all, NULL, &request->problem))
         return worker_sources_misread(&request->problem);
     page->returned = (size_t)json_member_integer(&members.numberReturned, 0);
     page->matched = json_member_integer(&members.numberMatched, -1);

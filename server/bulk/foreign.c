@@ -74,44 +74,30 @@ static int add_instant(const struct json_member *member, const char *name, const
 int mem0_read(struct json_span record, const struct date_style *style, struct arena *arena, struct note *note,
               struct problem *problem)
 {
-    enum { ID, MEMORY, METADATA, CREATED, CREATED_JS, UPDATED, UPDATED_JS };
-    struct json_member members[] = {
-        { .name = "id" },
-        { .name = "memory" },
-        { .name = "metadata" },
-        { .name = "created_at" },
-        { .name = "createdAt" },
-        { .name = "updated_at" },
-        { .name = "updatedAt" },
-        /* These are dropped: they follow from the text, its time or a query. */
-        { .name = "hash" },
-        { .name = "structured_attributes" },
-        { .name = "structuredAttributes" },
-        { .name = "score" },
-        { .name = "rerankScore" },
-        { 0 },
-    };
+    JSON_MEMBERS(members, id, memory, metadata, created_at, createdAt, updated_at, updatedAt,
+                 /* These are dropped: they follow from the text, its time or a query. */
+                 hash, structured_attributes, structuredAttributes, score, rerankScore);
     AUTO_ARENA struct arena scratch = { 0 };
     AUTO_BUFFER struct buffer others = { 0 };
     AUTO_DRAFT struct draft draft = { 0 };
     struct tag_names taken = { 0 };
     const char *text = NULL;
-    if (json_members_take(record, members, &others, problem) ||
-        read_member(&members[MEMORY], &scratch, &text, problem) ||
-        add_instant(either(&members[CREATED], &members[CREATED_JS]), "created", style, &scratch, &draft, problem) ||
-        add_instant(either(&members[UPDATED], &members[UPDATED_JS]), "updated", style, &scratch, &draft, problem))
+    if (json_members_take(record, members.all, &others, problem) ||
+        read_member(&members.memory, &scratch, &text, problem) ||
+        add_instant(either(&members.created_at, &members.createdAt), "created", style, &scratch, &draft, problem) ||
+        add_instant(either(&members.updated_at, &members.updatedAt), "updated", style, &scratch, &draft, problem))
         return problem->status;
     buffer_add_string(draft_member(&draft, "text"), text);
-    if (members[ID].value.length)
-        buffer_add_bytes(draft_member(&draft, "id"), members[ID].value.bytes, members[ID].value.length);
+    if (members.id.value.length)
+        buffer_add_bytes(draft_member(&draft, "id"), members.id.value.bytes, members.id.value.length);
 
     json_members_end(&others);
     if (others.failed)
         return problem_no_memory(problem);
     if (add_tags(json_reader_of(others.data, others.length), &taken, &scratch, &draft, problem))
         return problem->status;
-    if (members[METADATA].value.length &&
-        add_tags(json_member_reader(&members[METADATA]), &taken, &scratch, &draft, problem))
+    if (members.metadata.value.length &&
+        add_tags(json_member_reader(&members.metadata), &taken, &scratch, &draft, problem))
         return problem_within(problem, "metadata");
     return draft_finish(&draft, arena, note, problem);
 }
@@ -132,16 +118,12 @@ static int finish_fact(struct draft *draft, const char *kind, const char *subjec
 
 int relation_read(struct json_span record, struct arena *arena, struct note *note, struct problem *problem)
 {
-    enum { FROM, SOURCE, TYPE, RELATIONSHIP, TO, TARGET, DESTINATION };
-    struct json_member members[] = {
-        { .name = "from" }, { .name = "source" }, { .name = "relationType" }, { .name = "relationship" },
-        { .name = "to" },   { .name = "target" }, { .name = "destination" },  { 0 },
-    };
+    JSON_MEMBERS(members, from, source, relationType, relationship, to, target, destination);
     const char *from = "", *type = "", *to = "";
-    if (json_members_take(record, members, NULL, problem) ||
-        read_member(either(&members[FROM], &members[SOURCE]), arena, &from, problem) ||
-        read_member(either(&members[TYPE], &members[RELATIONSHIP]), arena, &type, problem) ||
-        read_member(either(&members[TO], either(&members[TARGET], &members[DESTINATION])), arena, &to, problem))
+    if (json_members_take(record, members.all, NULL, problem) ||
+        read_member(either(&members.from, &members.source), arena, &from, problem) ||
+        read_member(either(&members.relationType, &members.relationship), arena, &type, problem) ||
+        read_member(either(&members.to, either(&members.target, &members.destination)), arena, &to, problem))
         return problem->status;
 
     AUTO_DRAFT struct draft draft = { 0 };
@@ -157,13 +139,12 @@ int relation_read(struct json_span record, struct arena *arena, struct note *not
 int entity_read(struct entity *entity, struct json_span record, struct arena *arena, struct note *note,
                 struct problem *problem)
 {
-    enum { NAME, TYPE, OBSERVATIONS };
-    struct json_member members[] = { { .name = "name" }, { .name = "entityType" }, { .name = "observations" }, { 0 } };
-    if (json_members_take(record, members, NULL, problem))
+    JSON_MEMBERS(members, name, entityType, observations);
+    if (json_members_take(record, members.all, NULL, problem))
         return problem->status;
-    entity->name = json_member_reader(&members[NAME]);
-    entity->type = json_member_reader(&members[TYPE]);
-    entity->observations = json_member_reader(&members[OBSERVATIONS]);
+    entity->name = json_member_reader(&members.name);
+    entity->type = json_member_reader(&members.entityType);
+    entity->observations = json_member_reader(&members.observations);
     if (!json_reader_enter(&entity->observations, JSON_KIND_ARRAY))
         return problem_invalid(problem, "observations", "an entity needs an array of strings here");
     entity->has_more = json_reader_item(&entity->observations);

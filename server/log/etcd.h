@@ -65,7 +65,7 @@ struct etcd {
 
 /* ---- etcd_gateway.c ---- */
 
-/* Adds `"name":"BASE64"`. */
+/* Adds the bytes as a string of base64, between two pieces of JSON. */
 void etcd_add_bytes(struct buffer *buffer, const char *opening, const char *bytes, size_t count, const char *closing);
 void etcd_add_text(struct buffer *buffer, const char *opening, const char *text, const char *closing);
 /* A member's bytes, with a NUL behind them; NULL without memory, or if it is not base64. */
@@ -78,7 +78,7 @@ int etcd_call(struct etcd *etcd, struct call *call, json_object **reply, struct 
 /* The same for a request that may change something. */
 int etcd_post(struct etcd *etcd, const char *path, const struct buffer *body, json_object **reply,
               struct problem *problem);
-/* For a request that may be sent twice. */
+/* The same for a request that may be sent twice. */
 int etcd_ask(struct etcd *etcd, const char *path, const struct buffer *body, json_object **reply,
              struct problem *problem);
 /* The same for a whole reply, or a line of a stream, that has been received. */

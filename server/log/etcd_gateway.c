@@ -1,5 +1,4 @@
 /* etcd_gateway.c - requests to etcd's JSON gateway, and its errors; see etcd.h */
-#include <stdio.h>
 #include <string.h>
 
 #include "common/base/base64.h"

@@ -32,7 +32,7 @@ static void clear_survey(struct survey *survey)
 
 static void add_measure_names(struct buffer *text, const struct worker_source *source, struct arena *arena)
 {
-    struct json_reader reader = json_member_reader(&(struct json_member){ .value = source->measures });
+    struct json_reader reader = json_value_reader(source->measures);
     const char *separator = " (measures: ";
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
         return;
@@ -100,7 +100,7 @@ static int fetch_geometry(struct request *request, struct look *look)
         return problem_no_memory(problem);
     if (worker_sources_ask(request, &question, &feature, problem))
         return problem_within(problem, "feature");
-    if (json_members_take((struct json_span){ feature.data, feature.length }, members, NULL, problem))
+    if (json_members_take(json_value_in(&feature), members, NULL, problem))
         return worker_sources_misread(problem);
     if (members[0].value.length)
         buffer_add_bytes(&look->outline, members[0].value.bytes, members[0].value.length);

@@ -147,14 +147,12 @@ static void note_if_clearer(struct finding *finding, struct json_span value, dou
 
 static int add_list(struct finding *finding, const struct look *look, const struct buffer *answer)
 {
-    enum { LIST, AFTER };
     bool is_vector = finding->source->is_vector;
-    struct json_member members[] = {
-        [LIST] = { .name = is_vector ? "features" : "values" }, [AFTER] = { .name = "after" }, { 0 }
-    };
-    if (json_members_take((struct json_span){ answer->data, answer->length }, members, NULL, &finding->problem))
+    JSON_MEMBERS(members, list, after);
+    members.list.name = is_vector ? "features" : "values";
+    if (json_members_take(json_value_in(answer), members.all, NULL, &finding->problem))
         return worker_sources_misread(&finding->problem);
-    struct json_reader reader = json_member_reader(&members[LIST]);
+    struct json_reader reader = json_member_reader(&members.list);
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
         return worker_sources_misread(&finding->problem);
 
@@ -162,7 +160,7 @@ static int add_list(struct finding *finding, const struct look *look, const stru
     struct json_span item;
     bool is_cut = false;
     double best = -1;
-    buffer_printf(text, ",\"%s\":[", members[LIST].name);
+    buffer_printf(text, ",\"%s\":[", members.list.name);
     for (size_t i = 0; json_reader_item(&reader) && json_reader_skip(&reader, &item); i++) {
         if ((is_cut = text->length + (is_vector ? 0 : item.length) > list_bytes(look)))
             break;
@@ -174,10 +172,10 @@ static int add_list(struct finding *finding, const struct look *look, const stru
             return finding->problem.status;
         }
     }
-    finding->has_more = is_cut || members[AFTER].value.length;
+    finding->has_more = is_cut || members.after.value.length;
     buffer_printf(text, "],\"more\":%s", finding->has_more ? "true" : "false");
     if (finding->has_more && !is_cut)
-        buffer_printf(text, ",\"after\":%.*s", SPAN_WHOLE(members[AFTER].value));
+        buffer_printf(text, ",\"after\":%.*s", SPAN_WHOLE(members.after.value));
     return 0;
 }
 
@@ -263,7 +261,7 @@ void finding_write(struct buffer *result, const struct finding *finding, const s
 bool finding_init(struct finding *finding, const struct look *look, const struct worker_source *source)
 {
     const char *wanted = look->arguments.measure;
-    struct json_reader reader = json_member_reader(&(struct json_member){ .value = source->measures });
+    struct json_reader reader = json_value_reader(source->measures);
     *finding = (struct finding){ .source = source };
     if (!json_reader_enter(&reader, JSON_KIND_ARRAY))
         return !wanted;

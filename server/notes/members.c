@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/cleanup.h"
 #include "common/base/utf8.h"
 #include "server/notes/filter.h"
 
@@ -203,13 +204,11 @@ int tag_list_read_one(struct tag_list *list, struct json_span name, struct json_
     if (json_reader_null(reader))
         return 0;
     struct tag tag = { 0 };
-    int status = keep_string(name, arena, &tag.name, problem);
-    if (status)
-        return status;
+    if (keep_string(name, arena, &tag.name, problem))
+        return problem->status;
     if (json_reader_enter(reader, JSON_KIND_ARRAY))
         return read_items(list, tag.name, reader, arena, problem);
-    status = member_read_scalar(reader, arena, &tag.value, problem);
-    return status ? status : add_name(list, tag, problem);
+    return FIRST_FAILURE(member_read_scalar(reader, arena, &tag.value, problem), add_name(list, tag, problem));
 }
 
 int tag_list_read(struct tag_list *list, struct json_reader *reader, struct arena *arena, struct problem *problem)

@@ -52,7 +52,7 @@ static int read_content(struct prompt *prompt, const struct json_member *content
 
 int prompt_read(struct prompt *prompt, struct json_span messages, struct problem *problem)
 {
-    struct json_reader reader = json_member_reader(&(struct json_member){ .value = messages });
+    struct json_reader reader = json_value_reader(messages);
     struct json_member content = { 0 };
     struct json_span message;
     size_t question_index = 0;

@@ -2,8 +2,6 @@
  */
 #include "server/store/rows.h"
 
-#include <stdio.h>
-
 static const char format_1[] =
     /* One row: struct state. */
     "CREATE TABLE state(history TEXT NOT NULL, revision INTEGER NOT NULL, generation INTEGER NOT NULL,"

@@ -11,7 +11,6 @@
 #include <strings.h>
 #include <sys/eventfd.h>
 #include <sys/param.h>
-#include <unistd.h>
 
 #include "common/base/cleanup.h"
 #include "common/base/clock.h"

@@ -23,7 +23,7 @@ static void add_object(const struct translation *translation, struct buffer *obj
     json_members_end(object);
     answer->failed |= object->failed;
     if (!object->failed)
-        key_hide_in_json(answer, (struct json_span){ object->data, object->length }, key_to_hide(translation));
+        key_hide_in_json(answer, json_value_in(object), key_to_hide(translation));
 }
 
 /* ---- Embeddings ---- */
@@ -139,7 +139,7 @@ void translate_line(const struct translation *translation, struct buffer *line, 
         buffer_add(answer, DATA_FIELD " ");
         add_object(translation, &object, model, answer);
     } else if (line->length) {
-        key_hide_in_text(answer, (struct json_span){ line->data, line->length }, key_to_hide(translation));
+        key_hide_in_text(answer, json_value_in(line), key_to_hide(translation));
     }
     answer->failed |= line->failed;
     line->length = 0;
