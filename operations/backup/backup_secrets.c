@@ -18,8 +18,6 @@
 static json_object *names_of(json_object *secrets)
 {
     AUTO_JSON json_object *names = json_object_new_array();
-    if (!secrets)
-        return STEAL(names);
     json_each_member(secrets, name, value) {
         if (uses_is_own_secret(name) && json_add_string(names, name))
             return NULL;
@@ -39,10 +37,8 @@ int backup_secrets_put(struct session *session, json_object *header, memories_er
     bool has_secrets = secrets && json_object_object_length(secrets);
     if (!has_secrets && (!config || json_equal(shown, config)))
         return 0;
-    json_object *whole = json_object_new_object();
-    int failed = json_set_new(header, "whole", whole) || json_set(whole, "config", json_ref(config)) ||
-                 json_set(whole, "secrets", json_ref(secrets)) ||
-                 json_set_new(header, "secret_names", names_of(secrets));
+    int failed = json_fill(header, JSON_OBJECT("whole", JSON_REF("config", config), JSON_REF("secrets", secrets)),
+                           JSON_NEW("secret_names", names_of(secrets)));
     return failed ? error_no_memory(error) : 0;
 }
 
@@ -103,17 +99,6 @@ static bool may_have(const struct backup_file *file, const char *name)
     return !names || json_has_string(names, name);
 }
 
-/* "a, b, c". New string. */
-static char *join(json_object *names)
-{
-    struct buffer text = { 0 };
-    for (size_t i = 0; i < json_count(names); i++) {
-        const char *name = json_string_at(names, i);
-        buffer_printf(&text, "%s%s", i ? ", " : "", name ? name : "?");
-    }
-    return buffer_take(&text);
-}
-
 #define WITH_THE_KEY "copy that memories.key into an empty directory, and add --state-dir DIRECTORY"
 
 static void explain_unreadable(const struct backup_file *file, memories_error **error)
@@ -135,7 +120,7 @@ json_object *backup_secrets_config(memories_context *context, const struct backu
     }
     if (!store)
         return NULL;
-    AUTO_FREE char *names = join(json_get_array(file->header, "secret_names"));
+    AUTO_FREE char *names = json_join(json_get_array(file->header, "secret_names"), NULL, ", ", SIZE_MAX);
     bool has_names = names && *names;
     error_set(error, MEMORIES_DENIED, "the configuration in %s has secrets that can't be read here", file->name);
     explain_unreadable(file, error);
@@ -154,7 +139,7 @@ static void warn(memories_context *context, const char *id, char *text)
 
 static int refuse_missing(const struct backup_file *file, json_object *missing, memories_error **error)
 {
-    AUTO_FREE char *names = join(missing);
+    AUTO_FREE char *names = json_join(missing, NULL, ", ", SIZE_MAX);
     if (!names)
         return error_no_memory(error);
     const char *name = json_count(missing) == 1 ? names : "NAME";

@@ -33,12 +33,10 @@
 /* The request for a deployment that has no nodes yet. */
 static json_object *first_request(struct session *session, json_object *spec, memories_error **error)
 {
-    AUTO_JSON json_object *request = json_object_new_object();
-    if (!json_set_int(request, "version", 1) && !json_set_string(request, "deployment", session->id) &&
-        !json_set_string(request, "reason", "restore") && !json_set(request, "spec", json_ref(spec)) &&
-        !json_set(request, "nodes", json_object_new_array()))
-        return STEAL(request);
-    return error_null(error);
+    json_object *request =
+        json_build(JSON_INT("version", 1), JSON_TEXT("deployment", session->id), JSON_TEXT("reason", "restore"),
+                   JSON_REF("spec", spec), JSON_NEW("nodes", json_object_new_array()));
+    return request ? request : error_null(error);
 }
 
 /* Asks the topology whether the data of this backup fit. */

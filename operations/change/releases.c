@@ -126,10 +126,8 @@ static int add_changes(const struct session *session, json_object *origin, json_
         return MEMORIES_FAILED;
     json_object *changes = json_set_new_array(origin, "changes");
     int failed = !changes || (!json_count(lines) && differences_add(lines, "pinned", old_pins, new_pins));
-    for (size_t i = 0; !failed && i < json_count(lines) && i < CHANGES_MAX; i++) {
-        json_object *change = json_object_new_object();
-        failed = json_add(changes, change) || json_take_members(change, json_object_array_get_idx(lines, i), members);
-    }
+    for (size_t i = 0; !failed && i < json_count(lines) && i < CHANGES_MAX; i++)
+        failed = json_take_members(json_add_new_object(changes), json_at(lines, i), members);
     if (!failed && json_count(lines) > CHANGES_MAX)
         failed = json_set_int(origin, "more_changes", (int64_t)json_count(lines) - CHANGES_MAX);
     return failed ? error_no_memory(error) : 0;

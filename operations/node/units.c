@@ -85,8 +85,8 @@ static int add_change(json_object *program, const char *line)
     char kind[32], text[512];
     if (!program || sscanf(line, "~%31[a-z_] %511[ -~]", kind, text) != 2)
         return 0;
-    json_object *change = json_add_new_object(json_ensure_array(program, "host_changes"));
-    return json_set_string(change, "kind", kind) || json_set_string(change, "text", text);
+    return json_add_object(json_ensure_array(program, "host_changes"), JSON_TEXT("kind", kind),
+                           JSON_TEXT("text", text));
 }
 
 int units_parse(char *output, const char *node, json_object *programs)

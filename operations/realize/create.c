@@ -94,11 +94,9 @@ int create_all_except(struct session *session, json_object *nodes, memories_erro
 {
     AUTO_JSON json_object *before = static_ips_choices(session, record_choices(session->record), error);
     bool has_moved;
-    int failed = before ? session_admit_nodes(session, &has_moved, error) : MEMORIES_FAILED;
-    if (!failed)
-        failed = make_where_room_is(session, nodes, error);
-    if (!failed)
-        failed = session_admit_nodes(session, &has_moved, error);
+    int failed =
+        FIRST_FAILURE(before ? session_admit_nodes(session, &has_moved, error) : MEMORIES_FAILED,
+                      make_where_room_is(session, nodes, error), session_admit_nodes(session, &has_moved, error));
     if (failed || !(has_moved || static_ips_have_changed(session, before)))
         return failed;
     return FIRST_FAILURE(session_prepare_secrets(session, error), make_where_room_is(session, nodes, error));

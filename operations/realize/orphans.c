@@ -23,11 +23,8 @@
 static bool same_outputs(json_object *recorded, json_object *found)
 {
     bool same = recorded && found;
-    if (same) {
-        json_each_member(found, name, value) {
-            same = same && (!strcmp(name, "created_ms") || json_equal(json_get(recorded, name), value));
-        }
-    }
+    json_each_member(found, name, value)
+        same = same && (!strcmp(name, "created_ms") || json_equal(json_get(recorded, name), value));
     return same;
 }
 

@@ -32,8 +32,7 @@ static bool is_switchable(struct session *session, json_object *resource)
 static int add_as_it_is(json_object *desired, json_object *resource)
 {
     static const char *const members[] = { "key", "type", "node", "inputs", NULL };
-    json_object *same = json_object_new_object();
-    return json_add(desired, same) || json_take_members(same, resource, members);
+    return json_take_members(json_add_new_object(desired), resource, members);
 }
 
 struct choice {

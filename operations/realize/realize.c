@@ -100,8 +100,7 @@ static const char *degraded_reason(const struct session *session, bool has_its_d
 static void audit_running(struct session *session, const char *reason)
 {
     AUTO_FREE char *message = reason ? text_format("degraded: %s", reason) : NULL;
-    AUTO_JSON json_object *detail = message ? json_object_new_object() : NULL;
-    session_audit(session, "running", detail && !json_set_string(detail, "message", message) ? STEAL(detail) : NULL);
+    session_audit(session, "running", message ? json_build(JSON_TEXT("message", message)) : NULL);
 }
 
 /* Lost data and dead addresses leave no work to finish, so the record says "running". The result must not. */

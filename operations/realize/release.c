@@ -71,11 +71,7 @@ static json_object *request_of(struct session *session, json_object *recorded, j
         if (json_object_get_boolean(waits))
             failed = failed || json_add_string(names, name);
     }
-    if (!failed && forced)
-        failed = json_set(request, "force_new_cluster", json_ref(forced));
-    if (failed)
-        error_no_memory(error);
-    return failed ? NULL : STEAL(request);
+    return failed || json_set_optional_ref(request, "force_new_cluster", forced) ? error_null(error) : STEAL(request);
 }
 
 static bool depends_on_any(json_object *resource, json_object *keys)
@@ -222,9 +218,7 @@ static json_object *recorded_leaving(struct session *session, memories_error **e
     AUTO_JSON json_object *recorded = session_recorded(session, error);
     AUTO_JSON json_object *wanted = recorded ? json_name_set(record_resources(session->record), "node") : NULL;
     json_object *leaving = wanted ? find_leaving(recorded, wanted, replaced_nodes(session)) : NULL;
-    if (recorded && !leaving)
-        error_no_memory(error);
-    return leaving;
+    return recorded && !leaving ? error_null(error) : leaving;
 }
 
 /* The topology is not asked when it can't release nodes, nor when all nodes are replaced and lose their data. */

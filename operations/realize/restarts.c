@@ -16,11 +16,8 @@
 static int note_done(struct session *session, json_object *done, memories_error **error)
 {
     AUTO_JSON json_object *restart = json_copy(pending_get(session->record, PENDING_RESTART));
-    json_object *left = json_object_new_array(),
-                *nodes = json_get_array(pending_get(session->record, PENDING_RESTART), "nodes");
-    int failed = json_set(restart, "nodes", left) || json_set_bool(restart, "begun", true);
-    json_each_string_while(nodes, name, !failed)
-        failed = !json_get(done, name) && json_add_string(left, name);
+    json_object *left = json_except(json_get_array(restart, "nodes"), NULL, done);
+    int failed = json_fill(restart, JSON_NEW("nodes", left), JSON_BOOL("begun", true));
     return failed ? error_no_memory(error) : session_set_pending(session, PENDING_RESTART, json_ref(restart), error);
 }
 

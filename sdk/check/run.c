@@ -159,15 +159,11 @@ static int make_directory(struct run *run)
 
 static int begin_document(struct run *run)
 {
-    run->document = json_object_new_object();
+    run->document = json_build(JSON_TEXT("file", run->subject.file), JSON_REF("plugin", NULL), JSON_REF("slots", NULL),
+                               JSON_NEW("cases", json_object_new_array()), JSON_INT("passed", 0), JSON_INT("failed", 0),
+                               JSON_INT("skipped", 0), JSON_INT("inapplicable", 0));
     run->outcomes = calloc(check_case_count + 1, sizeof *run->outcomes);
-    if (!run->outcomes || !run->document || json_set_string(run->document, "file", run->subject.file) ||
-        json_set(run->document, "plugin", NULL) || json_set(run->document, "slots", NULL) ||
-        !json_set_new_array(run->document, "cases") || json_set_int(run->document, "passed", 0) ||
-        json_set_int(run->document, "failed", 0) || json_set_int(run->document, "skipped", 0) ||
-        json_set_int(run->document, "inapplicable", 0))
-        return error_no_memory(run->error);
-    return 0;
+    return run->outcomes && run->document ? 0 : error_no_memory(run->error);
 }
 
 static int end_document(struct run *run)
