@@ -23,9 +23,7 @@ static ssize_t read_at(int fd, char *bytes, size_t count, uint64_t at)
 {
     size_t got = 0;
     while (got < count) {
-        ssize_t more = pread(fd, bytes + got, count - got, (off_t)(at + got));
-        if (more < 0 && errno == EINTR)
-            continue;
+        ssize_t more = TEMP_FAILURE_RETRY(pread(fd, bytes + got, count - got, (off_t)(at + got)));
         if (more < 0)
             return -1;
         if (!more)

@@ -83,9 +83,8 @@ int backup_bundles_list(json_object *header, const char *state_dir, const char *
     if (failed)
         return failed;
     uint64_t manifest_bytes = manifest_text_bytes(&manifest);
-    json_object *list =
-        json_get(header, "bundles") ? json_get(header, "bundles") : json_set_new_array(header, "bundles");
-    return json_add_object(list, JSON_TEXT("digest", digest), JSON_INT("manifest_bytes", (int64_t)manifest_bytes),
+    return json_add_object(json_ensure_array(header, "bundles"), JSON_TEXT("digest", digest),
+                           JSON_INT("manifest_bytes", (int64_t)manifest_bytes),
                            JSON_INT("bytes", (int64_t)(manifest_bytes + counting.bytes)))
                ? error_no_memory(error)
                : 0;

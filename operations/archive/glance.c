@@ -20,7 +20,7 @@ void glance_at_data(struct glance *glance, const char *bytes, size_t count, json
 
 static void judge_data(struct glance *glance, struct backup_stream *stream, json_object *ignored)
 {
-    struct buffer data = { 0 };
+    AUTO_BUFFER struct buffer data = { 0 };
     const char *bytes;
     size_t count = 1;
     int failed = 0;
@@ -30,7 +30,6 @@ static void judge_data(struct glance *glance, struct backup_stream *stream, json
     }
     if (!failed && !count)
         glance_at_data(glance, data.data, data.length, ignored);
-    buffer_clear(&data);
 }
 
 void glance_take(struct glance *glance, int fd, const char *passphrase, json_object *ignored)

@@ -285,11 +285,8 @@ static json_object *describe(const struct backup_output *output, int64_t bytes)
                  (output->lineage.is_unconfirmed && json_set_bool(result, "unconfirmed", true)) ||
                  (output->lineage.loss && json_set_bool(result, "lost", true)) ||
                  backup_lineage_put(&output->lineage, result);
-    if (output->told) {
-        json_each_member(output->told, name, value)
-            failed =
-                failed || (!json_object_object_get_ex(result, name, NULL) && json_set(result, name, json_ref(value)));
-    }
+    json_each_member(output->told, name, value)
+        failed = failed || (!json_object_object_get_ex(result, name, NULL) && json_set(result, name, json_ref(value)));
     return failed ? NULL : STEAL(result);
 }
 

@@ -114,9 +114,7 @@ json_object *backup_secrets_config(memories_context *context, const struct backu
     if (whole) {
         json_object *tree = json_get_object(whole, "config");
         json_object *copy = tree ? json_copy(tree) : json_object_new_object();
-        if (!copy)
-            error_no_memory(error);
-        return copy;
+        return copy ? copy : error_null(error);
     }
     if (!store)
         return NULL;

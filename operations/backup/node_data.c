@@ -185,10 +185,9 @@ static json_object *make_command(struct session *session, json_object *node, con
 {
     AUTO_JSON json_object *words = json_object_new_array();
     AUTO_FREE char *script = text_format("%s%s", strcmp(step->name, "pause") ? "" : script_way_back, script_node_data);
-    const char *units = units_prefix(session);
-    int failed = !script || json_add_string(words, "sh") || json_add_string(words, "-c") ||
-                 json_add_string(words, script) || json_add_string(words, "sh") || json_add_string(words, step->name) ||
-                 json_add_string(words, units) || add_arguments(session, words, node, step);
+    const char *const start[] = { "sh", "-c", script, "sh", step->name, NULL };
+    int failed = !script || login_add_words(words, false, start) || json_add_string(words, units_prefix(session)) ||
+                 add_arguments(session, words, node, step);
     return failed ? NULL : STEAL(words);
 }
 

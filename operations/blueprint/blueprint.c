@@ -539,9 +539,7 @@ json_object *blueprint_redact(const struct plugin *topology, const struct plugin
 {
     const struct schema *schema = config_schema(topology, provider, error);
     json_object *redacted = schema ? schema_redact(schema, config) : NULL;
-    if (schema && !redacted)
-        error_no_memory(error);
-    return redacted;
+    return schema && !redacted ? error_null(error) : redacted;
 }
 
 /* The request of `plan` without the secrets of its configuration. */

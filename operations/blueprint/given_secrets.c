@@ -141,9 +141,9 @@ int given_secrets_report(json_object *record, json_object *status, memories_erro
         AUTO_FREE char *warning = text_format(
             "%s %s %s; give a new one with: memories update %s --secret %s=FILE", json_get_string(entry, "where"),
             until_ms > clock_true_ms() ? "ends at" : "has ended at", date, record_id(record), name ? name : "NAME");
-        json_object *ending = json_object_new_object();
-        failed = json_add(json_ensure_array(status, "site_certificates"), ending) || !warning ||
-                 json_set_string(ending, "valid_until", date) || json_set_string(ending, "warning", warning) ||
+        failed = !warning ||
+                 json_add_object(json_ensure_array(status, "site_certificates"), JSON_TEXT("valid_until", date),
+                                 JSON_TEXT("warning", warning)) ||
                  json_add_string(json_ensure_array(status, "warnings"), warning);
     }
     return failed ? error_no_memory(error) : 0;

@@ -187,17 +187,12 @@ static json_object *expect_membership(struct redesign *redesign, json_object *ch
     AUTO_BLUEPRINT struct blueprint blueprint = { 0 };
     int failed = plan(redesign, record_membership(redesign->session->record), &blueprint, error);
     AUTO_JSON json_object *names = json_name_set(json_get(blueprint.spec, "nodes"), "name");
-    json_object *membership = NULL;
     json_object_put(STEAL(redesign->listed));
-    if (!failed)
-        failed = member_list_ask(redesign->session, &redesign->update, blueprint.spec, &redesign->listed, error);
-    if (!failed) {
-        membership =
-            names ? membership_after(redesign->session, &redesign->update, choices, names, redesign->listed) : NULL;
-        if (!membership)
-            error_no_memory(error);
-    }
-    return membership;
+    if (failed || member_list_ask(redesign->session, &redesign->update, blueprint.spec, &redesign->listed, error))
+        return NULL;
+    json_object *membership =
+        names ? membership_after(redesign->session, &redesign->update, choices, names, redesign->listed) : NULL;
+    return membership ? membership : error_null(error);
 }
 
 /* The topology has to know which nodes join the others, and this depends on the nodes that the provider chooses for. So

@@ -70,10 +70,10 @@ int service_restart_record(struct session *session, const char *service, memorie
     int failed = require(session, service, &nodes, error);
     if (failed)
         return failed;
-    AUTO_JSON json_object *restart = json_object_new_object();
-    if (json_set_string(restart, "service", service) ||
-        json_set_string(restart, "at", CLOCK_TEXT(clock_now_ms(), true)) ||
-        (nodes && json_set(restart, "nodes", json_ref(nodes))))
+    AUTO_JSON json_object *restart =
+        json_build(JSON_TEXT("service", service), JSON_TEXT("at", CLOCK_TEXT(clock_now_ms(), true)),
+                   JSON_OPTIONAL_REF("nodes", nodes));
+    if (!restart)
         return error_no_memory(error);
     session_audit(session, "restart", json_ref(restart));
     return session_set_pending(session, PENDING_RESTART, json_ref(restart), error);

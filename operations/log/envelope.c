@@ -111,9 +111,7 @@ static int take(struct stream *stream, unsigned char *bytes, size_t count)
         return 0;
     }
     for (size_t done = 0; done < count;) {
-        ssize_t got = pread(stream->from, bytes + done, count - done, (off_t)stream->offset);
-        if (got < 0 && errno == EINTR)
-            continue;
+        ssize_t got = TEMP_FAILURE_RETRY(pread(stream->from, bytes + done, count - done, (off_t)stream->offset));
         if (got <= 0)
             return got < 0 ? errno : EIO;
         done += (size_t)got;

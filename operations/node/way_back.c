@@ -155,9 +155,7 @@ static struct way_back *way_new(struct session *session, memories_error **error)
 /* The thread needs them for longer than the caller has them. */
 static int keep_words(struct login *login, const char *const *words, memories_error **error)
 {
-    int failed = !(login->answer = json_object_new_array());
-    for (; !failed && *words; words++)
-        failed = json_add_string(login->answer, *words);
+    int failed = !(login->answer = json_object_new_array()) || login_add_words(login->answer, false, words);
     login->arguments = failed ? NULL : child_arguments(login->answer);
     return login->arguments ? 0 : error_no_memory(error);
 }

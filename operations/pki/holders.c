@@ -109,8 +109,7 @@ int secrets_prepare_for(struct secrets *secrets, json_object *spec, json_object 
     if (!failed && json_get_bool(spec, "login_key", false))
         failed = login_key_prepare(secrets, error);
     if (!failed)
-        failed = secrets_renew(secrets, names, addresses, count, renewal, error);
-    if (!failed)
-        failed = prepare_sites(secrets, spec, renewal, error);
+        failed = FIRST_FAILURE(secrets_renew(secrets, names, addresses, count, renewal, error),
+                               prepare_sites(secrets, spec, renewal, error));
     return !failed && secrets_revocations_are_read(spec) ? secrets_prepare_revocations(secrets, error) : failed;
 }

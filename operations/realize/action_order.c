@@ -81,10 +81,9 @@ static int settle_arguments(json_object *order, const struct schema *schema, uin
 
 static int settle(json_object *order, json_object *action, uint32_t flags, memories_error **error)
 {
-    struct schema *schema = schema_compile(json_get(action, "schema"), json_get_string(order, "action"), error);
-    int failed = schema ? settle_arguments(order, schema, flags, error) : MEMORIES_INTERNAL;
-    schema_free(schema);
-    return failed;
+    AUTO_SCHEMA struct schema *schema =
+        schema_compile(json_get(action, "schema"), json_get_string(order, "action"), error);
+    return schema ? settle_arguments(order, schema, flags, error) : MEMORIES_INTERNAL;
 }
 
 json_object *action_order_new(json_object *action, const char *name, const char *arguments, uint32_t flags,

@@ -19,8 +19,7 @@
 static void audit_deletion(struct session *session)
 {
     const char *name = record_name(session->record);
-    AUTO_JSON json_object *detail = name ? json_object_new_object() : NULL;
-    session_audit(session, "deleted", detail && !json_set_string(detail, "name", name) ? STEAL(detail) : NULL);
+    session_audit(session, "deleted", name ? json_build(JSON_TEXT("name", name)) : NULL);
 }
 
 static int delete_recorded(struct session *session, memories_error **error)

@@ -85,12 +85,8 @@ static json_object *find_tried(const struct forgetting *work, memories_error **e
 static int record_remains(struct session *session, json_object *entries, memories_error **error)
 {
     json_object *earlier = pending_get(session->record, PENDING_FORGOTTEN);
-    AUTO_JSON json_object *all = json_object_new_array(), *keys = json_index(entries, "key");
-    int failed = !all || !keys;
-    json_each_while(earlier, resource, !failed)
-        if (!json_get(keys, json_get_string(resource, "key")))
-            failed = json_add(all, json_ref(resource));
-    if (failed || json_add_all(all, entries))
+    AUTO_JSON json_object *keys = json_index(entries, "key"), *all = json_except(earlier, "key", keys);
+    if (!keys || !all || json_add_all(all, entries))
         return error_no_memory(error);
     return session_set_pending(session, PENDING_FORGOTTEN, STEAL(all), error);
 }

@@ -37,11 +37,8 @@ static json_object *find_left(const struct session *session, json_object *restar
 {
     json_object *nodes = json_get_array(restart, "nodes");
     AUTO_JSON json_object *all = names_of_hosts(session->record, json_get_string(restart, "service"));
-    AUTO_JSON json_object *left = all ? json_object_new_array() : NULL;
-    json_each_string_while(nodes, name, left)
-        if (json_has_string(all, name) && json_add_string(left, name))
-            return NULL;
-    return STEAL(left);
+    AUTO_JSON json_object *hosts = all ? json_name_set(all, NULL) : NULL;
+    return hosts ? json_only(nodes, NULL, hosts) : NULL;
 }
 
 static int restart_service_on(struct session *session, const char *node, memories_error **error)

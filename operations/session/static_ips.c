@@ -87,8 +87,6 @@ bool static_ips_have_changed(struct session *session, json_object *before)
 {
     AUTO_JSON json_object *now = static_ips_choices(session, record_choices(session->record), NULL);
     AUTO_JSON json_object *holders = static_ips_holders(now);
-    if (!holders)
-        return false;
     json_each_member(holders, node, key) {
         if (!json_equal(json_get(json_get(choice_nodes(before), node), "access_address"),
                         json_get(json_get(choice_nodes(now), node), "access_address")))

@@ -151,9 +151,9 @@ static int apply_entry(struct replica *replica, const struct log_entry *entry, m
     if (entry->is_whole && replica->position.number)
         failed = check_snapshot(replica, rows, entry->position.number, error);
     if (!failed)
-        failed = (entry->is_whole ? rows_load : rows_apply)(replica->store, rows.bytes, rows.count, error);
-    if (!failed)
-        failed = rows_confirm(replica->store, error);
+        failed =
+            FIRST_FAILURE((entry->is_whole ? rows_load : rows_apply)(replica->store, rows.bytes, rows.count, error),
+                          rows_confirm(replica->store, error));
     if (failed)
         rows_discard(replica->store, NULL);
     else

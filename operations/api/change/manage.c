@@ -64,11 +64,10 @@ static int carry_out(struct session *session, const struct change *change, uint3
     bool deletes = change->goal ? change->reason == FOR_DELETE : record_has_goal(session->record, "deleted");
     int failed = deletes ? 0 : session_require_open(session, true, error);
     if (!failed)
-        failed = require_power(session, change, error);
-    if (!failed)
-        failed = deletes || change->reason == FOR_STOP ? session_lock(session, error) : session_enter(session, error);
-    if (!failed)
-        failed = refuse_undelete(session, change, error);
+        failed = FIRST_FAILURE(require_power(session, change, error),
+                               deletes || change->reason == FOR_STOP ? session_lock(session, error)
+                                                                     : session_enter(session, error),
+                               refuse_undelete(session, change, error));
     if (!failed && change->reason == FOR_DELETE && !(flags & MEMORIES_ALLOW_DATA_LOSS))
         failed = uses_refuse_deletion(session, error);
     if (!failed && change->reason == FOR_STOP)

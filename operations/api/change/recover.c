@@ -201,13 +201,12 @@ static int find(struct recovery *recovery)
     int failed = answer ? require_found(recovery, answer) : MEMORIES_FAILED;
     uses_read_again(&recovery->blueprint, session->context, session->name);
     if (!failed)
-        failed = blueprint_plan(session->context, session->topology, session->provider, &session->environment,
-                                recovery->config, NULL, &recovery->blueprint, recovery->error);
-    if (!failed)
-        failed = require_secrets(recovery);
-    if (!failed)
-        failed = blueprint_lower(session->provider, session->instance, &session->environment,
-                                 json_get_object(answer, "choices"), &recovery->blueprint, recovery->error);
+        failed =
+            FIRST_FAILURE(blueprint_plan(session->context, session->topology, session->provider, &session->environment,
+                                         recovery->config, NULL, &recovery->blueprint, recovery->error),
+                          require_secrets(recovery),
+                          blueprint_lower(session->provider, session->instance, &session->environment,
+                                          json_get_object(answer, "choices"), &recovery->blueprint, recovery->error));
     if (failed)
         return failed;
     recovery->adopted =

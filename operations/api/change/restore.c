@@ -148,9 +148,8 @@ static int carry_out(struct session *session, memories_backup_file *source, uint
     const struct restore_method *method = restore_method_of(session);
     AUTO_JSON json_object *state = failed ? NULL : restore_new_state(session, method->first_phase, NULL, source);
     if (!failed)
-        failed = state ? method->check(session, NULL, source, error) : error_no_memory(error);
-    if (!failed)
-        failed = method->prepare(session, &file, json_get_string(state, "token"), error);
+        failed = FIRST_FAILURE(state ? method->check(session, NULL, source, error) : error_no_memory(error),
+                               method->prepare(session, &file, json_get_string(state, "token"), error));
     if (!failed && json_says(file.header, "deployment_id", session->id))
         failed = lineages_count_losses(session, json_get_int(file.header, "losses", 0), error);
     bool is_lost = failed || !archiver_drain(session);

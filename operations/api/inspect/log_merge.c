@@ -135,9 +135,7 @@ static int open_file(struct log_merge *merge, memories_error **error)
 static int write_piece(struct log_merge *merge, const char *bytes, size_t count, memories_error **error)
 {
     while (count) {
-        ssize_t written = pwrite(merge->fd, bytes, count, merge->file_bytes);
-        if (written < 0 && errno == EINTR)
-            continue;
+        ssize_t written = TEMP_FAILURE_RETRY(pwrite(merge->fd, bytes, count, merge->file_bytes));
         if (written <= 0)
             return error_set_errno(error, errno, "can't write the lines that are to be put in order to %s",
                                    merge->directory);
@@ -188,9 +186,8 @@ static int fill(struct log_merge *merge, struct piece *piece, size_t wanted, mem
         return error_no_memory(error);
     while (piece->count < wanted && piece->at < piece->end) {
         size_t free_bytes = piece->capacity - piece->count, left = (size_t)(piece->end - piece->at);
-        ssize_t got = pread(merge->fd, piece->bytes + piece->count, free_bytes < left ? free_bytes : left, piece->at);
-        if (got < 0 && errno == EINTR)
-            continue;
+        ssize_t got = TEMP_FAILURE_RETRY(
+            pread(merge->fd, piece->bytes + piece->count, free_bytes < left ? free_bytes : left, piece->at));
         if (got <= 0)
             return error_set_errno(error, got ? errno : EIO, "can't read the lines again that were to be put in order");
         piece->count += (size_t)got;

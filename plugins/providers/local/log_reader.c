@@ -83,9 +83,8 @@ static off_t send_rest(struct log_reader *reader, const struct log *log, struct 
 {
     AUTO_FREE char *chunk = malloc(CHUNK_BYTES);
     while (chunk && !reader->stopped && offset < end) {
-        ssize_t got = pread(fd, chunk, end - offset < CHUNK_BYTES ? (size_t)(end - offset) : CHUNK_BYTES, offset);
-        if (got < 0 && errno == EINTR)
-            continue;
+        ssize_t got = TEMP_FAILURE_RETRY(
+            pread(fd, chunk, end - offset < CHUNK_BYTES ? (size_t)(end - offset) : CHUNK_BYTES, offset));
         if (got <= 0)
             break;
         send_text(reader, log, times, offset, chunk, (size_t)got);

@@ -111,7 +111,7 @@ static void check_promises(struct check *check, json_object *spec)
 
 static void plan_for(struct check *check, const char *name)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     if (scene_begin(&scene, check, name)) {
         const char *topology = json_get_string(scene.spec, "topology");
         if (topology && strcmp(topology, check->plugin->name))
@@ -121,7 +121,6 @@ static void plan_for(struct check *check, const char *name)
         check_ports(check, scene.spec);
         check_promises(check, scene.spec);
     }
-    scene_end(&scene);
 }
 
 void case_plan(struct check *check)
@@ -176,10 +175,9 @@ static void judge_converge(struct check *check, struct scene *scene, json_object
 
 void case_converge(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     if (scene_begin(&scene, check, "converge"))
         for_each_state(check, &scene, "converge", judge_converge);
-    scene_end(&scene);
 }
 
 static void judge_status(struct check *check, struct scene *scene, json_object *answer, const char *state)
@@ -213,10 +211,9 @@ static void judge_status(struct check *check, struct scene *scene, json_object *
 
 void case_status(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     if (scene_begin(&scene, check, "status"))
         for_each_state(check, &scene, "status", judge_status);
-    scene_end(&scene);
 }
 
 /* ---- keys -------------------------------------------------------------------------------------------------------- */
@@ -263,7 +260,7 @@ void case_keys(struct check *check)
 
 void case_release(struct check *check)
 {
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     bool begun = scene_begin(&scene, check, "release");
     for (size_t i = 0; begun && i < 2 * ARRAY_COUNT(states); i++) {
         const char *state = states[i / 2] ? states[i / 2] : "in different states";
@@ -281,7 +278,6 @@ void case_release(struct check *check)
         else if (error)
             check_told_error(check, "release", error);
     }
-    scene_end(&scene);
 }
 
 /* ---- restore ----------------------------------------------------------------------------------------------------- */
@@ -368,7 +364,7 @@ void case_http(struct check *check)
 {
     static const enum probe_http ways[] = { PROBE_HTTP_UNREACHABLE, PROBE_HTTP_EMPTY,   PROBE_HTTP_RUBBISH,
                                             PROBE_HTTP_ERROR,       PROBE_HTTP_TIMEOUT, PROBE_HTTP_OK };
-    struct scene scene;
+    AUTO_SCENE struct scene scene;
     bool begun = scene_begin(&scene, check, "http");
     probe_reset_counts();
     for (size_t i = 0; begun && i < ARRAY_COUNT(ways); i++) {
@@ -380,5 +376,4 @@ void case_http(struct check *check)
     }
     if (begun && !check->failed && !probe_counts().requests)
         check_not_applicable(check, "it sends no HTTP requests");
-    scene_end(&scene);
 }

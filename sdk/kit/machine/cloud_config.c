@@ -187,10 +187,7 @@ const char *cloud_config_large_parts(struct memories_call *call, const struct cl
 
 static const char *content_of(json_object *written, const char *path)
 {
-    json_each_while(written, file, path)
-        if (json_says(file, "path", path))
-            return json_get_string(file, "content");
-    return NULL;
+    return path ? json_get_string(json_find(written, "path", path), "content") : NULL;
 }
 
 int cloud_config_secrets(struct memories_call *call, const char *text, json_object *bootstrap, json_object *secrets)

@@ -35,10 +35,8 @@ static bool are_nodes_public(const struct lowering *lowering)
 
 static const char *first_public_subnet(const struct lowering *lowering)
 {
-    json_each(lowering->subnets, subnet)
-        if (json_get_bool(subnet, "public", false))
-            return subnet_key(subnet);
-    return NULL;
+    json_object *subnet = json_find_true(lowering->subnets, "public");
+    return subnet ? subnet_key(subnet) : NULL;
 }
 
 bool has_internet_gateway(const struct lowering *lowering)

@@ -196,9 +196,7 @@ static int32_t read_archive(struct swarm *swarm, json_object *service, const cha
     if (!*bytes)
         return plugin_no_memory(swarm->call);
     for (*count = 0; *count < (size_t)info.st_size;) {
-        ssize_t got = read(file, *bytes + *count, (size_t)info.st_size - *count);
-        if (got < 0 && errno == EINTR)
-            continue;
+        ssize_t got = TEMP_FAILURE_RETRY(read(file, *bytes + *count, (size_t)info.st_size - *count));
         if (got <= 0)
             return fail_on_archive(swarm, service, path, got ? strerror(errno) : "it became shorter while being read");
         *count += (size_t)got;

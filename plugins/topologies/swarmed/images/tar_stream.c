@@ -137,9 +137,7 @@ void tar_stream_end(struct tar_stream *stream)
 static ssize_t read_file(struct tar_cursor *cursor, char *bytes, size_t count)
 {
     AUTO_FD int file = open(cursor->piece->path, O_RDONLY | O_CLOEXEC);
-    ssize_t got = -1;
-    while (file >= 0 && (got = pread(file, bytes, count, (off_t)cursor->offset)) < 0 && errno == EINTR)
-        continue;
+    ssize_t got = file < 0 ? -1 : TEMP_FAILURE_RETRY(pread(file, bytes, count, (off_t)cursor->offset));
     if (got > 0)
         return got;
     cursor->failed_path = cursor->piece->path;

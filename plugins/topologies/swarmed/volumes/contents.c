@@ -123,9 +123,7 @@ static int read_all(struct tar_reader *reader, int file, off_t at)
     if (!chunk)
         return ENOMEM;
     for (;;) {
-        ssize_t got = pread(file, chunk, CHUNK_BYTES, at);
-        if (got < 0 && errno == EINTR)
-            continue;
+        ssize_t got = TEMP_FAILURE_RETRY(pread(file, chunk, CHUNK_BYTES, at));
         if (got < 0)
             return errno;
         if (!got)
