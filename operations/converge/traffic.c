@@ -51,11 +51,9 @@ static int64_t waited_ms(const struct wait *wait)
 /* message: NULL if the wait is over. */
 static int answer_with(json_object **answer, const char *message, int64_t pause_ms, memories_error **error)
 {
-    *answer = json_object_new_object();
-    return json_set_bool(*answer, "done", !message) || json_set_string(*answer, "message", message) ||
-                   json_set_int(*answer, "poll_after_ms", pause_ms)
-               ? error_no_memory(error)
-               : 0;
+    *answer =
+        json_build(JSON_BOOL("done", !message), JSON_TEXT("message", message), JSON_INT("poll_after_ms", pause_ms));
+    return *answer ? 0 : error_no_memory(error);
 }
 
 /* what: says what it waits for; ask: as in struct session_steps, with a struct wait. */

@@ -45,9 +45,7 @@ static bool has_young(json_object *programs)
 static int add_programs(json_object *member, json_object *programs)
 {
     const char *trouble = trouble_of(programs);
-    if (json_set_bool(member, "reached", true))
-        return MEMORIES_NO_MEMORY;
-    if (trouble && json_set_string(member, "program", trouble))
+    if (json_fill(member, JSON_BOOL("reached", true), JSON_OPTIONAL_TEXT("program", trouble)))
         return MEMORIES_NO_MEMORY;
     bool may_start = !trouble || json_says(member, "program", "waiting");
     return may_start && has_young(programs) ? json_set_bool(member, "starting", true) : 0;

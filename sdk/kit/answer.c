@@ -11,10 +11,9 @@ json_object *memories_kit_answer_done(json_object *result)
 
 json_object *memories_kit_answer_wait(const char *message, int poll_after_ms)
 {
-    AUTO_JSON json_object *answer = json_object_new_object();
-    bool failed = !message || json_set_bool(answer, "done", false) || json_set_string(answer, "message", message) ||
-                  json_set_int(answer, "poll_after_ms", poll_after_ms);
-    return failed ? NULL : STEAL(answer);
+    return message ? json_build(JSON_BOOL("done", false), JSON_TEXT("message", message),
+                                JSON_INT("poll_after_ms", poll_after_ms))
+                   : NULL;
 }
 
 const char *memories_kit_answer_node_problem(json_object *node)

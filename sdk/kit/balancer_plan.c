@@ -450,10 +450,8 @@ static int32_t add_unlisted_port(struct planner *planner, const struct balancer_
                   "that should be, and may be []",
                   offer->port);
     int port = offer->primary && balancer_is_direct(spec) ? offer->primary->direct_port : offer->port;
-    AUTO_JSON json_object *asked = json_object_new_object();
-    if (json_set_int(asked, "port", port) || json_set_int(asked, "to", offer->port))
-        return plugin_no_memory(spec->call);
-    return add_port(planner, asked, WHERE);
+    AUTO_JSON json_object *asked = json_build(JSON_INT("port", port), JSON_INT("to", offer->port));
+    return asked ? add_port(planner, asked, WHERE) : plugin_no_memory(spec->call);
 }
 
 static int32_t add_ports(struct planner *planner)

@@ -82,9 +82,7 @@ json_object *setup_resolve(struct memories_call *call, json_object *bootstrap, c
  */
 static const char *logrotate(struct memories_call *call, const struct layout *layout, json_object *services)
 {
-    bool has_users = false;
-    json_each(services, service)
-        has_users = has_users || json_get(service, "user");
+    bool has_users = json_find_having(services, "user");
     return plugin_format(call,
                          "%s/*.log {\n    size 10M\n    rotate 3\n    copytruncate\n"
                          "    missingok\n    notifempty\n%s}\n",
