@@ -51,7 +51,7 @@ static int require_entry(struct session *session, json_object *nodes, memories_e
 static int require(struct session *session, const char *service, json_object **nodes, memories_error **error)
 {
     json_object *services = json_get_array(record_spec(session->record), "services");
-    bool is_known = names_find(services, service);
+    bool is_known = json_find(services, "name", service);
     if (json_get_bool(session->topology->description, "restarts_services", false))
         return is_known ? 0 : refuse_unknown(session, service, services, error);
     if (is_known)

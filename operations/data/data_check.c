@@ -17,14 +17,10 @@ static bool tells_data(const struct session *session)
     return json_get_bool(session->topology->description, "tells_data", false);
 }
 
-static bool has_files(const struct session *session)
-{
-    return json_get_bool(session->topology->description, "data_are_files", false);
-}
-
 bool data_check_is_possible(const struct session *session)
 {
-    return session->topology->ops.topology.status && (tells_data(session) || has_files(session));
+    return session->topology->ops.topology.status &&
+           (tells_data(session) || json_get_bool(session->topology->description, "data_are_files", false));
 }
 
 /* ---- The copies ---- */
@@ -32,7 +28,8 @@ bool data_check_is_possible(const struct session *session)
 /* 66 is EX_NOINPUT. Plain files may be those of a user's program, whose exit codes mean what it likes. */
 bool data_check_is_emptied(const struct session *session, json_object *program)
 {
-    return tells_data(session) && !has_files(session) && json_says(program, "exit", "exit 66");
+    return tells_data(session) && !json_get_bool(session->topology->description, "data_are_files", false) &&
+           json_says(program, "exit", "exit 66");
 }
 
 json_object *data_check_emptied_nodes(const struct session *session, json_object *status)

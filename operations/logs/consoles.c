@@ -9,7 +9,6 @@
 #include "common/product/log_header.h"
 #include "core/base/cleanup.h"
 #include "operations/logs/provider_logs.h"
-#include "operations/record/names.h"
 #include "operations/session/topology_request.h"
 
 #define NODES_MAX 3
@@ -57,7 +56,7 @@ static void tell_unhealthy(struct session *session, json_object *resources)
     json_object *members = json_get_array(status, "members");
     for (size_t i = 0, told = 0; i < json_count(nodes) && told < NODES_MAX; i++) {
         const char *node = json_get_string(json_at(nodes, i), "name");
-        if (json_get_bool(names_find(members, node), "healthy", false))
+        if (json_get_bool(json_find(members, "name", node), "healthy", false))
             continue;
         if (tell_node(session, node) == MEMORIES_DENIED)
             return;

@@ -2,7 +2,6 @@
 #include "operations/logs/provider_logs.h"
 
 #include "core/base/error.h"
-#include "operations/record/names.h"
 
 int logs_of_nodes(struct session *session, const struct call_environment *environment, const struct log_request *wanted,
                   memories_error **error)
@@ -15,7 +14,7 @@ int logs_of_nodes(struct session *session, const struct call_environment *enviro
         error_hint(error, "`memories logs %s` prints their logs", session->id);
         return MEMORIES_UNSUPPORTED;
     }
-    if (wanted->node && !names_find(record_nodes(session->record), wanted->node)) {
+    if (wanted->node && !json_find(record_nodes(session->record), "name", wanted->node)) {
         error_set(error, MEMORIES_NOT_FOUND, "%s has no node %s", session->id, wanted->node);
         error_hint(error, "`memories show %s` lists its nodes", session->id);
         return MEMORIES_NOT_FOUND;

@@ -46,7 +46,7 @@ const char *const *exec_words(const struct memories_exec_options *options)
 
 static int add_command(struct execution *execution, const char *node)
 {
-    json_object *planned = names_find(record_nodes(execution->session->record), node);
+    json_object *planned = json_find(record_nodes(execution->session->record), "name", node);
     bool is_direct = execution->variables == EXEC_PROGRAM_VARIABLES, is_persons = is_direct && !execution->login;
     bool is_guarded = is_persons && !json_get(execution->result, "container") &&
                       json_find_having(json_get(json_get(planned, "bootstrap"), "services"), "user");
@@ -89,7 +89,8 @@ static int choose_container(struct execution *execution, memories_error **error)
     AUTO_JSON json_object *answer = session_topology_status(execution->session, execution->resources, NULL, error);
     if (!answer)
         return MEMORIES_FAILED;
-    json_object *service = names_find(json_get_array(answer, "services"), execution->options->service), *task = NULL;
+    json_object *service = json_find(json_get_array(answer, "services"), "name", execution->options->service),
+                *task = NULL;
     json_each_while(json_get_array(service, "tasks"), one, !task) {
         const char *node = json_get_string(one, "node");
         if (node && json_get_string(one, "container") &&
@@ -112,11 +113,6 @@ static int choose_container(struct execution *execution, memories_error **error)
 
 /* ---- On a node ---- */
 
-static bool is_ready(json_object *node)
-{
-    return json_says(node, "state", "ready");
-}
-
 /* For a service that is a program of the nodes: the node that the caller has named, or else the first ready one that
  * runs it. */
 static int choose_host(struct execution *execution, memories_error **error)
@@ -127,12 +123,13 @@ static int choose_host(struct execution *execution, memories_error **error)
     const char *chosen = NULL;
     for (size_t i = json_count(hosts); i-- > 0;) {
         const char *name = json_string_at(hosts, i);
-        if (named ? !strcmp(name, named) : !chosen || is_ready(names_find(execution->nodes, name)))
+        if (named ? !strcmp(name, named)
+                  : !chosen || json_says(json_find(execution->nodes, "name", name), "state", "ready"))
             chosen = name;
     }
     if (!hosts || (chosen && json_set_string(execution->result, "service", service)))
         return error_no_memory(error);
-    execution->node = chosen ? json_get_string(names_find(execution->nodes, chosen), "name") : NULL;
+    execution->node = chosen ? json_get_string(json_find(execution->nodes, "name", chosen), "name") : NULL;
     execution->program = service;
     if (execution->node)
         return 0;
@@ -152,8 +149,9 @@ static int choose_for_service(struct execution *execution, memories_error **erro
 static json_object *choose_node(struct execution *execution, memories_error **error)
 {
     const char *name = execution->node ? execution->node : execution->options->node, *id = execution->session->id;
-    json_object *node = name ? names_find(execution->nodes, name) : json_find(execution->nodes, "state", "ready");
-    if (node && is_ready(node))
+    json_object *node =
+        name ? json_find(execution->nodes, "name", name) : json_find(execution->nodes, "state", "ready");
+    if (node && json_says(node, "state", "ready"))
         return node;
     if (name && !node) {
         error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", id, name);

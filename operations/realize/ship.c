@@ -21,7 +21,6 @@
 #include "operations/pki/sites.h"
 #include "operations/realize/own_programs.h"
 #include "operations/realize/revive.h"
-#include "operations/record/names.h"
 #include "operations/session/addresses.h"
 #include "operations/session/secrets.h"
 #include "operations/session/topology_request.h"
@@ -72,7 +71,7 @@ static int refuse_broken_receiver(const struct delivery *delivery, memories_erro
     struct session *session = delivery->receiver.session;
     AUTO_JSON json_object *programs =
         units_are_used(session) ? NULL : programs_ask(session, delivery->resources, 0, NULL);
-    json_object *program = names_find(programs, RECEIVER_SERVICE);
+    json_object *program = json_find(programs, "name", RECEIVER_SERVICE);
     if (json_get_int(program, "short_runs", 0) < SHORT_RUNS_MAX || json_get(program, "up_ms"))
         return 0;
     AUTO_FREE char *text = program_describe(program, true);

@@ -8,11 +8,6 @@
 #include "operations/converge/run.h"
 #include "operations/session/topology_request.h"
 
-static bool is_unseen(const struct session *session, const char *key)
-{
-    return json_get_bool(session->unseen, key, false);
-}
-
 static bool must_change_nodes(struct session *session, json_object *resources)
 {
     const struct plan_request request = { .desired = record_resources(session->record),
@@ -22,7 +17,8 @@ static bool must_change_nodes(struct session *session, json_object *resources)
     AUTO_PLAN struct plan *plan = plan_make(&request, NULL);
     bool must = !plan;
     array_each_while(plan->operations, plan->count, operation, !must)
-        must = operation->node && !(operation->kind == OPERATION_START && is_unseen(session, operation->key));
+        must = operation->node &&
+               !(operation->kind == OPERATION_START && json_get_bool(session->unseen, operation->key, false));
     return must;
 }
 
@@ -30,7 +26,8 @@ static size_t warn_of_unseen(struct session *session, json_object *resources)
 {
     size_t count = 0;
     json_each(resources, node) {
-        if (!session_type_is(session, node, "is_node") || !is_unseen(session, json_get_string(node, "key")))
+        if (!session_type_is(session, node, "is_node") ||
+            !json_get_bool(session->unseen, json_get_string(node, "key"), false))
             continue;
         count++;
         session_printf(session, MEMORIES_EVENT_WARNING, "update",

@@ -11,11 +11,6 @@
 /* So many are listed. */
 #define SHOWN_MAX 12
 
-json_object *names_find(json_object *array, const char *name)
-{
-    return json_find(array, "name", name);
-}
-
 int names_add(json_object *names, json_object *services)
 {
     int failed = 0;
@@ -47,7 +42,7 @@ json_object *names_of_hosts(json_object *record, const char *service)
     AUTO_JSON json_object *names = json_object_new_array();
     json_each(record_nodes(record), node) {
         json_object *services = json_get_array(json_get_object(node, "bootstrap"), "services");
-        if ((!service || names_find(services, service)) && json_add_string(names, json_get_string(node, "name")))
+        if ((!service || json_find(services, "name", service)) && json_add_string(names, json_get_string(node, "name")))
             return NULL;
     }
     return STEAL(names);

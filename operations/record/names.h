@@ -5,8 +5,6 @@
 #include <json-c/json.h>
 #include <stdbool.h>
 
-/* The element that has this member "name", or NULL. Borrowed. */
-json_object *names_find(json_object *array, const char *name);
 /* Adds the member "name" of each element. 0, or MEMORIES_NO_MEMORY. */
 int names_add(json_object *names, json_object *services);
 /* The same for the services that the bootstraps of a spec's nodes have. */

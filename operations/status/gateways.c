@@ -11,7 +11,6 @@
 #include "core/base/json.h"
 #include "core/base/true_clock.h"
 #include "operations/bootstrap/shipment.h"
-#include "operations/record/names.h"
 #include "operations/session/addresses.h"
 #include "operations/session/topology_request.h"
 
@@ -237,9 +236,9 @@ static int blame_members(const struct session *session, json_object *entries, js
     json_each(entries, entry) {
         const char *node = json_get_string(entry, "node");
         if (!gateway_is_down(session, entry) ||
-            !shipment_has_gateway(shipment_of(names_find(record_nodes(session->record), node))))
+            !shipment_has_gateway(shipment_of(json_find(record_nodes(session->record), "name", node))))
             continue;
-        json_object *member = names_find(json_get_array(status, "members"), node);
+        json_object *member = json_find(json_get_array(status, "members"), "name", node);
         if (member && json_get_bool(member, "healthy", true) &&
             (verdict_blame(member, "its gateway is down") ||
              (json_get_bool(member, "bootstrapped", false) && json_set_bool(member, "reached", true))))

@@ -16,7 +16,6 @@
 #include "operations/realize/orphans.h"
 #include "operations/realize/revive.h"
 #include "operations/realize/ship.h"
-#include "operations/record/names.h"
 #include "operations/session/secrets.h"
 
 static int no_such_node(json_object *record, const char *name, memories_error **error)
@@ -38,7 +37,7 @@ static int add_lost(struct session *session, json_object *names, memories_error 
  * the old cluster and must not come back. */
 static int add_forced(struct session *session, const char *survivor, json_object *names, memories_error **error)
 {
-    json_object *kept = names_find(record_nodes(session->record), survivor);
+    json_object *kept = json_find(record_nodes(session->record), "name", survivor);
     if (!kept)
         return no_such_node(session->record, survivor, error);
     json_each(record_nodes(session->record), node)
@@ -52,7 +51,7 @@ static int name_replaced(struct session *session, const struct memories_heal_opt
                          memories_error **error)
 {
     for (size_t i = 0; options->nodes && options->nodes[i]; i++) {
-        if (!names_find(record_nodes(session->record), options->nodes[i]))
+        if (!json_find(record_nodes(session->record), "name", options->nodes[i]))
             return no_such_node(session->record, options->nodes[i], error);
         if (json_add_string(names, options->nodes[i]))
             return error_no_memory(error);

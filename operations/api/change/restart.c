@@ -26,7 +26,7 @@ static json_object *choose_nodes(struct session *session, const char *const *giv
     AUTO_JSON json_object *names = given ? json_object_new_array() : names_of_hosts(session->record, NULL);
     int failed = !names;
     for (size_t i = 0; !failed && given && given[i]; i++) {
-        if (!names_find(nodes, given[i])) {
+        if (!json_find(nodes, "name", given[i])) {
             error_set(error, MEMORIES_NOT_FOUND, "%s has no node \"%s\"", session->id, given[i]);
             error_hint(error, "`memories status %s` names them", session->id);
             return NULL;

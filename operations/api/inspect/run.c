@@ -23,7 +23,7 @@ static const char start_runner[] =
 static int require_named(const struct session *session, json_object *list, const char *noun, const char *name,
                          memories_error **error)
 {
-    if (!name || names_find(list, name))
+    if (!name || json_find(list, "name", name))
         return 0;
     AUTO_JSON json_object *names = json_index(list, "name");
     AUTO_FREE char *known = names ? names_list(names) : NULL;
@@ -62,7 +62,8 @@ static char *write_request(const struct memories_exec_options *options, const ch
 /* A build's programs come first in its services' PATH, so root must not get their variables. */
 static bool needs_account(json_object *node, const char *service)
 {
-    json_object *launcher = service ? names_find(json_get(json_get(node, "bootstrap"), "services"), service) : NULL;
+    json_object *launcher =
+        service ? json_find(json_get(json_get(node, "bootstrap"), "services"), "name", service) : NULL;
     return json_get(shipment_of(node), "build") && json_get(launcher, "user") && !json_says(launcher, "user", "root") &&
            !json_get_bool(launcher, "apart", false);
 }

@@ -65,11 +65,6 @@ static const char *shown_status(json_object *record, json_object *observed)
     return observed && is_settled(recorded) ? observed_status(recorded, observed) : recorded;
 }
 
-static bool is_cheap(const struct session *session)
-{
-    return json_get_bool(session->provider->description, "cheap_read", false);
-}
-
 /* For `list`. What is seen while work goes on does not count. */
 static void note_status(const struct session *session, const char *word)
 {
@@ -83,7 +78,9 @@ static void note_status(const struct session *session, const char *word)
 static json_object *ask_provider(struct session *session, unsigned flags, memories_error **error)
 {
     json_object *resources = flags & INSPECT_UNITS ? programs_refresh(session, error) : session_refresh(session, error);
-    const char *word = resources && !is_cheap(session) ? observed_status("running", resources) : NULL;
+    const char *word = resources && !json_get_bool(session->provider->description, "cheap_read", false)
+                           ? observed_status("running", resources)
+                           : NULL;
     if (!text_equals(word, "running") || !session->topology->ops.topology.status)
         note_status(session, word);
     return resources;
@@ -114,7 +111,8 @@ static json_object *ask_members(struct session *session, json_object *resources,
 static const char *judged_status(struct session *session, json_object *resources)
 {
     const char *shown = shown_status(session->record, resources);
-    bool is_near = is_cheap(session) || json_get_bool(session->provider->description, "read_probes", false);
+    bool is_near = json_get_bool(session->provider->description, "cheap_read", false) ||
+                   json_get_bool(session->provider->description, "read_probes", false);
     if (!resources || strcmp(shown, "running") != 0 || !session->topology->ops.topology.status ||
         !(is_near || unwell_is_noted(session->context->state_dir, session->id)))
         return shown;

@@ -27,19 +27,14 @@ static int32_t await_standbys(const struct postgres *cluster, const char **waiti
     return MEMORIES_OK;
 }
 
-static bool needs_restart(const struct node *node)
-{
-    return json_get_bool(node->patroni, "pending_restart", false);
-}
-
 /* A standby can't start with lower limits, such as max_connections, than its primary has. So a rolling update leaves
  * them as they were, until the primary has restarted in place. */
 static int32_t finish_restarts(const struct postgres *cluster, const char **waiting)
 {
     const struct node *node = cluster->primary;
-    for (size_t i = 0; !needs_restart(node) && i < cluster->count; i++)
+    for (size_t i = 0; !json_get_bool(node->patroni, "pending_restart", false) && i < cluster->count; i++)
         node = &cluster->nodes[i];
-    if (!needs_restart(node) || postgres_is_rolling(cluster))
+    if (!json_get_bool(node->patroni, "pending_restart", false) || postgres_is_rolling(cluster))
         return MEMORIES_OK;
     const struct memories_http_response *response;
     *waiting = plugin_format(cluster->call, "PostgreSQL restarts on %s for its new settings", node->name);

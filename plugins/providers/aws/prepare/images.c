@@ -29,11 +29,6 @@ static const char *asked_image(const struct preparation *preparation)
     return json_get_string(preparation->cloud->config, "image");
 }
 
-static json_object *earlier_images(const struct preparation *preparation)
-{
-    return json_get_object(preparation->earlier, "images");
-}
-
 static const char *id_of(json_object *choice)
 {
     return json_get_string_or(choice, "id", "");
@@ -45,7 +40,7 @@ json_object *images_former(const struct preparation *preparation, const struct d
 {
     json_object *own = json_get_object(demand->earlier, "image");
     const char *architecture = json_get_string(demand->earlier, "architecture");
-    return own || !architecture ? own : json_get_object(earlier_images(preparation), architecture);
+    return own || !architecture ? own : json_get_object(json_get_object(preparation->earlier, "images"), architecture);
 }
 
 /* Whether the node was to be made from this image, and could not. */
@@ -73,7 +68,7 @@ static bool is_withdrawn(const struct preparation *preparation, json_object *cho
 /* Nothing is asked as long as no node is to be made, or it can be made from what is on record. */
 static bool must_ask(const struct preparation *preparation)
 {
-    json_object *images = earlier_images(preparation);
+    json_object *images = json_get_object(preparation->earlier, "images");
     const char *asked = asked_image(preparation);
     bool any_new = false, known = false, withdrawn = false;
     if (!images)
@@ -195,7 +190,7 @@ int32_t images_choose(struct preparation *preparation)
     static const enum aws_question asked[] = { ASK_IMAGE, ASK_PARAMETERS };
     AUTO_JSON json_object *found = json_object_new_object();
     json_object *images = json_set_new_object(preparation->choices, "images");
-    json_object *recorded = earlier_images(preparation);
+    json_object *recorded = json_get_object(preparation->earlier, "images");
     int32_t code = MEMORIES_OK;
     for (size_t i = 0; i < ARRAY_COUNT(asked); i++) {
         const struct aws_list *list = questions_error(questions_of(preparation), asked[i]);

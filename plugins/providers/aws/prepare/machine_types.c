@@ -32,11 +32,6 @@ const char *machine_name(json_object *type)
     return json_get_string_or(type, "instanceType", "");
 }
 
-static bool is_true(json_object *type, const char *key)
-{
-    return json_says(type, key, "true");
-}
-
 bool machine_has_architecture(json_object *type, const char *architecture)
 {
     json_object *list = json_get_array(json_get_object(type, "processorInfo"), "supportedArchitectures");
@@ -122,7 +117,7 @@ int machine_order(json_object *one, json_object *other)
         { machine_memory_mib(one), machine_memory_mib(other) },
         { (double)json_count(machine_gpus(one)), (double)json_count(machine_gpus(other)) },
         { price_rank(one), price_rank(other) },
-        { is_true(one, "instanceStorageSupported"), is_true(other, "instanceStorageSupported") },
+        { json_says(one, "instanceStorageSupported", "true"), json_says(other, "instanceStorageSupported", "true") },
         { generation_of(other), generation_of(one) },
         { (double)extras_of(one), (double)extras_of(other) },
     };

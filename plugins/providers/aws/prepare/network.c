@@ -18,11 +18,6 @@
  * In a small network, a range without a configured CIDR also uses free parts of the VPC. */
 #define SUBNET_BITS 3
 
-static json_object *spec_network(const struct preparation *preparation)
-{
-    return json_get_object(preparation->spec, "network");
-}
-
 /* ---- The ranges of the spec's subnets ---- */
 
 /* Nodes without public addresses reach the internet through a NAT gateway, which needs a public subnet. */
@@ -32,10 +27,11 @@ static int32_t add_nat_range(struct preparation *preparation, struct ranges *ran
     bool any_public = false;
     for (size_t i = 0; i < ranges->count; i++)
         any_public |= ranges->items[i].is_public;
-    if (any_public || !json_get_bool(spec_network(preparation), "nat", false))
+    if (any_public || !json_get_bool(json_get_object(preparation->spec, "network"), "nat", false))
         return MEMORIES_OK;
     *range = (struct range){
-        .name = plugin_format(preparation->call, "%.59s-nat", json_get_string(spec_network(preparation), "name")),
+        .name = plugin_format(preparation->call, "%.59s-nat",
+                              json_get_string(json_get_object(preparation->spec, "network"), "name")),
         .is_public = true,
     };
     if (ranges_find_free(ranges, &range->block)) {
@@ -305,7 +301,7 @@ static void choose_nat_address(struct preparation *preparation)
         beside_nodes |= json_says(demand->node, "subnet", json_get_string(subnet, "name"));
     bool is_new = !find_kind(earlier, true) || !find_kind(earlier, false);
     if (!address && is_new && beside_nodes && !is_pool(subnet) && find_kind(subnets, false) &&
-        json_get_bool(spec_network(preparation), "nat", false) &&
+        json_get_bool(json_get_object(preparation->spec, "network"), "nat", false) &&
         block_parse(json_get_string(subnet, "cidr"), &block)) {
         block_address_format(block.address + block_size(block) - 2, text);
         address = text;

@@ -32,11 +32,6 @@ static void set_place(struct lowering *lowering, json_object *inputs, json_objec
         resources_set_text(resources, inputs, "address", address);
 }
 
-static bool has_data_disk(const struct placed_node *node)
-{
-    return json_get_bool(node->choice, "data_disk", false);
-}
-
 static void set_label(struct lowering *lowering, json_object *inputs)
 {
     resources_set_text(&lowering->resources, json_set_new_object(inputs, "labels"), MARK_DEPLOYMENT,
@@ -51,7 +46,7 @@ static void set_machine(struct lowering *lowering, json_object *inputs, const st
     resources_set_text(resources, inputs, "machine_type", json_get_string(choice, "machine_type"));
     resources_set_text(resources, inputs, "image", json_get_string(image, "id"));
     json_object *disks = gcp_disks_of(node->spec, json_get_string(choice, "disk_type"), json_get_int(image, "size", 1));
-    if (disks && has_data_disk(node))
+    if (disks && json_get_bool(node->choice, "data_disk", false))
         json_object_object_del(disks, "data");
     resources->failed |= json_fill(inputs, JSON_NEW("disks", disks), JSON_OPTIONAL_REF("accelerators", accelerators));
     if (accelerators || json_get_bool(choice, "has_gpu", false))
@@ -91,7 +86,7 @@ static void lower_node(struct lowering *lowering, const struct placed_node *node
     const char *address_key = json_get_string(choice, "access_resource");
     if (address_key)
         lower_address(lowering, address_key, name);
-    const char *disk_key = has_data_disk(node) ? lower_disk(lowering, node) : NULL;
+    const char *disk_key = json_get_bool(node->choice, "data_disk", false) ? lower_disk(lowering, node) : NULL;
     json_object *inputs = resources_add(resources, plugin_format(lowering->call, "node/%s", name), "gcp.instance");
     resources_name_node(resources, name);
     resources_set_text(resources, inputs, "name", marks_instance_name(lowering->call, lowering->deployment, name));

@@ -42,15 +42,10 @@ static bool has_own_keys(json_object *items, const char *wanted)
     return *wanted || (own && *own);
 }
 
-static const char *wanted_keys(json_object *inputs)
-{
-    return json_get_string_or(inputs, "ssh_keys", "");
-}
-
 bool ssh_keys_fit(struct memories_call *call, json_object *seen, json_object *inputs)
 {
     json_object *items = json_get_array(json_get_object(seen, "metadata"), "items");
-    const char *wanted = wanted_keys(inputs);
+    const char *wanted = json_get_string_or(inputs, "ssh_keys", "");
     return !has_own_keys(items, wanted) || (text_equals(metadata_get(items, OWN_KEYS_KEY), wanted) &&
                                             text_equals(metadata_get(items, KEYS_KEY), keys_for(call, items, wanted)));
 }
@@ -58,7 +53,7 @@ bool ssh_keys_fit(struct memories_call *call, json_object *seen, json_object *in
 /* Keys in the metadata count only where OS Login does not. */
 int ssh_keys_set(struct memories_call *call, json_object *items, json_object *inputs)
 {
-    const char *wanted = wanted_keys(inputs);
+    const char *wanted = json_get_string_or(inputs, "ssh_keys", "");
     if (!has_own_keys(items, wanted))
         return 0;
     return metadata_set(items, KEYS_KEY, keys_for(call, items, wanted)) | metadata_set(items, OWN_KEYS_KEY, wanted) |
