@@ -80,3 +80,15 @@ int memory_file_new(const char *text)
     errno = number;
     return -1;
 }
+
+ssize_t read_all_at(int fd, void *bytes, size_t count, uint64_t at)
+{
+    size_t got = 0;
+    while (got < count) {
+        ssize_t more = TEMP_FAILURE_RETRY(pread(fd, (char *)bytes + got, count - got, (off_t)(at + got)));
+        if (more <= 0)
+            return more < 0 ? -1 : (ssize_t)got;
+        got += (size_t)more;
+    }
+    return (ssize_t)got;
+}

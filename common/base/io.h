@@ -6,10 +6,13 @@
 #ifndef COMMON_BASE_IO_H
 #define COMMON_BASE_IO_H
 
-#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
 
 /* Returns 0 when all is written. */
 int write_all(int fd, const void *bytes, size_t count);
+/* As pread, but returns less than `count` only at the end of the file. */
+ssize_t read_all_at(int fd, void *bytes, size_t count, uint64_t at);
 
 /* Everything up to the end, with a NUL behind it, for the caller to free. No other copy is left on the heap, so a
  * secret can be wiped. count: gets the length; may be NULL. EFBIG: there are more than `bytes_max`. */

@@ -18,26 +18,11 @@
 
 #define CHUNK_BYTES (1u << 18)
 
-/* Like pread, but fills the buffer unless the file ends. -1: see errno. */
-static ssize_t read_at(int fd, char *bytes, size_t count, uint64_t at)
-{
-    size_t got = 0;
-    while (got < count) {
-        ssize_t more = TEMP_FAILURE_RETRY(pread(fd, bytes + got, count - got, (off_t)(at + got)));
-        if (more < 0)
-            return -1;
-        if (!more)
-            break;
-        got += (size_t)more;
-    }
-    return (ssize_t)got;
-}
-
 static int read_first_line(struct backup_file *file, memories_error **error)
 {
     char line[BACKUP_PLAIN_LINE_BYTES + 1] = "", again[BACKUP_PLAIN_LINE_BYTES + 1];
     int format = 0;
-    ssize_t got = read_at(file->fd, line, BACKUP_PLAIN_LINE_BYTES, 0);
+    ssize_t got = read_all_at(file->fd, line, BACKUP_PLAIN_LINE_BYTES, 0);
     if (got < 0)
         return error_set_errno(error, errno, "can't read %s", file->name);
     if (strncmp(line, BACKUP_MAGIC, strlen(BACKUP_MAGIC)) != 0)
@@ -62,7 +47,7 @@ static int read_header(struct backup_file *file, memories_error **error)
     char chunk[4096];
     const char *end = NULL;
     while (!end && text.length <= BACKUP_HEADER_BYTES_MAX) {
-        ssize_t got = read_at(file->fd, chunk, sizeof chunk, BACKUP_PLAIN_LINE_BYTES + text.length);
+        ssize_t got = read_all_at(file->fd, chunk, sizeof chunk, BACKUP_PLAIN_LINE_BYTES + text.length);
         if (got <= 0)
             break;
         end = memchr(chunk, '\n', (size_t)got);
@@ -127,7 +112,7 @@ static int copy(const struct backup_file *file, EVP_MD_CTX *digest, int to, cons
     for (uint64_t at = BACKUP_PLAIN_LINE_BYTES, next = file->data_at;; at = next) {
         size_t wanted =
             at < file->data_at && file->data_at - at < CHUNK_BYTES ? (size_t)(file->data_at - at) : CHUNK_BYTES;
-        ssize_t got = read_at(file->fd, chunk, wanted, at);
+        ssize_t got = read_all_at(file->fd, chunk, wanted, at);
         if (got < 0)
             return error_set_errno(error, errno, "can't read %s", file->name);
         if (!got)

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "common/base/array.h"
+#include "common/base/io.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
 
@@ -41,16 +42,11 @@ static int read_part(void *user_data, void *bytes, size_t count, memories_error 
     struct part *part = user_data;
     if (atomic_load(part->cancel))
         return error_set(error, MEMORIES_CANCELLED, "stopped on request while %s was read", part->name);
-    for (size_t done = 0; done < count;) {
-        ssize_t got = count - done > part->end - part->at
-                          ? 0
-                          : TEMP_FAILURE_RETRY(pread(part->fd, (char *)bytes + done, count - done, (off_t)part->at));
-        if (got <= 0)
-            return got ? error_set_errno(error, errno, "can't read %s", part->name)
+    ssize_t got = count > part->end - part->at ? 0 : read_all_at(part->fd, bytes, count, part->at);
+    if (got != (ssize_t)count)
+        return got < 0 ? error_set_errno(error, errno, "can't read %s", part->name)
                        : error_set(error, MEMORIES_INVALID, "%s is damaged: a file of it ends too early", part->name);
-        done += (size_t)got;
-        part->at += (uint64_t)got;
-    }
+    part->at += count;
     return part->copy && backup_writer_add(part->copy, bytes, count) ? backup_writer_check(part->copy, error) : 0;
 }
 

@@ -22,8 +22,8 @@ static void add_nodes(struct buffer *text, json_object *nodes)
 /* ": node1 and node2 have none" */
 static void add_lacking(struct buffer *text, json_object *set, enum copy_kind kind, const char *what)
 {
-    json_object *copies = json_get_array(set, "copies"), *nodes = json_object_new_array();
-    json_each(copies, copy)
+    AUTO_JSON json_object *nodes = json_object_new_array();
+    json_each(json_get_array(set, "copies"), copy)
         if (lineage_kind_of(set, copy) == kind && !json_get(copy, "backup_only"))
             text->failed |= json_add_string(nodes, json_get_string(copy, "node")) != 0;
     if (json_count(nodes)) {
@@ -31,7 +31,6 @@ static void add_lacking(struct buffer *text, json_object *set, enum copy_kind ki
         add_nodes(text, nodes);
         buffer_printf(text, " %s %s", json_count(nodes) == 1 ? "has" : "have", what);
     }
-    json_object_put(nodes);
 }
 
 /* A restore would overwrite it. An etcd that has started without its majority is such a copy. */

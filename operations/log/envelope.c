@@ -110,14 +110,9 @@ static int take(struct stream *stream, unsigned char *bytes, size_t count)
         stream->offset += count;
         return 0;
     }
-    for (size_t done = 0; done < count;) {
-        ssize_t got = TEMP_FAILURE_RETRY(pread(stream->from, bytes + done, count - done, (off_t)stream->offset));
-        if (got <= 0)
-            return got < 0 ? errno : EIO;
-        done += (size_t)got;
-        stream->offset += (size_t)got;
-    }
-    return 0;
+    ssize_t got = read_all_at(stream->from, bytes, count, stream->offset);
+    stream->offset += count;
+    return got < 0 ? errno : (size_t)got < count ? EIO : 0;
 }
 
 static int give(struct stream *stream, const unsigned char *bytes, size_t count)

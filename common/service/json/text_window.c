@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "common/base/encoding.h"
+#include "common/base/io.h"
 
 #define CHUNK_BYTES ((size_t)32 << 10)
 #define HELD_BYTES (4 * TEXT_WINDOW_BYTES) /* so that only a quarter of the text is moved within the buffer */
@@ -18,14 +19,10 @@ static int read_source(const struct text_source *source, size_t offset, char *by
         memcpy(bytes, source->bytes + offset, count);
         return 0;
     }
-    for (size_t done = 0; done < count;) {
-        ssize_t got = pread(source->fd, bytes + done, count - done, (off_t)(offset + done));
-        if (got > 0)
-            done += (size_t)got;
-        else if (!got || errno != EINTR)
-            return problem_set(problem, 500, "unreadable", "the server can't read its copy of the body (%s); try again",
-                               got ? strerror(errno) : "it is too short");
-    }
+    ssize_t got = read_all_at(source->fd, bytes, count, offset);
+    if (got != (ssize_t)count)
+        return problem_set(problem, 500, "unreadable", "the server can't read its copy of the body (%s); try again",
+                           got < 0 ? strerror(errno) : "it is too short");
     return 0;
 }
 

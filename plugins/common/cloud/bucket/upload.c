@@ -8,6 +8,7 @@
 
 #include "common/base/cleanup.h"
 #include "common/base/hex.h"
+#include "common/base/io.h"
 #include "common/base/json.h"
 #include "plugins/common/cloud/bucket/exchange.h"
 #include "sdk/kit/http.h"
@@ -49,13 +50,9 @@ int32_t bucket_read_part(const struct bucket_call *bucket, const struct bucket_o
     AUTO_FD int fd = open(operation->file, O_RDONLY | O_CLOEXEC);
     if (fd < 0)
         return fail_to_read(bucket, operation, errno);
-    for (size_t done = 0; done < request->body_bytes;) {
-        ssize_t count = pread(fd, body + done, request->body_bytes - done, request->offset + (off_t)done);
-        if (count > 0)
-            done += (size_t)count;
-        else if (!count || errno != EINTR)
-            return fail_to_read(bucket, operation, count ? errno : ENODATA);
-    }
+    ssize_t count = read_all_at(fd, body, request->body_bytes, (uint64_t)request->offset);
+    if (count != (ssize_t)request->body_bytes)
+        return fail_to_read(bucket, operation, count < 0 ? errno : ENODATA);
     request->body = body;
     return MEMORIES_OK;
 }
