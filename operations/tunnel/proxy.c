@@ -26,11 +26,6 @@
 #define TICK_MS 1000
 #define EXPECTING_TICK_MS 5
 
-static struct tunnel *tunnel_of(struct link *link)
-{
-    return (struct tunnel *)link;
-}
-
 /* ---- Channels ---- */
 
 static void start_link(struct tunnel *tunnel)
@@ -105,7 +100,7 @@ static void tidy_channels(struct tunnels *tunnels)
         if (channel->link && channel->link->state == LINK_DOWN)
             channel_end(channel);
         if (channel->link)
-            tunnel_of(channel->link)->channel_count++;
+            ((struct tunnel *)channel->link)->channel_count++;
         if (channel->state != CHANNEL_CLOSED)
             tunnels->channels[kept++] = *channel;
     }

@@ -253,11 +253,6 @@ void spec_open_bypass(struct spec *spec, int port, int known)
         spec_open(spec, &(struct spec_opening){ "memories-bypass", "tcp", SPEC_OPERATORS, &port, 1 });
 }
 
-static bool has_operators(const struct spec_opening *openings, size_t count)
-{
-    return ARRAY_FIND(openings, count, source, SPEC_OPERATORS);
-}
-
 static void add_placement(struct spec *spec, json_object *network, json_object *document)
 {
     json_object *placement = json_set_new_object(document, "placement");
@@ -291,7 +286,7 @@ int32_t spec_network(struct spec *spec, const struct spec_opening *openings, siz
     add_firewall(spec, network, document, name, openings, count);
     if (json_get(network, "operators") && !json_get(spec->document, "operators"))
         spec_warn(spec, "network.operators has no effect: %s",
-                  has_operators(openings, count) || json_get(spec->document, "login_key")
+                  ARRAY_FIND(openings, count, source, SPEC_OPERATORS) || json_get(spec->document, "login_key")
                       ? "rules of network.security name the ports by which nodes are managed"
                       : "this topology manages its nodes by no port of theirs");
     add_placement(spec, network, document);
