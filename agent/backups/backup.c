@@ -221,10 +221,8 @@ static int64_t limit_of(json_object *state)
 static json_object *guess_content(const struct visit *visit, const struct draft *draft)
 {
     AUTO_JSON json_object *status = *visit->is_ending ? NULL : visit_ask_status(visit, memories_status);
-    json_object *content = json_object_new_object();
-    json_set_int(content, "losses", status ? json_get_int(status, "losses", 0) : draft->losses);
-    json_set_bool(content, "lost", true); /* as far as is known: so no backup of earlier data goes */
-    return content;
+    return json_build(JSON_INT("losses", status ? json_get_int(status, "losses", 0) : draft->losses),
+                      JSON_BOOL("lost", true)); /* as far as is known: so no backup of earlier data goes */
 }
 
 static bool set_path(struct draft *draft, const char *path)

@@ -115,9 +115,7 @@ static void switch_nodes(struct visit *visit, const struct triage *triage, const
 static bool note_losses(const struct visit *visit, const struct triage *triage, json_object *plan)
 {
     json_object *losses = json_get_array(plan, "data_loss");
-    AUTO_JSON json_object *holders = json_object_new_object();
-    json_each(losses, loss)
-        json_set_bool(holders, json_get_string(loss, "node"), true);
+    AUTO_JSON json_object *holders = json_name_set(losses, "node");
     for (size_t i = 0; i < triage->count; i++)
         if (json_get(holders, triage->patients[i].name))
             history_note_only_copy(&triage->patients[i], visit->now_ms);

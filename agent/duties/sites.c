@@ -30,8 +30,8 @@ void sites_run(struct visit *visit)
         return;
     json_object *told = runs ? json_get_array(visit->status, "sites") : NULL;
     AUTO_JSON json_object *sites = json_object_new_array();
-    for (size_t i = 0; i < json_count(told); i++)
-        if (json_add_all(sites, json_get_array(json_at(told, i), "by_name")))
+    json_each(told, group)
+        if (json_add_all(sites, json_get_array(group, "by_name")))
             return;
     json_each(sites, site) {
         AUTO_FREE char *key = text_format(PREFIX "%s", json_get_string(site, "name"));

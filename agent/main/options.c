@@ -69,7 +69,7 @@ static void check_mail_addresses(const struct option_values *addresses)
 
 static bool is_url(const char *text, const char *scheme)
 {
-    return strncmp(text, scheme, strlen(scheme)) == 0 && text[strlen(scheme)];
+    return text_begins_with(text, scheme) && text[strlen(scheme)];
 }
 
 /* The URL in the file of an option such as "--webhook-file", which the caller frees. NULL if `path` is. */

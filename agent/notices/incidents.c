@@ -136,12 +136,6 @@ void incidents_limit_times(void)
 
 /* ---- Beginning ---- */
 
-static json_object *copy_of(json_object *json)
-{
-    json_object *copy = NULL;
-    return json_object_deep_copy(json, &copy, NULL) ? NULL : copy;
-}
-
 /* The name of an incident in book.open. */
 static char *name_of(struct subject subject, const char *key)
 {
@@ -175,7 +169,7 @@ static json_object *incident_new(struct subject subject, const char *key, const 
 /* Has the incident told on those of its routes from `first` on. ending may be NULL. */
 static void tell(json_object *incident, size_t first, bool is_over, const char *ending)
 {
-    AUTO_JSON json_object *notice = copy_of(incident);
+    AUTO_JSON json_object *notice = json_copy(incident);
     json_object *routes = json_get_array(notice, "routes");
     book.has_changed = true;
     if (!routes || (is_over && json_fill(notice, JSON_INT("until_ms", clock_ms()), JSON_TEXT("ending", ending))))
@@ -186,7 +180,7 @@ static void tell(json_object *incident, size_t first, bool is_over, const char *
         return;
     AUTO_FREE char *id = notice_id(notice);
     const char *key = json_get_string(notice, "key");
-    const char *failing = strncmp(key, ROUTE_KEY_PREFIX, strlen(ROUTE_KEY_PREFIX)) ? NULL : strchr(key, '/') + 1;
+    const char *failing = text_begins_with(key, ROUTE_KEY_PREFIX) ? strchr(key, '/') + 1 : NULL;
     outbox_add(book.outbox, json_ref(notice));
     if (id && failing) /* that a route fails is no news when it arrives there */
         outbox_settle(book.outbox, id, failing);
@@ -245,7 +239,7 @@ void incidents_dismiss(struct subject subject, const char *prefix, json_object *
     if (!first || !enter(subject))
         return;
     json_each_member(book.open, name, incident)
-        if (strncmp(name, first, strlen(first)) == 0 && !json_get(kept, json_get_string(incident, "key")))
+        if (text_begins_with(name, first) && !json_get(kept, json_get_string(incident, "key")))
             end(name, ending);
     leave();
 }
@@ -316,7 +310,7 @@ static json_object *list_deliveries(void)
         json_object *delivery = json_set_new_object(deliveries, route);
         AUTO_FREE char *id = notice_id(notice);
         const char *url;
-        if (!id || json_set_string(delivery, "id", id) || json_set_new(delivery, "notice", copy_of(notice)) ||
+        if (!id || json_set_string(delivery, "id", id) || json_set_new(delivery, "notice", json_copy(notice)) ||
             (routes_find_url(&book.routes, route, &url) && json_set_string(delivery, "url", url)))
             return NULL;
     }

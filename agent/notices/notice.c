@@ -43,7 +43,7 @@ char *notice_line(json_object *notice)
 
 bool notice_is_line(const char *text)
 {
-    return strncmp(text, BEGUN_WORDS, strlen(BEGUN_WORDS)) == 0 || strncmp(text, OVER_WORDS, strlen(OVER_WORDS)) == 0;
+    return text_begins_with(text, BEGUN_WORDS) || text_begins_with(text, OVER_WORDS);
 }
 
 /* "[web] problem: TEXT" */

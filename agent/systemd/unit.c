@@ -156,5 +156,5 @@ char *unit_text(const struct unit *unit, json_object *command, json_object *vari
 
 bool unit_text_is_generated(const char *text)
 {
-    return strncmp(text, FIRST_LINE, strlen(FIRST_LINE)) == 0;
+    return text_begins_with(text, FIRST_LINE);
 }
