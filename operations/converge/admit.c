@@ -14,6 +14,7 @@
 #include "core/base/json.h"
 #include "operations/blueprint/used.h"
 #include "operations/converge/run.h"
+#include "operations/session/addresses.h"
 #include "operations/team/sharing.h"
 
 /* Counts how often a value contains one of the CIDRs. */
@@ -249,18 +250,14 @@ int session_admit_nodes(struct session *session, bool *is_changed, memories_erro
         return 0;
     AUTO_JSON json_object *there = session_recorded(session, error), *spec = json_copy(record_spec(session->record));
     json_object *blocks = json_set_new_array(json_ensure_object(spec, USES), "nodes");
-    json_object *choices = choice_nodes(record_choices(session->record));
-    int failed = !there || !blocks;
-    json_each_member(choices, node, choice) {
+    AUTO_JSON json_object *choices = static_ips_choices(session, record_choices(session->record), error);
+    int failed = !there || !blocks || !choices;
+    json_each_member(choice_nodes(choices), node, choice)
         failed |= uses_add_block(blocks, json_get_string(choice, "access_address")) ||
                   uses_add_block(blocks, json_get_string(choice, "second_address"));
-        json_each(there, resource) {
-            if (json_says(resource, "node", node))
-                failed |= uses_add_block(blocks, json_get_string(json_get(resource, "outputs"), "public_ip"));
-            else if (json_says(choice, "access_resource", json_get_string(resource, "key")))
-                failed |= uses_add_block(blocks, json_get_string(json_get(resource, "outputs"), "static_address"));
-        }
-    }
+    json_each(there, resource)
+        if (json_get(choice_nodes(choices), json_get_string_or(resource, "node", "")))
+            failed |= uses_add_block(blocks, json_get_string(json_get(resource, "outputs"), "public_ip"));
     if (failed)
         return there ? error_no_memory(error) : MEMORIES_FAILED;
     *is_changed = !json_equal(blocks, uses_get(record_spec(session->record), "nodes"));

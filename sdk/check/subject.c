@@ -9,6 +9,7 @@
 #include "core/loader/name.h"
 #include "core/loader/schemas.h"
 #include "operations/blueprint/blueprint.h"
+#include "operations/blueprint/used.h"
 #include "operations/config/config.h"
 #include "sdk/check/rehearsal.h"
 #include "sdk/tool/child.h"
@@ -56,7 +57,8 @@ static int plan_in_child(int report, void *data)
         loader_open(MEMORIES_PLUGIN_TOPOLOGY, planning->config->topology, path, NULL, &error);
     const struct plugin *provider = topology ? loader_open_file(planning->subject->file, NULL, &error) : NULL;
     bool good = provider && !plan_with(*topology, *provider, planning->config, &blueprint, &error);
-    AUTO_FREE char *text = good ? json_text(blueprint.spec) : memories_error_text(error);
+    AUTO_JSON json_object *spec = good ? uses_with_rule(blueprint.spec) : NULL;
+    AUTO_FREE char *text = good ? json_text(spec) : memories_error_text(error);
     dprintf(report, "%s", text ? text : "");
     return good ? 0 : 1;
 }

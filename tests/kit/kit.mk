@@ -13,6 +13,7 @@ plain_tests += tests/kit/library.sh
 plain_tests += tests/kit/live.sh
 plain_tests += tests/kit/live_mistakes.sh
 system_tests += tests/kit/live_own.sh
+system_tests += tests/kit/live_postgres.sh
 plain_tests += tests/kit/mistakes.sh
 plain_tests += tests/kit/needs.sh
 plain_tests += tests/kit/new.sh

@@ -7,7 +7,7 @@ for program in curl haproxy etcd etcdctl patroni psql; do command -v $program >/
 need_swarm
 export TMPDIR="$test_dir"
 
-[ $# != 0 ] || set -- standalone consensus swarmed postgres
+[ $# != 0 ] || set -- standalone consensus swarmed # see live_postgres.sh
 for topology; do
     memories-plugin check --live --timeout 300 --skips-ok "$builddir/plugins/topologies/$topology/.libs/topology-$topology.so" |
         tee "$test_dir/report"
