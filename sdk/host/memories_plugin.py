@@ -119,7 +119,7 @@ def _enforce_rules(name: str) -> None:
     if name in ("plan", "lower"):
         sys.addaudithook(refuse_input)
     if name not in ("logs", "objects"):
-        time.sleep = refuse_sleep
+        setattr(time, "sleep", refuse_sleep)
 
 
 def main(description: Json, **identity: Json) -> None:

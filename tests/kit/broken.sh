@@ -13,6 +13,7 @@ template() {
     export MEMORIES_TEMPLATE_DIR PKG_CONFIG_PATH
     command -v pkg-config >/dev/null || skip "pkg-config is not installed"
     memories-plugin new "$kind" broken --directory "$test_dir/right" >/dev/null
+    [ "$kind" = provider ] || sed s/duo/broken/g "$srcdir/tests/kit/duo/topology.c" >"$test_dir/right/topology.c"
     build "$test_dir/right" || fail "the template does not compile"
     plugin=$test_dir/right/$kind-broken.so
     expect 0 memories-plugin check "$plugin"

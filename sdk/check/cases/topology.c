@@ -1,5 +1,4 @@
 /* topology.c - cases for topologies */
-#include <ftw.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -307,28 +306,13 @@ void check_restore_nowhere(struct scene *scene, const char *file)
         check_fail(scene->check, "restore", "look at each result", "it succeeds although no target can be written");
 }
 
-static off_t target_bytes;
-
-static int count_bytes(const char *path, const struct stat *info, int kind)
-{
-    target_bytes += kind == FTW_F ? info->st_size : 0;
-    return 0;
-}
-
-/* The file is the plugin's own. To pass it on unread is right too: the nodes then refuse it. */
+/* The file is the plugin's own. */
 void case_restore(struct check *check)
 {
     struct scene scene;
-    struct stat info;
-    AUTO_FREE char *directory = text_format("%s/targets-XXXXXX", check->subject->state_dir);
-    if (scene_begin(&scene, check, "restore") && directory && mkdtemp(directory) &&
-        !stat(check->subject->file, &info)) {
-        if (restores(&scene, check->subject->file, directory) && !ftw(directory, count_bytes, 8) &&
-            target_bytes < info.st_size / 8)
-            check_fail(check, "restore", "fail, or empty data take the place of good ones",
-                       "it succeeds with a file that it can't read");
-        check_restore_nowhere(&scene, check->subject->file);
-    }
+    if (scene_begin(&scene, check, "restore") && restores(&scene, check->subject->file, check->subject->state_dir))
+        check_fail(check, "restore", "refuse it here, before the nodes are stopped",
+                   "it succeeds with a file that it can't read");
     scene_end(&scene);
 }
 

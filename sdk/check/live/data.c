@@ -151,7 +151,7 @@ static char *make_backup(struct live *live)
 void live_backup(struct live *live)
 {
     AUTO_FREE char *file = make_backup(live);
-    if (!file || !live_await(live, live_is_well, "after backup") || !live_await(live, live_read, "after backup"))
+    if (!file || !live_await(live, live_is_well, "after backup") || !live_await_copies(live, "after backup"))
         return;
     if (live->check->plugin->ops.topology.backup && !says(live, "live_data")) {
         disturb_backups(live);

@@ -136,25 +136,46 @@ void live_kill(struct live *live)
         live_works(live, "after a node was killed and healed");
 }
 
-/* The node is replaced next, so it does no harm if this call begins to release it. */
-static void release_to_nobody(struct live *live, const char *name)
+static bool releases(struct live *live, const char *name)
 {
     AUTO_JSON json_object *request = scene_release_request(&live->scene, "ready");
     json_add_string(json_set_new_array(request, "leaving"), name);
-    probe_reset_counts();
-    probe = (struct probe){ .is_live = true,
-                            .http = PROBE_HTTP_UNREACHABLE,
-                            .spares_node = true,
-                            .only_node = json_find(json_get(request, "nodes"), "name", name) };
     AUTO_JSON json_object *answer = check_call(live->check, check_slot("release"), NULL, request, NULL);
+    return json_get_bool(answer, "done", false) || json_count(json_get(answer, "released"));
+}
+
+/* With rollout.replace, `heal` does not call the slot; `scale` would. */
+static const char *is_released(struct live *live)
+{
+    bool is_untried = live->check->plugin->ops.topology.release &&
+                      json_get_bool(json_get(live->scene.spec, "rollout"), "replace", true);
+    return !is_untried || (!live_look(live) && releases(live, live->node)) ? NULL : "release does not let it go";
+}
+
+/* A node without its definition is lost. One that was only killed would be started again. */
+static bool lose_node(struct live *live, const char *name)
+{
+    json_object *node = json_find(json_get(live->scene.real, "nodes"), "name", name);
+    const char *data = json_get_string_or(json_get(node, "outputs"), "data_directory", "");
+    AUTO_FREE char *definition = text_format("%s/../node.json", data);
+    return definition && kill_node(live, name) && !unlink(definition) &&
+           live_await(live, is_released, "after a node was lost");
+}
+
+/* The node is replaced next, so it does no harm if this call begins to release it. */
+static void release_to_nobody(struct live *live, const char *name)
+{
+    json_object *node = json_find(json_get(live->scene.real, "nodes"), "name", name);
+    probe_reset_counts();
+    probe = (struct probe){ .is_live = true, .http = PROBE_HTTP_UNREACHABLE, .spares_node = true, .only_node = node };
+    bool is_let_go = releases(live, name);
     probe = (struct probe){ .is_live = true };
-    bool is_released = json_get_bool(answer, "done", false) || json_count(json_get(answer, "released"));
-    if (is_released && probe_counts().failed_requests && json_says(live_current_copy(live), "node", name))
+    if (is_let_go && probe_counts().failed_requests && json_says(live_current_copy(live), "node", name))
         check_fail(live->check, "release", "wait until others have taken over",
                    "it releases %s, which has the data, while no other node answers", name);
 }
 
-/* The second one is dead when it is replaced, if a majority is left without it. */
+/* The second one is lost when it is replaced, if a majority is left without it. */
 void live_replace(struct live *live)
 {
     AUTO_JSON json_object *names = victims(live);
@@ -166,7 +187,7 @@ void live_replace(struct live *live)
             continue;
         if (!replaced)
             release_to_nobody(live, name);
-        if (live->check->failed || (replaced == 1 && json_count(names) > 2 && !kill_node(live, name)))
+        if (live->check->failed || (replaced == 1 && json_count(names) > 2 && !lose_node(live, name)))
             break;
         memories_deployment *healed = memories_heal(live->context, live->id, &options, 0, &live->error);
         if (!live_was_refused(live) && live_did(live, "heal --node", healed))

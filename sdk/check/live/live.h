@@ -67,6 +67,8 @@ const char *live_read(struct live *live);
 /* Waits until the status is true of a deployment that works, the mark is read, and a new one can be written. */
 bool live_works(struct live *live, const char *when);
 const char *live_is_well(struct live *live);
+/* Waits until the mark is read, and all copies have it. */
+bool live_await_copies(struct live *live, const char *when);
 /* Whether the last status promises that the mark outlives this node. */
 bool live_has_other_copies(const struct live *live, const char *node);
 /* A current copy of the first set of data that has one, in the last status; or NULL. */

@@ -112,11 +112,16 @@ static const char *is_copied(struct live *live)
     return NULL;
 }
 
-bool live_works(struct live *live, const char *when)
+bool live_await_copies(struct live *live, const char *when)
 {
     json_replace(&live->written, json_object_new_object());
+    return live_await(live, live_read, when) && live_await(live, is_copied, when);
+}
+
+bool live_works(struct live *live, const char *when)
+{
     return live_await(live, live_is_well, when) && live_await(live, live_read, when) &&
-           live_await(live, live_write, when) && live_await(live, live_read, when) && live_await(live, is_copied, when);
+           live_await(live, live_write, when) && live_await_copies(live, when);
 }
 
 bool live_has_other_copies(const struct live *live, const char *node)

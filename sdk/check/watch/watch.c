@@ -148,13 +148,15 @@ static bool is_pure(const struct memories_call *call)
     return slot ? slot->pure : text_equals(call->slot, "describe");
 }
 
-/* Pure slots pass the configuration on to the nodes, and the `environment` of a status is meant to hold secrets. */
+/* Pure slots pass the configuration on to the nodes, and the `environment` of a status may hold the user's secrets.
+ * Tokens belong there by reference. */
 void watch_result(const struct memories_call *call, const char *json)
 {
     if (!json || (is_pure(call) && !strstr(json, "PRIVATE KEY-----")))
         return;
     AUTO_JSON json_object *status = text_equals(call->slot, "status") ? json_parse(json, "the status", NULL) : NULL;
-    if (json_get(status, "environment")) {
+    if (json_get(status, "environment") &&
+        !strstr(json_object_to_json_string(json_get(status, "environment")), "mem_")) {
         json_object_object_del(status, "environment");
         json = json_object_to_json_string_ext(status, JSON_C_TO_STRING_NOSLASHESCAPE);
     }

@@ -263,4 +263,4 @@ static const struct memories_topology_ops ops = {
     .act = act,
 };
 
-MEMORIES_PLUGIN(topology, @NAME @, "0.1.0", "Apache-2.0", NULL, MEMORIES_THREADS_CONCURRENT, 0, &ops, sizeof ops)
+MEMORIES_PLUGIN(topology, duo, "0.1.0", "Apache-2.0", NULL, MEMORIES_THREADS_CONCURRENT, 0, &ops, sizeof ops)
