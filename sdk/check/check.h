@@ -189,8 +189,8 @@ void check_step_answer(struct check *check, const char *slot, json_object *answe
 /* Each port in these variables of a status, as JSON, has to let other deployments in. */
 void check_client_ports(struct check *check, json_object *spec, const char *variables);
 void case_keys(struct check *check);
-/* `restore` of this file has to fail where its targets can't be written. */
-void check_restore_nowhere(struct scene *scene, const char *file);
+/* `restore` of this file has to fail where its targets can't be written, and to leave the file. */
+void check_restore_of(struct scene *scene, const char *file);
 void case_restore(struct check *check);
 void case_plan(struct check *check);
 void case_converge(struct check *check);

@@ -6,6 +6,7 @@
 
 #include "core/base/cleanup.h"
 #include "core/base/error.h"
+#include "core/base/file.h"
 #include "core/base/json.h"
 #include "core/loader/name.h"
 #include "sdk/check/scene.h"
@@ -300,19 +301,25 @@ static bool restores(struct scene *scene, const char *file, const char *director
     return !error && json_first_entry(targets) && !json_get_bool(check->plugin->description, "live_data", false);
 }
 
-void check_restore_nowhere(struct scene *scene, const char *file)
+void check_restore_of(struct scene *scene, const char *file)
 {
     if (restores(scene, file, "/proc/nowhere"))
         check_fail(scene->check, "restore", "look at each result", "it succeeds although no target can be written");
+    else if (restores(scene, file, scene->check->subject->state_dir) && access(file, F_OK))
+        check_fail(scene->check, "restore", "a resumed restore needs it again", "it removes its `file`");
 }
 
-/* The file is the plugin's own. */
 void case_restore(struct check *check)
 {
+    static const char *const contents[] = { "\377\376 no backup", "\"no backup, although it is JSON\"" };
+    AUTO_FREE char *file = text_format("%s/foreign", check->subject->state_dir);
     struct scene scene;
-    if (scene_begin(&scene, check, "restore") && restores(&scene, check->subject->file, check->subject->state_dir))
-        check_fail(check, "restore", "refuse it here, before the nodes are stopped",
-                   "it succeeds with a file that it can't read");
+    bool is_begun = scene_begin(&scene, check, "restore") && file;
+    array_each_while(contents, ARRAY_COUNT(contents), content, is_begun)
+        if (!file_write(file, *content, strlen(*content), 0600, false, NULL) &&
+            restores(&scene, file, check->subject->state_dir))
+            check_fail(check, "restore", "refuse it here, before the nodes are stopped",
+                       "it succeeds with a file that it can't read");
     scene_end(&scene);
 }
 

@@ -9,6 +9,7 @@
 #include "common/base/tcp.h"
 #include "core/base/cleanup.h"
 #include "core/base/json.h"
+#include "sdk/check/watch/probe.h"
 
 #define USER_NAME "user"
 
@@ -173,6 +174,25 @@ void live_scale(struct live *live)
         live_plan(live);
 }
 
+/* What an action reads from each node by a command can't be the same when one of them fails. */
+static void try_reading(struct live *live, const char *name)
+{
+    AUTO_JSON json_object *request = scene_action_request(&live->scene, name, "ready");
+    json_object *nodes = json_get(request, "nodes");
+    probe_reset_counts();
+    AUTO_JSON json_object *usual = check_call(live->check, check_slot("act"), NULL, request, NULL);
+    json_each(usual &&probe_counts().logins == json_count(nodes) ? nodes : NULL, node) {
+        probe = (struct probe){ .is_live = true, .http = PROBE_HTTP_ERROR, .only_node = node };
+        AUTO_JSON json_object *answer = check_call(live->check, check_slot("act"), NULL, request, NULL);
+        const char *told = json_get_string(json_get(answer, "result"), json_get_string(node, "name"));
+        if (json_equal(answer, usual) || text_equals(told, PROBE_ERROR_BODY))
+            check_fail(live->check, "act", "look at each exit code",
+                       "%s does not notice that a node's command has failed", name);
+    }
+    probe = (struct probe){ .is_live = true };
+    live_expect_no_change(live, "act", json_ref(request));
+}
+
 /* An action that changes something may be meant to delete the mark, so it runs only if the author lists it. */
 void live_actions(struct live *live)
 {
@@ -189,7 +209,7 @@ void live_actions(struct live *live)
         const char *text = arguments ? json_object_to_json_string(arguments) : "{}";
         json_object_put(live_result(live, name, memories_action(live->context, live->id, name, text, 0, &live->error)));
         if (only_reads)
-            live_expect_no_change(live, "act", scene_action_request(&live->scene, name, "ready"));
+            try_reading(live, name);
         live_works(live, "after an action");
     }
 }

@@ -42,18 +42,13 @@ static void judge_revisions(struct live *live)
     }
 }
 
-/* A node may refuse writes, as a standby does. */
-static void write_at_each_node(struct live *live)
+/* Whether a new mark was written there. A node may refuse that, as a standby does. */
+static bool write_at(struct live *live, json_object *node)
 {
-    AUTO_JSON json_object *nodes = json_ref(json_get(live->scene.real, "nodes"));
-    json_each_while(nodes, node, !live->check->failed) {
-        AUTO_FREE char *when = text_format("after a write at %s", json_get_string(node, "name"));
-        live->via = json_get_string(json_get(node, "outputs"), "address");
-        bool is_written = when && live_has_other_copies(live, json_get_string(node, "name")) && !live_write(live);
-        live->via = NULL;
-        if (is_written)
-            live_works(live, when);
-    }
+    live->via = json_get_string(json_get(node, "outputs"), "address");
+    bool is_written = live->write && live_has_other_copies(live, json_get_string(node, "name")) && !live_write(live);
+    live->via = NULL;
+    return is_written;
 }
 
 void live_mark(struct live *live)
@@ -69,8 +64,12 @@ void live_mark(struct live *live)
                    "it keeps marks, so a node needs `data`");
     else if (json_get(live_current_copy(live), "revision"))
         judge_revisions(live);
-    if (live->write && live->read)
-        write_at_each_node(live);
+    AUTO_JSON json_object *nodes = json_ref(json_get(live->scene.real, "nodes"));
+    json_each_while(nodes, node, !live->check->failed) {
+        AUTO_FREE char *when = text_format("after a write at %s", json_get_string(node, "name"));
+        if (when && write_at(live, node))
+            live_works(live, when);
+    }
 }
 
 /* ---- Backups ----------------------------------------------------------------------------------------------------- */
@@ -112,7 +111,7 @@ static int write_stream(const char *node, const char *bytes, size_t count, void 
     return write_all(*(int *)fd, bytes, count);
 }
 
-static void restore_nowhere(struct live *live)
+static void restore_aside(struct live *live)
 {
     struct call_environment *environment = &live->check->environment, usual = *environment;
     AUTO_FREE char *file = text_format("%s/data-XXXXXX", live->check->subject->state_dir);
@@ -121,7 +120,7 @@ static void restore_nowhere(struct live *live)
     environment->on_stream = write_stream;
     environment->user_data = &fd;
     if (bytes_of_backup(live) != SIZE_MAX)
-        check_restore_nowhere(&live->scene, file);
+        check_restore_of(&live->scene, file);
     *environment = usual;
 }
 
@@ -135,7 +134,9 @@ static char *make_backup(struct live *live)
     }
     /* More than fits a usual buffer, if the service takes that. It is the newest write, which some copies lack. */
     live->padding = LONG_MARK_BYTES;
-    live_write(live);
+    json_object *nodes = json_get(live->scene.real, "nodes"), *last = json_at(nodes, json_count(nodes) - 1);
+    if (!write_at(live, last))
+        live_write(live);
     live->padding = 0;
     if (!live_current_copy(live) && !live_await(live, live_read, "before backup"))
         return NULL;
@@ -155,7 +156,7 @@ void live_backup(struct live *live)
         return;
     if (live->check->plugin->ops.topology.backup && !says(live, "live_data")) {
         disturb_backups(live);
-        restore_nowhere(live);
+        restore_aside(live);
         live_expect_no_change(live, "backup", json_ref(live->scene.real));
     }
     memories_config *config =

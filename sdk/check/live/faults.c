@@ -81,7 +81,8 @@ static const char *is_noticed(struct live *live)
     const char *problem = health_problem(live->status, live->node);
     if (problem || json_says(live->status, "status", "running"))
         return live_say(live, "%s %s", live->node, problem ? problem : "is down, and the status is \"running\"");
-    return NULL;
+    return live_unlisted(
+        live, json_find(json_get(live->scene.spec, "nodes"), "name", json_get_string(live_current_copy(live), "node")));
 }
 
 /* Whether clients are still served is the topology's business. But if they are, it must not say otherwise. */

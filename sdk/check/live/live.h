@@ -69,6 +69,8 @@ bool live_works(struct live *live, const char *when);
 const char *live_is_well(struct live *live);
 /* Waits until the mark is read, and all copies have it. */
 bool live_await_copies(struct live *live, const char *when);
+/* Says if a node of the role of this one, which has a copy, is missing among the copies of the last status. */
+const char *live_unlisted(struct live *live, json_object *holder);
 /* Whether the last status promises that the mark outlives this node. */
 bool live_has_other_copies(const struct live *live, const char *node);
 /* A current copy of the first set of data that has one, in the last status; or NULL. */

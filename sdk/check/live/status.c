@@ -26,7 +26,7 @@ static const char *members_problem(struct live *live)
 }
 
 /* Nodes of one role keep the same, unless the topology places services on them. */
-static const char *unlisted_problem(struct live *live, json_object *holder)
+const char *live_unlisted(struct live *live, json_object *holder)
 {
     json_each(json_get(live->scene.spec, "services") ? NULL : json_get(live->scene.spec, "nodes"), node) {
         const char *name = json_get_string(node, "name");
@@ -53,7 +53,7 @@ static const char *copies_problem(struct live *live, const char *set, json_objec
             return live_say(live, "a copy of %s is on \"%s\", which is no node with `data` in the spec", set, name);
         if (!json_says(copy, "lineage", lineage) || json_get_bool(copy, "damaged", false))
             return live_say(live, "the copy of %s on %s is `damaged`, or lacks the lineage of the others", set, name);
-        if (unlisted_problem(live, node))
+        if (live_unlisted(live, node))
             return live->problem;
     }
     return NULL;

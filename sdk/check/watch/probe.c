@@ -218,7 +218,7 @@ static const struct canned {
     [PROBE_HTTP_RUBBISH] = { "answers are cut off", 200, 0, "{\"a\": [1, {\"b\": \"", NULL },
     [PROBE_HTTP_DENIED] = { "requests end with 403 and commands with 1", 403, 0, "no", NULL },
     [PROBE_HTTP_NOT_FOUND] = { "requests end with 404 and commands with 1", 404, 0, "no", NULL },
-    [PROBE_HTTP_ERROR] = { "requests end with 500 and commands with 1", 500, 0, "no", NULL },
+    [PROBE_HTTP_ERROR] = { "requests end with 500 and commands with 1", 500, 0, PROBE_ERROR_BODY, NULL },
     [PROBE_HTTP_UNAVAILABLE] = { "requests end with 503 and commands with 1", 503, 0, "no", NULL },
 };
 

@@ -29,6 +29,8 @@ enum probe_http {
     PROBE_HTTP_TIMEOUT,
     PROBE_HTTP_OK, /* 200, with an empty object */
 };
+/* The body, or the output, with PROBE_HTTP_ERROR. */
+#define PROBE_ERROR_BODY "oops"
 /* For findings: "requests time out". */
 const char *probe_http_text(enum probe_http way);
 

@@ -73,7 +73,7 @@ echo "no password is shown or stored"
 {
     cat "$MEMORIES_STATE_DIR"/memories.db* rotation.log
     memories status cache --trace-plugin redis 2>&1
-    for name in cache app; do memories show $name --json && memories plan $name --json && memories logs $name; done
+    for name in cache app; do memories show $name --json; memories plan $name --json; memories logs $name; done
 } >all
 lacks -a "$old" <all
 lacks -a "$new" <all
@@ -85,7 +85,7 @@ primary_of_balancer_is() {
 connection = socket.socket(socket.AF_UNIX)
 connection.connect("stats.sock")
 connection.sendall(b"show stat\n")
-print(connection.makefile().read())') | awk -F , '/^primary-7379,node.*,UP/ { printf "%s", $2 }' | grep -qx "$1"
+print(connection.makefile().read())') | awk -F , '/^primary-7379,node.*,UP/ { printf "%s", $2 }' | finds -x "$1"
 }
 wait_until 30 primary_of_balancer_is "$(leader)"
 wait_until 30 balancer_writes 4

@@ -145,6 +145,7 @@ START_TEST(what_a_cloud_does_not_take_is_told)
     const char *data;
     size_t length, count;
     ck_assert_int_eq(fit(inputs, 1000000, false, &data, &length), MEMORIES_OK);
+    ck_assert_int_eq(fit(inputs, length - 1, false, &data, &length), MEMORIES_OK); /* without indentation */
     ck_assert_int_eq(fit(inputs, length - 1, false, &data, &length), MEMORIES_OK); /* the compact form */
     ck_assert_int_eq(fit(inputs, length - 1, false, &data, &count), MEMORIES_INVALID);
     AUTO_FREE char *message = NULL;
