@@ -224,9 +224,10 @@ static bool start_empty(struct live *live)
     memories_deployment_free(memories_start(live->context, live->id, 0, &live->error));
     if (memories_error_code(live->error) != MEMORIES_INTERNAL && memories_error_code(live->error) != MEMORIES_TIMEOUT)
         memories_error_free(STEAL(live->error));
-    if (live_did(live, "after all nodes have lost their data, start", NULL) &&
-        live_await(live, loss_is_told, "after all nodes have lost their data") &&
-        json_get(live_current_copy(live), "lineage"))
+    if (!live_did(live, "after all nodes have lost their data, start", NULL) ||
+        !live_await(live, loss_is_told, "after all nodes have lost their data"))
+        return false;
+    if (json_get(live_current_copy(live), "lineage"))
         check_fail(live->check, "converge",
                    "begin data only with `never_worked`, in a restore, or if they are `given_up`",
                    "after all nodes have lost their data, new ones were begun");
