@@ -74,9 +74,8 @@ static int inner_port(json_object *asked)
 
 bool balancer_takes(const struct spec *spec, int port)
 {
-    json_object *ports = json_get_array(asked_of(spec), "ports");
-    for (size_t i = 0; i < json_count(ports); i++)
-        if (inner_port(json_at(ports, i)) == port)
+    json_each(json_get_array(asked_of(spec), "ports"), entry)
+        if (inner_port(entry) == port)
             return true;
     return is_implied(spec, port) || sites_lead_to(spec, port);
 }
@@ -98,10 +97,9 @@ bool balancer_has_sites_on_nodes(const struct spec *spec)
 
 bool balancer_displaces(const struct spec *spec, int port)
 {
-    json_object *ports = json_get_array(asked_of(spec), "ports");
     bool is_outer = is_implied(spec, port) || belongs_to_sites(spec, port);
-    for (size_t i = 0; i < json_count(ports); i++)
-        is_outer |= outer_port(json_at(ports, i)) == port;
+    json_each(json_get_array(asked_of(spec), "ports"), entry)
+        is_outer |= outer_port(entry) == port;
     return is_outer && balancer_is_direct(spec);
 }
 
@@ -473,10 +471,9 @@ static int32_t add_ports(struct planner *planner)
 static json_object *add_document(struct spec *spec)
 {
     json_object *asked = asked_of(spec), *document = json_set_new_object(spec->document, "load_balancer");
-    spec->failed |= json_set_bool(document, "internal", json_get_bool(asked, "internal", false));
-    spec->failed |= json_set_int(document, "check_port", spec_use_inner_port(spec, GATEWAY_CHECK_PORT));
-    spec->failed |= json_set_string(document, "check_path", GATEWAY_CHECK_PATH);
-    spec->failed |= json_set_int(document, "hold_s", balancer_hold_s(spec));
+    spec->failed |= json_fill(document, JSON_BOOL("internal", json_get_bool(asked, "internal", false)),
+                              JSON_INT("check_port", spec_use_inner_port(spec, GATEWAY_CHECK_PORT)),
+                              JSON_TEXT("check_path", GATEWAY_CHECK_PATH), JSON_INT("hold_s", balancer_hold_s(spec)));
     if (balancer_is_direct(spec))
         spec->failed |= json_set_bool(document, "direct", true);
     if (balancer_has_sites_on_nodes(spec))

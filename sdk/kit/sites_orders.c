@@ -33,12 +33,11 @@ static bool is_covered(json_object *certificates, const char *name)
 /* For those of the site's names that have none yet. Their order has no effect on its id, and so on its key. */
 static void add_certificate(struct spec *spec, json_object *certificates, json_object *site)
 {
-    json_object *all = json_get_array(site, "names");
     const char *names[GATEWAY_NAMES_MAX];
     size_t count = 0;
-    for (size_t i = 0; i < json_count(all); i++)
-        if (!is_covered(certificates, json_string_at(all, i)))
-            names[count++] = json_string_at(all, i);
+    json_each_string(json_get_array(site, "names"), entry)
+        if (!is_covered(certificates, entry))
+            names[count++] = entry;
     if (!count || json_get(site, "certificate"))
         return;
     qsort(names, count, sizeof *names, text_compare_elements);

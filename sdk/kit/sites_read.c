@@ -48,9 +48,8 @@ static int port_of(const struct spec *spec, json_object *asked, int otherwise)
 
 bool sites_lead_to(const struct spec *spec, int port)
 {
-    json_object *listed = asked_for(spec, "sites");
-    for (size_t i = 0; i < json_count(listed); i++)
-        if (port_of(spec, json_at(listed, i), port) == port)
+    json_each(asked_for(spec, "sites"), entry)
+        if (port_of(spec, entry, port) == port)
             return true;
     return asked_for(spec, "domain") && port_of(spec, NULL, port) == port;
 }

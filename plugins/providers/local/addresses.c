@@ -342,10 +342,9 @@ static int32_t new_block(struct chooser *chooser)
 
 static int32_t read_earlier_blocks(struct chooser *chooser)
 {
-    json_object *blocks = json_get_array(chooser->preparation->earlier, "blocks");
-    for (size_t i = 0; i < json_count(blocks); i++) {
+    json_each_string(json_get_array(chooser->preparation->earlier, "blocks"), text) {
         struct block block;
-        if (block_parse(json_string_at(blocks, i), &block) && !append_block(chooser, block))
+        if (block_parse(text, &block) && !append_block(chooser, block))
             return problem_no_memory(&chooser->preparation->problem);
     }
     return 0;

@@ -131,11 +131,9 @@ static int32_t write_file(const struct bootstrap_files *files, json_object *file
 
 static bool is_wanted(const struct bootstrap_files *files, const char *place)
 {
-    json_each(json_get_array(files->wanted, "files"), file) {
-        const char *other = place_of(files, file);
-        if (other && !strcmp(other, place))
+    json_each(json_get_array(files->wanted, "files"), file)
+        if (text_equals(place_of(files, file), place))
             return true;
-    }
     return false;
 }
 

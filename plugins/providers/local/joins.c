@@ -89,9 +89,8 @@ static json_object *used_of(const struct preparation *preparation)
 
 bool joins_need_process(const struct preparation *preparation)
 {
-    json_object *used = used_of(preparation);
-    for (size_t i = 0; i < json_count(used); i++) {
-        const char *id = json_get_string(json_find(preparation->local->joined, "name", json_string_at(used, i)), "id");
+    json_each_string(used_of(preparation), entry) {
+        const char *id = json_get_string(json_find(preparation->local->joined, "name", entry), "id");
         AUTO_JSON json_object *record = id ? read_record(preparation->local, id) : NULL;
         if (id && (!record || !local_has_namespaces(json_get_string(record, "isolation"))))
             return true;
@@ -165,8 +164,7 @@ static int32_t choose_one(struct preparation *preparation, const char *name, jso
     }
     if (check_joined(preparation, known, name))
         return preparation->problem.code;
-    json_object *join = json_add_new_object(chosen);
-    int failed = json_set_string(join, "name", name) | json_set_string(join, "id", json_get_string(known, "id"));
+    int failed = json_add_object(chosen, JSON_TEXT("name", name), JSON_TEXT("id", json_get_string(known, "id")));
     return failed ? problem_no_memory(&preparation->problem) : 0;
 }
 
@@ -317,9 +315,8 @@ static int32_t link_to_named(const struct joined_network *caller, const struct n
 static bool is_link(const struct joined_network *caller, const struct networks *networks,
                     const struct joined_network *called)
 {
-    json_object *joins = json_get_array(caller->record, "joins");
-    for (size_t i = 0; caller != called && i < json_count(joins); i++)
-        if (find_joined(networks, json_at(joins, i)) == called)
+    json_each_while(json_get_array(caller->record, "joins"), join, caller != called)
+        if (find_joined(networks, join) == called)
             return true;
     return false;
 }
@@ -345,9 +342,8 @@ int32_t joins_connect(const struct local *local, struct problem *problem)
 /* Also true for a deployment that does not exist any more. */
 static bool may_name(const struct joined_network *caller, const struct local *called)
 {
-    json_object *joins = json_get_array(caller->record, "joins");
-    for (size_t i = 0; i < json_count(joins); i++) {
-        const char *id = json_get_string(json_at(joins, i), "id"), *name = json_get_string(json_at(joins, i), "name");
+    json_each(json_get_array(caller->record, "joins"), join) {
+        const char *id = json_get_string(join, "id"), *name = json_get_string(join, "name");
         if (!strcmp(id, called->deployment) || (called->name && !strcmp(name, called->name)))
             return true;
     }

@@ -58,11 +58,10 @@ static int add_namespace_inputs(const struct lowering *lowering, json_object *in
 {
     json_object *network = json_get_object(lowering->choices, "network");
     json_object *firewall = json_get_object(json_get_object(lowering->spec, "network"), "firewall");
-    json_object *chosen = json_get_array(network, "subnets");
     int failed = admit_this_machine(lowering) | json_set_string(inputs, "cidr", json_get_string(network, "cidr"));
     json_object *subnets = json_set_new_array(inputs, "subnets");
-    for (size_t i = 0; i < json_count(chosen); i++) {
-        json_object *subnet = subnet_input(json_at(chosen, i));
+    json_each(json_get_array(network, "subnets"), entry) {
+        json_object *subnet = subnet_input(entry);
         failed |= subnet ? json_add(subnets, subnet) : MEMORIES_NO_MEMORY;
     }
     failed |= balancer_admit(lowering->spec, lowering->choices, firewall);

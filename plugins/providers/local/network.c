@@ -149,13 +149,10 @@ static json_object *make_record(const struct local *local, const struct memories
     struct fabric_names names;
     fabric_names(local, &names);
     AUTO_JSON json_object *record = json_tokener_parse(operation->inputs ? operation->inputs : "{}");
-    int failed = json_set_int(record, "version", DOCUMENT_VERSION);
-    failed |= json_set_string(record, "id", names.space);
-    failed |= json_set_string(record, "deployment", local->deployment);
-    failed |= json_set_string(record, "deployment_name", local->name);
-    failed |= json_set_string(record, "token", operation->token);
-    failed |= json_set_int(record, "generation", operation->generation);
-    failed |= json_set_bool(record, "ready", false);
+    int failed = json_fill(record, JSON_INT("version", DOCUMENT_VERSION), JSON_TEXT("id", names.space),
+                           JSON_TEXT("deployment", local->deployment), JSON_TEXT("deployment_name", local->name),
+                           JSON_TEXT("token", operation->token), JSON_INT("generation", operation->generation),
+                           JSON_BOOL("ready", false));
     if (!failed)
         return STEAL(record);
     problem_no_memory(problem);

@@ -70,9 +70,8 @@ static int add_rule(json_object *relayed, json_object *rule, json_object *ports)
 json_object *relay_ports(json_object *firewall, json_object *ports)
 {
     AUTO_JSON json_object *relayed = json_object_new_array();
-    json_object *rules = json_get_array(firewall, "rules");
     int failed = firewall ? 0 : add_range(relayed, ports, 1, UINT16_MAX);
-    json_each_while(rules, rule, firewall)
+    json_each_while(json_get_array(firewall, "rules"), rule, firewall)
         failed |= add_rule(relayed, rule, ports);
     return failed ? NULL : STEAL(relayed);
 }

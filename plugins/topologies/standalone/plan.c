@@ -204,9 +204,8 @@ static void add_snapshot(struct spec *spec)
         spec->failed |=
             json_add_string(command, "sh") | json_add_string(command, "-c") | json_add_string(command, scripts[i][1]);
     }
-    spec->failed |= json_set_string(backup, "service", "memories-server");
-    spec->failed |=
-        json_set_string(backup, "left_out", "notes") | json_set_int(backup, "timeout_s", SNAPSHOT_TIMEOUT_S);
+    spec->failed |= json_fill(backup, JSON_TEXT("service", "memories-server"), JSON_TEXT("left_out", "notes"),
+                              JSON_INT("timeout_s", SNAPSHOT_TIMEOUT_S));
 }
 
 static void add_server(struct wish *wish, json_object *bootstrap)

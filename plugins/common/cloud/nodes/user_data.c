@@ -26,8 +26,7 @@
 static const char *stand_in(struct memories_call *call, const char *reference)
 {
     unsigned char bytes[CERTIFICATE_BYTES];
-    const char *slash = strrchr(reference, '/');
-    size_t count = slash && !strcmp(slash, "/key") ? KEY_BYTES : CERTIFICATE_BYTES;
+    size_t count = text_equals(strrchr(reference, '/'), "/key") ? KEY_BYTES : CERTIFICATE_BYTES;
     if (text_begins_with(reference, "secret:token/"))
         count = TOKEN_BYTES;
     if (text_begins_with(reference, "secret:login/"))

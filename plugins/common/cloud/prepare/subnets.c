@@ -42,10 +42,9 @@ static void take_earlier(struct preparation *preparation, const struct ranges *r
 
 static bool is_taken(const struct preparation *preparation, struct block block)
 {
-    json_object *subnets = chosen_subnets(preparation);
-    for (size_t i = 0; i < json_count(subnets); i++) {
+    json_each(chosen_subnets(preparation), entry) {
         struct block subnet;
-        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &subnet) && block_overlaps(subnet, block))
+        if (block_parse(json_get_string(entry, "cidr"), &subnet) && block_overlaps(subnet, block))
             return true;
     }
     return false;
@@ -94,10 +93,9 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
 
 static bool has_subnet(const struct preparation *preparation, const struct range *range)
 {
-    json_object *subnets = chosen_subnets(preparation);
     struct block subnet;
-    for (size_t i = 0; i < json_count(subnets); i++)
-        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &subnet) && block_holds(range->block, subnet))
+    json_each(chosen_subnets(preparation), entry)
+        if (block_parse(json_get_string(entry, "cidr"), &subnet) && block_holds(range->block, subnet))
             return true;
     return false;
 }

@@ -11,9 +11,8 @@
 static bool may_have_balancer(const struct discovery *discovery)
 {
     json_object *asked = json_get(json_get_object(discovery->cloud->config, "network"), "load_balancer");
-    json_object *subnets = json_get_array(discovery->choices, "subnets");
     bool may_have = json_object_is_type(asked, json_type_object) || json_object_get_boolean(asked);
-    json_each(subnets, subnet)
+    json_each(json_get_array(discovery->choices, "subnets"), subnet)
         may_have |= balancer_has_subnet_key(json_get_string(subnet, "key"));
     return may_have;
 }

@@ -13,8 +13,7 @@
 
 static bool is_marked(json_object *item, const char *deployment)
 {
-    const char *mark = tag_of(json_get_array(item, "tagSet"), TAG_DEPLOYMENT);
-    return mark && !strcmp(mark, deployment);
+    return text_equals(tag_of(json_get_array(item, "tagSet"), TAG_DEPLOYMENT), deployment);
 }
 
 static int add_network(const struct snapshot *snapshot, const char *deployment, json_object *choices)

@@ -83,8 +83,7 @@ static json_object *events_between(void *context, int64_t since_ms, int64_t unti
 {
     struct reading *reading = context;
     json_object *parameters = json_object_new_object();
-    int failed = json_set_string(parameters, "logGroupName", reading->log_group);
-    failed |= json_set_int(parameters, "startTime", since_ms);
+    int failed = json_fill(parameters, JSON_TEXT("logGroupName", reading->log_group), JSON_INT("startTime", since_ms));
     failed |= until_ms ? json_set_int(parameters, "endTime", until_ms - 1) : 0; /* which is within */
     if (reading->node)
         failed |= json_set_format(parameters, "logStreamNamePrefix", "%s/", reading->node);

@@ -17,10 +17,9 @@ static void add_balancer(struct lowering *lowering, const char *name)
     set_vpc(lowering, inputs);
     resources->failed |= json_set_bool(inputs, "internal", is_internal);
     json_object *subnets = json_set_new_array(inputs, "subnets");
-    for (size_t i = 0; i < json_count(chosen); i++) {
-        const char *id = json_get_string(json_at(chosen, i), "id");
-        json_object *subnet =
-            id ? json_object_new_string(id) : resource_reference(subnet_key(json_at(chosen, i)), "id");
+    json_each(chosen, entry) {
+        const char *id = json_get_string(entry, "id");
+        json_object *subnet = id ? json_object_new_string(id) : resource_reference(subnet_key(entry), "id");
         resources->failed |= !subnet || json_add(subnets, subnet);
     }
     if (!is_internal && has_internet_gateway(lowering))

@@ -13,8 +13,7 @@
 
 static const char *network_name(const struct lowering *lowering)
 {
-    const char *name = json_get_string(lowering->network, "name");
-    return name ? name : lowering->deployment;
+    return json_get_string_or(lowering->network, "name", lowering->deployment);
 }
 
 const char *subnet_key(json_object *chosen)

@@ -127,11 +127,10 @@ static int32_t add_named(struct preparation *preparation, json_object *chosen, j
 
 static int32_t choose_named(struct preparation *preparation, json_object *chosen)
 {
-    json_object *seen = questions_items(questions_of(preparation), ASK_BALANCER_SUBNETS);
     json_object *subnets = json_get_array(preparation->choices, "subnets");
     int32_t code = machines_fail_question(preparation, ASK_BALANCER_SUBNETS, SUBNETS_WHERE);
-    for (size_t i = 0; !code && i < json_count(seen); i++)
-        code = add_named(preparation, chosen, json_at(seen, i));
+    json_each_while(questions_items(questions_of(preparation), ASK_BALANCER_SUBNETS), entry, !code)
+        code = add_named(preparation, chosen, entry);
     json_each_while(subnets, subnet, !code && !preparation->failed) {
         const char *zone = json_get_string(subnet, "zone");
         if (!json_find(chosen, "zone", zone))

@@ -202,11 +202,10 @@ static void choose_subnet_bits(struct preparation *preparation, struct range *ra
 /* The balancer's subnets are chosen last (balancer.c), and those that it has keep their CIDRs. */
 static bool is_of_balancer(const struct preparation *preparation, struct block block)
 {
-    json_object *earlier = json_get_array(preparation->earlier, "subnets");
-    for (size_t i = 0; i < json_count(earlier); i++) {
+    json_each(json_get_array(preparation->earlier, "subnets"), entry) {
         struct block subnet;
-        if (balancer_has_subnet_key(json_get_string(json_at(earlier, i), "key")) &&
-            block_parse(json_get_string(json_at(earlier, i), "cidr"), &subnet) && block_overlaps(subnet, block))
+        if (balancer_has_subnet_key(json_get_string(entry, "key")) &&
+            block_parse(json_get_string(entry, "cidr"), &subnet) && block_overlaps(subnet, block))
             return true;
     }
     return false;
@@ -216,10 +215,9 @@ static bool is_of_balancer(const struct preparation *preparation, struct block b
 static bool is_taken(const struct preparation *preparation, const struct ranges *ranges, const struct range *range,
                      struct block block)
 {
-    json_object *subnets = chosen_subnets(preparation);
-    for (size_t i = 0; i < json_count(subnets); i++) {
+    json_each(chosen_subnets(preparation), entry) {
         struct block subnet;
-        if (block_parse(json_get_string(json_at(subnets, i), "cidr"), &subnet) && block_overlaps(subnet, block))
+        if (block_parse(json_get_string(entry, "cidr"), &subnet) && block_overlaps(subnet, block))
             return true;
     }
     array_each(ranges->items, ranges->count, other)
@@ -260,10 +258,9 @@ static int32_t add_subnet(struct preparation *preparation, const struct ranges *
                            "the block of the %s has too few addresses for the nodes of %s in one more zone (%s)",
                            range->is_fixed ? "subnet" : "network", range->name, zone);
     block_format(block, text);
-    json_object *subnet = json_add_new_object(chosen_subnets(preparation));
     preparation->failed |=
-        json_fill(subnet, JSON_TEXT("key", key), JSON_TEXT("name", range->name), JSON_TEXT("zone", zone),
-                  JSON_TEXT("cidr", text), JSON_BOOL("public", range->is_public));
+        json_add_object(chosen_subnets(preparation), JSON_TEXT("key", key), JSON_TEXT("name", range->name),
+                        JSON_TEXT("zone", zone), JSON_TEXT("cidr", text), JSON_BOOL("public", range->is_public));
     return MEMORIES_OK;
 }
 
@@ -313,20 +310,19 @@ static void choose_nat_address(struct preparation *preparation)
 static void take_existing(struct preparation *preparation)
 {
     json_object *subnets = questions_items(questions_of(preparation), ASK_SUBNETS);
-    json_object *network = json_set_new_object(preparation->choices, "network");
-    preparation->failed |= json_set_bool(network, "existing", true);
-    preparation->failed |= json_set_string(network, "vpc", json_get_string(json_at(subnets, 0), "vpcId"));
-    for (size_t i = 0; i < json_count(subnets); i++) {
+    preparation->failed |=
+        json_fill(preparation->choices, JSON_OBJECT("network", JSON_BOOL("existing", true),
+                                                    JSON_TEXT("vpc", json_get_string(json_at(subnets, 0), "vpcId"))));
+    json_each(subnets, entry) {
         json_object *subnet = json_add_new_object(chosen_subnets(preparation));
-        const char *id = json_get_string(json_at(subnets, i), "subnetId");
+        const char *id = json_get_string(entry, "subnetId");
         const char *key = id ? plugin_format(preparation->call, "subnet/%s", id) : NULL;
         preparation->failed |= key ? json_set_string(subnet, "key", key) : MEMORIES_NO_MEMORY;
         preparation->failed |= json_set_string(subnet, "id", id);
-        if (public_access_is_blocked(json_at(subnets, i)) && preparation_has_public_nodes(preparation))
+        if (public_access_is_blocked(entry) && preparation_has_public_nodes(preparation))
             preparation_note(preparation, key, PUBLIC_ACCESS_BLOCKED);
-        preparation->failed |=
-            json_set_string(subnet, "zone", json_get_string(json_at(subnets, i), "availabilityZone"));
-        preparation->failed |= json_set_string(subnet, "cidr", json_get_string(json_at(subnets, i), "cidrBlock"));
+        preparation->failed |= json_fill(subnet, JSON_TEXT("zone", json_get_string(entry, "availabilityZone")),
+                                         JSON_TEXT("cidr", json_get_string(entry, "cidrBlock")));
     }
 }
 

@@ -51,8 +51,7 @@ int questions_add(struct questions *questions, enum aws_question question, json_
 
 int questions_filter(json_object *parameters, const char *name, json_object *values)
 {
-    json_object *filter = json_add_new_object(json_ensure_array(parameters, "Filter"));
-    return json_set_string(filter, "Name", name) | json_set_new(filter, "Value", values);
+    return json_add_object(json_ensure_array(parameters, "Filter"), JSON_TEXT("Name", name), JSON_NEW("Value", values));
 }
 
 int questions_add_quota(struct questions *questions, const char *service, const char *code)

@@ -64,11 +64,9 @@ static double limit_of(const struct questions *questions, size_t which)
 static double processors_needed(struct preparation *preparation, const char *quota)
 {
     double needed = 0;
-    array_each(preparation->demands, preparation->count, demand) {
-        const char *code = machine_quota(demand->chosen_type);
-        if (!demand->earlier && code && !strcmp(code, quota))
+    array_each(preparation->demands, preparation->count, demand)
+        if (!demand->earlier && text_equals(machine_quota(demand->chosen_type), quota))
             needed += machine_processors(machine_type(preparation, demand->chosen_type));
-    }
     return needed;
 }
 

@@ -43,9 +43,7 @@ static int32_t take_identity(struct azure_client *client, struct memories_call *
         if (!code)
             code = token_keep(kept, call, &found);
     }
-    if (!code)
-        code = token_copy(kept, call, identity);
-    return code;
+    return code ? code : token_copy(kept, call, identity);
 }
 
 static int32_t find_cloud(struct azure_client *client, struct memories_call *call, struct azure_cloud *cloud)

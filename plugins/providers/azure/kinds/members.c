@@ -105,9 +105,8 @@ static int add_entry(json_object *entries, const struct member *member)
 static int fill_pool(const struct step *step, json_object *body)
 {
     json_object *entries = json_set_new_array(json_set_new_object(body, "properties"), "loadBalancerBackendAddresses");
-    json_object *seen = balancer_entries(step->balancer);
     int failed = !entries;
-    json_each_while(seen, entry, !failed)
+    json_each_while(balancer_entries(step->balancer), entry, !failed)
         failed = is_displaced(step, entry) ? 0 : balancer_send_back(entries, entry);
     for (size_t i = 0; !failed && i < step->changed_count; i++)
         failed = step->changed[i].goal == GOAL_JOIN ? add_entry(entries, &step->changed[i]) : 0;

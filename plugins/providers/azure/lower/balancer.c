@@ -11,10 +11,9 @@
 static void set_ports(struct lowering *lowering, json_object *inputs)
 {
     json_object *asked = json_get_array(lowering->balancer, "ports"), *ports = json_set_new_array(inputs, "ports");
-    for (size_t i = 0; i < json_count(asked); i++)
-        lowering->resources.failed |=
-            json_add_object(ports, JSON_INT("port", json_get_int(json_at(asked, i), "port", 0)),
-                            JSON_INT("node_port", json_get_int(json_at(asked, i), "node_port", 0)));
+    json_each(asked, entry)
+        lowering->resources.failed |= json_add_object(ports, JSON_INT("port", json_get_int(entry, "port", 0)),
+                                                      JSON_INT("node_port", json_get_int(entry, "node_port", 0)));
 }
 
 static void set_private_frontend(struct lowering *lowering, json_object *inputs)

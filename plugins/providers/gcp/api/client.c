@@ -40,9 +40,7 @@ int32_t gcp_client_token(struct gcp_client *client, struct memories_call *call, 
         code = FIRST_FAILURE(gcp_credentials_find(call, &client->settings, &found),
                              token_keep(&client->token, call, &found));
     }
-    if (!code)
-        code = token_copy(&client->token, call, identity);
-    return code;
+    return code ? code : token_copy(&client->token, call, identity);
 }
 
 int32_t gcp_client_identity(struct gcp_client *client, struct memories_call *call, struct access_token *identity)

@@ -300,11 +300,9 @@ static int32_t find_marked(struct discovery *discovery)
 
 static json_object *find_path(json_object *items, const char *path)
 {
-    json_each_while(items, item, path) {
-        const char *own = seen_path(item);
-        if (own && !strcmp(own, path))
+    json_each_while(items, item, path)
+        if (text_equals(seen_path(item), path))
             return item;
-    }
     return NULL;
 }
 

@@ -72,8 +72,7 @@ static bool identify_member(struct memories_call *call, json_object *seen, const
         *token = node < length ? plugin_format(call, "%.*s", (int)(length - node - 1), at + node + 1) : NULL;
         if (!*key || !*token)
             return false;
-        const char *own = marks_instance_name(call, deployment, *key + strlen(NODE_PREFIX));
-        if (own && !strcmp(own, name))
+        if (text_equals(marks_instance_name(call, deployment, *key + strlen(NODE_PREFIX)), name))
             return true;
         at += length + (at[length] == ',');
     }

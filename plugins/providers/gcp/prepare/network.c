@@ -165,10 +165,9 @@ static int32_t ask_network(struct preparation *preparation, const char *path)
 
 static bool has_part_of(json_object *subnet, struct block block)
 {
-    json_object *more = json_get_array(subnet, "secondaryIpRanges");
     struct block taken;
     bool has = block_parse(json_get_string(subnet, "ipCidrRange"), &taken) && block_overlaps(taken, block);
-    json_each_while(more, range, !has)
+    json_each_while(json_get_array(subnet, "secondaryIpRanges"), range, !has)
         has = block_parse(json_get_string(range, "ipCidrRange"), &taken) && block_overlaps(taken, block);
     return has;
 }

@@ -74,9 +74,8 @@ static const struct preparation_terms terms = {
 
 bool prepare_has_zone(const struct preparation *preparation, const char *zone)
 {
-    json_object *zones = json_get_array(gcp_preparing(preparation)->region, "zones");
-    for (size_t i = 0; zone && i < json_count(zones); i++)
-        if (!strcmp(link_name(json_string_at(zones, i)), zone))
+    json_each_string_while(json_get_array(gcp_preparing(preparation)->region, "zones"), text, zone)
+        if (!strcmp(link_name(text), zone))
             return true;
     return false;
 }

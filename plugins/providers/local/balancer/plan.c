@@ -220,9 +220,8 @@ int balancer_lower(json_object *spec, json_object *choices, json_object *resourc
                                        .private_address = json_get_string(choice, "proxy_from") };
     if (!lowering.wanted || !lowering.address || !lowering.private_address)
         return 0;
-    json_object *nodes = json_get_array(lowering.wanted, "nodes");
     int failed = lower_balancer(&lowering, json_add_new_object(resources));
-    json_each_string(nodes, node)
+    json_each_string(json_get_array(lowering.wanted, "nodes"), node)
         failed |= lower_member(&lowering, json_add_new_object(resources), node);
     return failed;
 }

@@ -66,13 +66,12 @@ static bool is_of_worker(const struct swarm *swarm, const char *address)
  * certificate all the same, as it does behind NAT. */
 static int settle_acme(const struct swarm *swarm, json_object *file)
 {
-    json_object *told = json_get_array(json_get(swarm->request, "load_balancer"), "addresses");
     AUTO_JSON json_object *settings = json_tokener_parse(json_get_string(file, "content"));
     json_object *addresses = json_set_new_array(json_get(settings, "acme"), "addresses");
     int failed = !addresses;
-    for (size_t i = 0; i < json_count(told); i++)
-        if (!is_of_worker(swarm, json_string_at(told, i)))
-            failed |= json_add_string(addresses, json_string_at(told, i));
+    json_each_string(json_get_array(json_get(swarm->request, "load_balancer"), "addresses"), entry)
+        if (!is_of_worker(swarm, entry))
+            failed |= json_add_string(addresses, entry);
     AUTO_FREE char *text = failed ? NULL : json_write(settings, JSON_C_TO_STRING_NOSLASHESCAPE);
     return !text || json_set_string(file, "content", text);
 }

@@ -383,10 +383,9 @@ static int32_t load_one(struct swarm *swarm, const struct swarm_node *const *nod
 
 int32_t images_load(struct swarm *swarm, const struct swarm_node *const *nodes, size_t count)
 {
-    json_object *services = json_get_array(swarm->spec, "services");
     AUTO_JSON json_object *seen = json_object_new_object();
     int32_t code = count ? old_images_note_built(swarm) : MEMORIES_OK;
-    json_each_while(services, service, !code && count)
+    json_each_while(json_get_array(swarm->spec, "services"), service, !code && count)
         code = load_one(swarm, nodes, count, service, seen);
     return code;
 }

@@ -270,11 +270,9 @@ int32_t plan_published_ports(struct spec *spec, const char *protocol, const int 
         return plugin_no_memory(spec->call);
     *count = 0;
     json_each(services, service) {
-        json_object *published = json_get_array(service, "ports");
-        for (size_t k = 0; k < json_count(published); k++)
-            if (!strcmp(json_get_string(json_at(published, k), "protocol"), protocol) &&
-                !plan_port_is_balanced(spec, json_at(published, k)))
-                list[(*count)++] = (int)json_get_int(json_at(published, k), "published", 0);
+        json_each(json_get_array(service, "ports"), entry)
+            if (!strcmp(json_get_string(entry, "protocol"), protocol) && !plan_port_is_balanced(spec, entry))
+                list[(*count)++] = (int)json_get_int(entry, "published", 0);
     }
     *ports = list;
     return MEMORIES_OK;

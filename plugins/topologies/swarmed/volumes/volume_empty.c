@@ -75,14 +75,13 @@ static int32_t create_again(struct swarm *swarm, const struct kept *kept, size_t
 {
     struct batch creations = { .swarm = swarm, .timeout_ms = VOLUME_TIMEOUT_MS }, removals = creations;
     for (size_t i = 0; i < count; i++) {
-        json_each_member(kept[i].volumes, name, body) {
+        json_each_member(kept[i].volumes, name, body)
             batch_add(&creations, kept[i].node, swarm_post(swarm, kept[i].node, "/volumes/create", body));
-        }
         if (json_object_object_length(kept[i].volumes))
             batch_ask(&removals, kept[i].node, "DELETE", "/volumes/" NOTE_VOLUME);
     }
-    int32_t code = volume_send(&creations, "create a volume", false);
-    return code ? code : volume_send(&removals, "remove the note of what its volumes were", true);
+    return FIRST_FAILURE(volume_send(&creations, "create a volume", false),
+                         volume_send(&removals, "remove the note of what its volumes were", true));
 }
 
 /* Before anything is removed. */

@@ -262,9 +262,8 @@ static int32_t judge_notes(const struct comparison *comparison)
 int32_t volumes_find_losses(struct swarm *swarm, json_object *proven, json_object *wanted, json_object *losses)
 {
     AUTO_COMPARISON struct comparison comparison = { .swarm = swarm, .proven = proven, .wanted = wanted };
-    json_object *services = json_get_array(proven, "services");
     int failed = open_comparison(&comparison);
-    json_each_while(services, service, !failed)
+    json_each_while(json_get_array(proven, "services"), service, !failed)
         failed = compare_service(&comparison, service);
     int32_t code = failed ? plugin_no_memory(swarm->call) : judge_notes(&comparison);
     return code ? code : add_existing(&comparison, losses);

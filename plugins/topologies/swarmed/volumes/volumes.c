@@ -29,15 +29,13 @@ static int32_t refuse_loose(struct memories_call *call, const char *deployment, 
 
 static int add_places(json_object *places, json_object *service, json_object *nodes)
 {
-    json_object *volumes = json_get_array(service, "volumes");
     int failed = 0;
-    for (size_t i = 0; i < json_count(volumes); i++) {
-        const char *volume = json_get_string(json_at(volumes, i), "name");
+    json_each(json_get_array(service, "volumes"), entry) {
+        const char *volume = json_get_string(entry, "name");
         json_object *place = json_ensure_object(places, volume);
         failed |= place ? 0 : MEMORIES_NO_MEMORY;
-        json_each_member(nodes, node, is_sure) {
+        json_each_member(nodes, node, is_sure)
             failed |= json_set_bool(place, node, true);
-        }
     }
     return failed;
 }
